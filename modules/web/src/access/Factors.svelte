@@ -5,8 +5,8 @@
   import { open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
-  import { t } from '../ui/words';
-  import { REFRESH_SECONDS, yesNo, type User } from './access';
+  import { t, yesNo } from '../ui/words';
+  import { REFRESH_SECONDS, type User } from './access';
   import EditFactor from './EditFactor.svelte';
   import { dateText } from './expiry';
   import { descriptionOf, isEditable, typeWord, type Factor, type UserFactors } from './factors';

@@ -1,9 +1,8 @@
 <script lang="ts">
   // The caller's password, which confirms a change of credentials.
-  import { current } from '../api/session.svelte';
+  import { current, isRoot } from '../api/session.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
-  import { isRoot } from './rights';
 
   let { name = 'password', value = $bindable() }: { name?: string; value: string } = $props();
 </script>

@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { call } from '../api/session.svelte';
+  import { call, isRoot } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
   import { requireSame } from './form';
   import OwnPassword from './OwnPassword.svelte';
-  import { hasPassword, isRoot, realmOf } from './rights';
+  import { hasPassword, realmOf } from './rights';
 
   const { userid, close }: { userid: string; close: () => void } = $props();
 

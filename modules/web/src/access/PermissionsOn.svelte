@@ -5,8 +5,8 @@
   import { confirm, open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
-  import { t } from '../ui/words';
-  import { REFRESH_SECONDS, saved, yesNo, type Acl } from './access';
+  import { t, yesNo } from '../ui/words';
+  import { REFRESH_SECONDS, saved, type Acl } from './access';
   import EditPermission from './EditPermission.svelte';
   import { appliesTo, holderTypes, revocation } from './permissions';
   import { mayPermit } from './rights';

@@ -5,8 +5,8 @@
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
-  import { t } from '../ui/words';
-  import { namesIn, REFRESH_SECONDS, saved, yesNo, type Role } from './access';
+  import { t, yesNo } from '../ui/words';
+  import { namesIn, REFRESH_SECONDS, saved, type Role } from './access';
   import EditRole from './EditRole.svelte';
 
   const roles = live<Role[]>(() => '/access/roles', REFRESH_SECONDS);

@@ -7,8 +7,8 @@
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
-  import { t } from '../ui/words';
-  import { REFRESH_SECONDS, saved, yesNo, type Token, type User } from './access';
+  import { t, yesNo } from '../ui/words';
+  import { REFRESH_SECONDS, saved, type Token, type User } from './access';
   import EditToken from './EditToken.svelte';
   import EffectivePermissions from './EffectivePermissions.svelte';
   import { expiryOrder, expiryText, hasExpired } from './expiry';

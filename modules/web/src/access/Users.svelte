@@ -30,7 +30,7 @@
       return factors.error ? t('unknown') : '';
     }
     const types = new Set(factorsOf(user)?.entries.filter(each => each.enable).map(each => typeWord(each.type)));
-    return [...types].join(', ') || t('No');
+    return [...types].join(', ') || t('no');
   }
 
   const problem = (user: User) => (user.enable === 0 ? t('account disabled') : hasExpired(user.expire, nodesTime()) ? t('account expired') : isLocked(user) ? t('two-factor locked') : '');

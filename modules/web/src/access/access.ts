@@ -2,7 +2,6 @@
 import { lookAgain } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import type { Option } from '../ui/Field.svelte';
-import { t } from '../ui/words';
 
 export interface Token {
   tokenid: string;
@@ -53,8 +52,6 @@ export const REFRESH_SECONDS = 15;
 export const namesIn = (text = '') => text.split(',').filter(Boolean);
 
 export const named = (names: string[]): Option[] => names.map(name => ({ value: name, label: name }));
-
-export const yesNo = (on: unknown) => (on ? t('Yes') : t('No'));
 
 export const refresh = () => lookAgain(/access|pools|realm-sync|resources/);
 

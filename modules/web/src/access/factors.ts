@@ -1,7 +1,7 @@
 // Second factors, as the API lists them.
+import { isRoot } from '../api/session.svelte';
 import type { Option } from '../ui/Field.svelte';
 import { t, told } from '../ui/words';
-import { isRoot } from './rights';
 
 export interface Factor {
   id: string;

@@ -1,10 +1,8 @@
 // What the user may do with accounts and permissions, by the API's rules.
-import { current, may, mayOn } from '../api/session.svelte';
+import { current, isRoot, may, mayOn } from '../api/session.svelte';
 import type { User } from './access';
 
 export const ROOT = 'root@pam';
-
-export const isRoot = () => current()?.user === ROOT;
 
 export const isSelf = (userid: string) => current()?.user === userid;
 

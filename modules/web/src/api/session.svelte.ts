@@ -55,8 +55,11 @@ let signOuts = 0;
 /** By path; read at login and when the ticket is renewed. */
 let permissions = $state.raw<Permissions>();
 
+/** Some methods and options are for this user alone, whatever the roles. */
+export const isRoot = () => session?.user === 'root@pam';
+
 /** Whether the user has the privilege on any path. The ticket's list omits those of pools, and serves only if the permissions could not be read. */
-export const may = (privilege: string) => session !== null && (session.user === 'root@pam' || (permissions ? holdsAnywhere(permissions, privilege) : session.may.has(privilege)));
+export const may = (privilege: string) => session !== null && (isRoot() || (permissions ? holdsAnywhere(permissions, privilege) : session.may.has(privilege)));
 
 /** Whether the user has the privilege on a path such as /vms/100. The API alone decides. */
 export const mayOn = (path: string, privilege: string) => (permissions ? holds(permissions, path, privilege) : may(privilege));
@@ -198,7 +201,7 @@ let permissionsRequest: Promise<Permissions> | undefined;
 
 /** The user's present permissions. The parts of a dialog share one request, since the answer grows with the number of pooled guests. */
 export function ownPermissions(): Promise<Permissions> {
-  if (session?.user === 'root@pam') {
+  if (isRoot()) {
     return Promise.resolve(UNRESTRICTED);
   }
   return (permissionsRequest ??= call<Permissions>('GET', '/access/permissions')

@@ -13,5 +13,6 @@
 
 <style>
   .result { display: block; padding-block: 3px; margin-block: -3px 3px; overflow-wrap: anywhere; }
+  @media (min-width: 720px) { .result { min-inline-size: 12em; } }
   .result:last-child { margin-block-end: -3px; }
 </style>

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Runs a backup job now, on each node that has some of its guests.
   import { live } from '../api/live.svelte';
-  import { current } from '../api/session.svelte';
+  import { isRoot } from '../api/session.svelte';
   import { guestsIn, onlineIn, type Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import Confirm from '../ui/Confirm.svelte';
@@ -14,7 +14,7 @@
   const { job, resources, close }: { job: Job; resources: Resource[]; close: () => void } = $props();
 
   /** Only root@pam may say that a run is a job's. */
-  const asJob = current()?.user === 'root@pam';
+  const asJob = isRoot();
   const started = new Map<string, string>();
   const results = live<Results>(() => '/cluster/quorate/backups', 10);
 

@@ -1,8 +1,7 @@
 // What can be done with a backup.
-import { flag } from '../api/edit';
 import { lookAgain } from '../api/live.svelte';
 import { call, may, mayOn } from '../api/session.svelte';
-import { openLazily } from '../frame/dialogs.svelte';
+import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import { label, type Guest, type Resource } from '../guests/guests';
 import { removeVolume } from '../storage/removal';
@@ -21,6 +20,16 @@ export async function changeBackup(backup: Stored, changes: { notes: string } | 
   await call('PUT', `${storagePath(backup)}/content/${encodeURIComponent(backup.volid)}`, changes);
   lookAgain(/content/);
 }
+
+const protect = (backup: Stored, name: string) => attempt(t('Could not change the backup {name}', { name }), () => changeBackup(backup, { protected: '1' }));
+
+const unprotect = (backup: Stored, name: string) =>
+  confirm({
+    title: t('Remove the protection of the backup {name}', { name }),
+    text: t('The next pruning deletes the archive, unless the retention keeps it.'),
+    action: t('Remove protection'),
+    run: () => changeBackup(backup, { protected: '0' }),
+  });
 
 const verify = (backup: Stored) =>
   attempt(t('Could not verify {volume}', { volume: backup.volid }), async () => {
@@ -58,7 +67,7 @@ export function backupActions(backup: Stored, resources: Resource[], guest?: Gue
       { label: t('Show configuration'), run: () => openLazily(() => import('./SavedConfig.svelte'), { backup, name }) },
       ...(backup.vmid ? [{ label: t('Verify'), hint: t('reads the archive and compares its checksums'), run: () => verify(backup) }] : []),
       { label: t('Edit notes…'), run: () => openLazily(() => import('./BackupNotes.svelte'), { backup, name }) },
-      { label: t('Protected'), checked: Boolean(backup.protected), run: () => attempt(t('Could not change the backup {name}', { name }), () => changeBackup(backup, { protected: flag(!backup.protected) })) },
+      { label: t('Protected'), checked: Boolean(backup.protected), run: () => (backup.protected ? unprotect : protect)(backup, name) },
       {
         label: t('Remove…'),
         danger: true,

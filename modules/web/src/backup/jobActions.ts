@@ -12,10 +12,19 @@ import { isEnabled, nameOf, type Job } from './jobs';
 /** Without a job, one is added. */
 export const editJob = (resources: Resource[], job?: Job) => openLazily(() => import('./EditJob.svelte'), { resources, job });
 
-const toggle = (job: Job) =>
-  attempt(t('Could not change the job {job}', { job: job.id }), async () => {
-    await call('PUT', `/cluster/backup/${encodeURIComponent(job.id)}`, { enabled: flag(!isEnabled(job)) });
-    lookAgain(/backup|health/);
+async function setEnabled(job: Job, enabled: boolean) {
+  await call('PUT', `/cluster/backup/${encodeURIComponent(job.id)}`, { enabled: flag(enabled) });
+  lookAgain(/backup|health/);
+}
+
+const enable = (job: Job) => attempt(t('Could not change the job {job}', { job: job.id }), () => setEnabled(job, true));
+
+const disable = (job: Job) =>
+  confirm({
+    title: t('Disable the backup job {job}', { job: nameOf(job) }),
+    text: t('Its guests are not backed up on this schedule until you enable it again. Existing backups are kept.'),
+    action: t('Disable'),
+    run: () => setEnabled(job, false),
   });
 
 const remove = (job: Job) =>
@@ -35,7 +44,7 @@ export const jobActions = (resources: Resource[], job: Job): Choice[] => [
   ...(mayOn('/', 'Sys.Modify')
     ? [
         { label: t('Edit…'), run: () => editJob(resources, job) },
-        { label: isEnabled(job) ? t('Disable') : t('Enable'), run: () => toggle(job) },
+        isEnabled(job) ? { label: t('Disable…'), run: () => disable(job) } : { label: t('Enable'), run: () => enable(job) },
         { label: t('Remove…'), danger: true, run: () => remove(job) },
       ]
     : []),

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Ceph's health with its remedies, and tabs for its parts.
   import { live, type Answer } from '../api/live.svelte';
-  import { current } from '../api/session.svelte';
+  import { isRoot } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import { onlineIn, type Resource } from '../guests/guests';
   import Findings from '../overview/Findings.svelte';
@@ -47,7 +47,7 @@
 <Awaited of={node ? config : resources} />
 {#if config.data !== undefined && !isSetUp}
   <p>{t('Ceph replicates guest disks across nodes, so that guests can run on any node. It requires three nodes, each with an unused disk.')}</p>
-  {#if current()?.user === 'root@pam'}<p><button class="button is-main" onclick={() => open(SetUpCeph, { nodes })}>{t('Set up Ceph…')}</button></p>{/if}
+  {#if isRoot()}<p><button class="button is-main" onclick={() => open(SetUpCeph, { nodes })}>{t('Set up Ceph…')}</button></p>{/if}
 {:else if isSetUp}
   <Tabs base="ceph" {tabs} current={id} label="Ceph" />
   <Awaited of={health} />

@@ -6,7 +6,7 @@
   import { confirm } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
-  import { t, told } from '../ui/words';
+  import { t, told, yesNo } from '../ui/words';
   import { finished, mayChange } from './ceph';
 
   interface Flag {
@@ -28,7 +28,7 @@
 
   const columns: Column<Flag>[] = [
     { id: 'name', label: t('Name'), text: each => each.name },
-    { id: 'value', label: t('Active'), text: each => (each.value ? t('yes') : t('no')) },
+    { id: 'value', label: t('Active'), text: each => yesNo(each.value) },
     { id: 'description', label: t('Effect'), text: each => told(each.description) },
   ];
   const actions = (each: Flag) => (mayChange() ? [{ label: each.value ? t('Unset…') : t('Set…'), run: () => toggle(each) }] : []);

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { live } from '../api/live.svelte';
-  import { call, current } from '../api/session.svelte';
+  import { call, isRoot } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
   import { attempt } from '../frame/messages.svelte';
   import type { Choice } from '../ui/choice';
@@ -18,7 +18,6 @@
 
   const tree = live<{ root: Parameters<typeof osdsIn>[0] }>(() => `/nodes/${node}/ceph/osd`, 10);
   const rows = $derived(osdsIn(tree.data?.root).sort((a, b) => a.host.localeCompare(b.host) || a.id - b.id));
-  const isRoot = current()?.user === 'root@pam';
   const isUp = (osd: Osd) => osd.status === 'up';
 
   const markOut = (osd: Osd) =>
@@ -44,7 +43,7 @@
     return [
       osd.in ? { label: t('Mark out…'), run: () => markOut(osd) } : { label: t('Mark in'), hint: t('Ceph places data on it again'), run: () => attempt(failed, () => finished(call('POST', `/nodes/${node}/ceph/osd/${osd.id}/in`))) },
       ...(reachable ? serviceActions(osd.name, osd.host, isUp(osd)) : []),
-      ...(reachable && isRoot && !osd.in ? [{ label: t('Destroy…'), danger: true, run: () => destroy(osd) }] : []),
+      ...(reachable && isRoot() && !osd.in ? [{ label: t('Destroy…'), danger: true, run: () => destroy(osd) }] : []),
     ];
   }
 
@@ -62,4 +61,4 @@
 {#snippet name(osd: Osd)}<Icon shape={isUp(osd) ? 'ok' : 'warn'} tone={isUp(osd) ? 'ok' : 'bad'} /> <span class="name">{osd.name}</span>{/snippet}
 {#snippet usage(osd: Osd)}{#if osd.total_space}<Meter share={osd.bytes_used / osd.total_space} text={used(osd)} />{/if}{/snippet}
 
-<TableSection name="ceph-osds" title={t('OSDs')} of={tree} {rows} key={osd => osd.name} {columns} cells={{ name, usage }} actions={mayChange() ? actions : undefined} buttons={isRoot ? [{ label: t('Create an OSD'), run: () => open(AddOsd, { nodes }) }] : []} empty={t('No OSDs yet. Start with one on each of three nodes.')} />
+<TableSection name="ceph-osds" title={t('OSDs')} of={tree} {rows} key={osd => osd.name} {columns} cells={{ name, usage }} actions={mayChange() ? actions : undefined} buttons={isRoot() ? [{ label: t('Create an OSD'), run: () => open(AddOsd, { nodes }) }] : []} empty={t('No OSDs yet. Start with one on each of three nodes.')} />

@@ -1,7 +1,6 @@
 // Ceph in the API.
-import { lookAgain } from '../api/live.svelte';
 import { mayOn } from '../api/session.svelte';
-import { ended } from '../guests/operations';
+import { finishing } from '../guests/operations';
 
 /** A row of /cluster/ceph/health. */
 export interface Trouble {
@@ -69,10 +68,7 @@ export interface CephProperties {
 export const mayChange = () => mayOn('/', 'Sys.Modify');
 
 /** Waits for the task that a request starts. */
-export async function finished(request: Promise<string | null>) {
-  await ended(await request);
-  lookAgain(/ceph|resources|health/);
-}
+export const finished = finishing(/ceph|resources|health/);
 
 /** Whether Ceph can be asked. @param config the text of ceph.conf */
 export const hasMonitor = (config: string) => /^\s*mon[ _]host\s*=[ \t]*\S/m.test(config);

@@ -127,7 +127,7 @@
     {@render choices?.()}
     {#if !serial}<button class="button" disabled={how !== 'connected'} onclick={() => shown?.keys?.()}>Ctrl+Alt+Del</button>{/if}
     <button class="button" disabled={how !== 'connected'} onclick={paste}>{t('Paste as keystrokes')}</button>
-    <button class="button" onclick={() => frame.requestFullscreen()}>{t('Full screen')}</button>
+    {#if document.fullscreenEnabled}<button class="button" onclick={() => frame.requestFullscreen()}>{t('Full screen')}</button>{/if}
   </div>
 </div>
 <div class="console" bind:this={frame}>

@@ -3,7 +3,7 @@
   import { onDestroy } from 'svelte';
   import { lookAgain, type Answer } from '../api/live.svelte';
   import { ApiError } from '../api/request';
-  import { call, may } from '../api/session.svelte';
+  import { call, isRoot, may } from '../api/session.svelte';
   import { cluster } from '../frame/clusterState.svelte';
   import { tell } from '../frame/messages.svelte';
   import { ended } from '../guests/operations';
@@ -11,7 +11,6 @@
   import { guestsIn, onlineIn, type NodeRow, type Resource } from '../guests/guests';
   import { freeId, idFlaw, nameFlaw } from '../guests/names';
   import PoolField from '../guests/PoolField.svelte';
-  import { isRoot } from '../guests/settings/editing';
   import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';

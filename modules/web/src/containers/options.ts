@@ -1,11 +1,11 @@
 // The rows of a container's Options tab.
+import { isRoot } from '../api/session.svelte';
 import { isOn } from '../api/edit';
 import type { Config } from '../guests/hardware';
-import { listed, OPTIONS, protection, startAtBoot, startOrder, yesNo } from '../guests/settings/common';
-import { isRoot } from '../guests/settings/editing';
+import { listed, OPTIONS, protection, startAtBoot, startOrder } from '../guests/settings/common';
 import { named, plain, type Input, type Kind } from '../guests/settings/kinds';
 import { partsAt } from '../guests/settings/values';
-import { t } from '../ui/words';
+import { t, yesNo } from '../ui/words';
 
 const SYSTEMS = { debian: 'Debian', devuan: 'Devuan', ubuntu: 'Ubuntu', centos: 'CentOS', fedora: 'Fedora', opensuse: 'openSUSE', archlinux: 'Arch Linux', alpine: 'Alpine', gentoo: 'Gentoo', nixos: 'NixOS' };
 

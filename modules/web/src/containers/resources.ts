@@ -1,11 +1,11 @@
 // The rows of a container's Resources tab.
 import { isOn } from '../api/edit';
-import { may } from '../api/session.svelte';
+import { isRoot, may } from '../api/session.svelte';
 import { openLazily } from '../frame/dialogs.svelte';
 import type { Guest } from '../guests/guests';
 import { bytesOf, free, storageOf, type Config } from '../guests/hardware';
 import { listed, OPTIONS } from '../guests/settings/common';
-import { edit, isRoot, mayChange, removal } from '../guests/settings/editing';
+import { edit, mayChange, removal } from '../guests/settings/editing';
 import type { Kind, Subject } from '../guests/settings/kinds';
 import { partsAt, valueAt } from '../guests/settings/values';
 import type { Choice } from '../ui/choice';

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The BMCs and PDUs.
   import { live } from '../api/live.svelte';
-  import { call } from '../api/session.svelte';
+  import { call, isRoot } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
   import { changed, mayChange } from '../ha/ha';
   import Problem from '../ha/Problem.svelte';
@@ -12,7 +12,6 @@
   import { list, t } from '../ui/words';
   import DeviceDialog from './DeviceDialog.svelte';
   import { outletsOf, type FenceDevice } from './devices';
-  import { isRoot } from './power';
   import TestDevice from './TestDevice.svelte';
 
   const { nodes }: { nodes: string[] } = $props();

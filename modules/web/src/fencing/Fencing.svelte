@@ -1,5 +1,6 @@
 <script lang="ts">
   // How each node would be fenced, and the devices for it.
+  import { isRoot } from '../api/session.svelte';
   import { live } from '../api/live.svelte';
   import { cluster } from '../frame/clusterState.svelte';
   import { open } from '../frame/dialogs.svelte';
@@ -13,10 +14,10 @@
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { moment } from '../ui/units';
-  import { t } from '../ui/words';
+  import { t, yesNo } from '../ui/words';
   import Devices from './Devices.svelte';
   import OptionsDialog from './OptionsDialog.svelte';
-  import { fenceChoices, isRoot, type Connection } from './power';
+  import { fenceChoices, type Connection } from './power';
   import TestDevice from './TestDevice.svelte';
 
   const { nodes }: { nodes: NodeRow[] } = $props();
@@ -43,7 +44,7 @@
     { id: 'checked', label: t('Last test'), text: own => (checked(own) ? moment(checked(own)) : ''), order: checked },
     { id: 'drill', label: t('Last drill'), text: drillText, order: ([row]) => row.drill?.time ?? 0 },
     { id: 'delay', label: t('Fencing delay'), text: ([row]) => `${row.delay}\u00a0s`, right: true },
-    { id: 'power-on', label: t('Power on after fencing'), text: ([row]) => (row['power-on'] ? t('yes') : t('no')) },
+    { id: 'power-on', label: t('Power on after fencing'), text: ([row]) => yesNo(row['power-on']) },
   ];
 
   const actions = ([{ node, options }]: Connection[]) => [

@@ -1,5 +1,5 @@
 // A node's connections to fence devices, and the power commands that use them.
-import { call, current, mayOn } from '../api/session.svelte';
+import { call, isRoot, mayOn } from '../api/session.svelte';
 import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { changed } from '../ha/ha';
 import type { Choice } from '../ui/choice';
@@ -31,8 +31,6 @@ export interface Connection {
   /** The node's last. */
   drill?: { time: number; passed: number; detail: string };
 }
-
-export const isRoot = () => current()?.user === 'root@pam';
 
 export const mayPower = (node: string) => mayOn('/', 'Sys.Console') && mayOn(`/nodes/${node}`, 'Sys.PowerMgmt');
 

@@ -76,5 +76,7 @@
   /* A value that arrives later moves nothing. */
   .late { display: inline-block; inline-size: 11em; vertical-align: bottom; }
   div :global(.meter) { inline-size: 44px; }
+  /* On a laptop the figures need the bars' room. */
+  @container page (min-width: 720px) and (max-width: 1080px) { div :global(.meter) { display: none; } }
   div :global(td:is(.right, :has(.meter))) { white-space: nowrap; font-variant-numeric: tabular-nums; }
 </style>

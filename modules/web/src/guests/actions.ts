@@ -1,6 +1,6 @@
 // The actions on a VM or container, as menu choices. Their dialogs are fetched when they are needed.
 import { lookAgain } from '../api/live.svelte';
-import { call, current, mayOn } from '../api/session.svelte';
+import { call, isRoot, mayOn } from '../api/session.svelte';
 import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import type { Choice } from '../ui/choice';
@@ -83,7 +83,7 @@ export function further(guest: Guest): Choice[] {
     may('VM.Clone') && { label: t('Clone…'), hint: guest.template ? t('a linked or a full clone') : t('a full clone, including disks'), run: () => clone(guest) },
     ...highAvailability(guest),
     !guest.template && guest.status === 'stopped' && may('VM.Allocate') && { label: t('Convert to template…'), hint: t('can then be cloned, but no longer started'), run: () => convert(guest) },
-    guest.lock !== undefined && current()?.user === 'root@pam' && { label: t('Unlock…'), hint: t('only if the operation that holds the lock was interrupted'), danger: true, run: () => unlock(guest) },
+    guest.lock !== undefined && isRoot() && { label: t('Unlock…'), hint: t('only if the operation that holds the lock was interrupted'), danger: true, run: () => unlock(guest) },
     may('VM.Allocate') && { label: t('Remove…'), hint: t('including its disks'), danger: true, run: () => openLazily(() => import('./RemoveGuest.svelte'), { guest }) },
   ];
   return choices.filter(choice => choice !== false);

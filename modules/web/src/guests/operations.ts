@@ -39,6 +39,12 @@ export async function ended(upid: string | null) {
   }
 }
 
+/** A function that waits for the task that a request starts, and then refreshes the data of these paths. */
+export const finishing = (paths: RegExp) => async (request: Promise<string | null>) => {
+  await ended(await request);
+  lookAgain(paths);
+};
+
 function report(guest: Guest, upid: string, error: unknown, remedy?: Choice) {
   tell({ title: t('{task} failed', { task: title(parse(upid), guest.name) }), text: told((error as Error).message), href: `#/task/${upid}`, remedy });
 }

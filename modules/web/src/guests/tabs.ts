@@ -1,6 +1,6 @@
 // The tabs of a guest's page. Each one's code is fetched when it is first shown.
 import type { Answer } from '../api/live.svelte';
-import { current, mayOn } from '../api/session.svelte';
+import { isRoot, mayOn } from '../api/session.svelte';
 import type { Loader } from '../ui/Lazy.svelte';
 import { t } from '../ui/words';
 import type { Guest, Resource } from './guests';
@@ -29,7 +29,7 @@ export interface GuestTab {
 }
 
 /** The API shows the history of a container's file to root only. */
-export const mayReadHistory = (guest: Guest) => (guest.type === 'lxc' ? current()?.user === 'root@pam' : mayOn(`/nodes/${guest.node}`, 'Sys.Audit'));
+export const mayReadHistory = (guest: Guest) => (guest.type === 'lxc' ? isRoot() : mayOn(`/nodes/${guest.node}`, 'Sys.Audit'));
 
 /** In the order shown. */
 const TABS: GuestTab[] = [

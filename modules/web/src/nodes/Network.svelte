@@ -1,9 +1,9 @@
 <script lang="ts">
   // A node's interfaces and their pending changes.
-  import { live, lookAgain } from '../api/live.svelte';
+  import { live } from '../api/live.svelte';
   import { call, callWhole, mayOn } from '../api/session.svelte';
   import { confirm } from '../frame/dialogs.svelte';
-  import { ended } from '../guests/operations';
+  import { finishing } from '../guests/operations';
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
@@ -31,10 +31,7 @@
     return () => (newest = false);
   });
 
-  async function refreshed(request: Promise<string | null>) {
-    await ended(await request);
-    lookAgain(/network|tasks/);
-  }
+  const refreshed = finishing(/network|tasks/);
 
   const apply = () =>
     confirm({

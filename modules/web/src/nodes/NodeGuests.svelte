@@ -1,5 +1,7 @@
 <script lang="ts">
-  import { guestsIn, haWord, sign, type Guest } from '../guests/guests';
+  import { every } from '../guests/actions';
+  import { runs } from '../guests/columns';
+  import { guestsIn, haState, sign, type Guest } from '../guests/guests';
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
@@ -10,13 +12,12 @@
   const { node, resources }: NodeProperties = $props();
 
   const rows = $derived(guestsIn(resources.data).filter(guest => guest.node === node));
-  const runs = (guest: Guest) => guest.status === 'running';
   const columns: Column<Guest>[] = [
     { id: 'name', label: t('Name'), text: guest => guest.name ?? '' },
     { id: 'vmid', label: t('ID'), text: guest => String(guest.vmid) },
     { id: 'type', label: t('Type'), text: guest => (guest.type === 'lxc' ? t('Container') : 'VM') },
     { id: 'status', label: t('Status'), text: guest => sign(guest).word },
-    { id: 'ha', label: 'HA', text: guest => haWord(guest)?.text ?? '' },
+    { id: 'ha', label: 'HA', text: haState },
     { id: 'cpu', label: 'CPU', right: true, text: guest => (runs(guest) ? percent(guest.cpu) : ''), order: guest => guest.cpu ?? 0 },
     { id: 'memory', label: t('Memory'), right: true, text: guest => (runs(guest) ? sizeOf(guest.mem, guest.maxmem) : guest.maxmem ? size(guest.maxmem) : ''), order: guest => guest.mem ?? 0 },
     { id: 'uptime', label: t('Uptime'), right: true, text: guest => (runs(guest) ? duration(guest.uptime) : ''), order: guest => guest.uptime ?? 0 },
@@ -25,4 +26,4 @@
 
 {#snippet name(guest: Guest)}<Icon {...sign(guest)} /> <a class="name" href="#/guest/{guest.vmid}">{guest.name || guest.vmid}</a>{/snippet}
 
-<TableSection name="node-guests" title={t('Guests')} of={resources} {rows} key={guest => guest.id} {columns} cells={{ name }} empty={t('No guests on this node.')} />
+<TableSection name="node-guests" title={t('Guests')} of={resources} {rows} key={guest => guest.id} {columns} cells={{ name }} actions={every} empty={t('No guests on this node.')} />

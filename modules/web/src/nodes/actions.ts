@@ -1,6 +1,6 @@
 // A node's menu, on its page and in the tree. The dialogs are fetched when they are needed.
 import { lookAgain, type Answer } from '../api/live.svelte';
-import { call, current, mayOn } from '../api/session.svelte';
+import { call, isRoot, mayOn } from '../api/session.svelte';
 import { openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import type { NodeRow, Resource } from '../guests/guests';
@@ -32,7 +32,7 @@ export function nodeActions(row: NodeRow, resources: Answer<Resource[]>, inMaint
     [managesHa && inMaintenance, { label: t('Exit maintenance mode'), main: true, run: () => exitMaintenance(node) }],
     [online && powers, { label: t('Reboot…'), run: power('reboot') }],
     [online && powers, { label: t('Shut down…'), danger: true, run: power('shutdown') }],
-    [!online && current()?.user === 'root@pam', { label: t('Remove from cluster…'), hint: t('only for a node that will never return'), danger: true, run: () => openLazily(() => import('./RemoveNode.svelte'), { node }) }],
+    [!online && isRoot(), { label: t('Remove from cluster…'), hint: t('only for a node that will never return'), danger: true, run: () => openLazily(() => import('./RemoveNode.svelte'), { node }) }],
   ];
   return offered.flatMap(([allowed, choice]) => (allowed ? [choice] : []));
 }

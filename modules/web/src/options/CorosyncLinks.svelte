@@ -1,9 +1,9 @@
 <script lang="ts">
   // The networks over which the nodes exchange their votes.
-  import { live, lookAgain } from '../api/live.svelte';
-  import { call, current } from '../api/session.svelte';
+  import { live } from '../api/live.svelte';
+  import { call, current, isRoot } from '../api/session.svelte';
   import { confirm } from '../frame/dialogs.svelte';
-  import { ended } from '../guests/operations';
+  import { finishing } from '../guests/operations';
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
   import { openForm, plain, type FormField } from '../ui/forms';
@@ -20,15 +20,11 @@
   }
 
   const clustered = Boolean(current()?.cluster);
-  const isRoot = current()?.user === 'root@pam';
   const ends = live<End[]>(() => (clustered ? '/cluster/quorate/links' : ''), 10);
   const links = $derived([...new Set(ends.data?.map(end => end.link))].sort());
   const endsOf = (link: number) => (ends.data ?? []).filter(end => end.link === link);
 
-  async function finished(request: Promise<string>) {
-    await ended(await request);
-    lookAgain(/links|health/);
-  }
+  const finished = finishing(/links|health/);
 
   const network: FormField = { name: 'network', label: t('Network'), required: true, placeholder: '10.0.2.0/24', hint: t('Every node must have an address in it.') };
 
@@ -73,7 +69,7 @@
 {/snippet}
 
 {#if clustered}
-  <TableSection name="links" title={t('Corosync links')} of={ends} rows={links} key={String} {columns} cells={{ nodes }} actions={isRoot ? actions : undefined} buttons={isRoot && ends.data ? [{ label: t('Add a Corosync link'), run: add }] : []} empty="" />
+  <TableSection name="links" title={t('Corosync links')} of={ends} rows={links} key={String} {columns} cells={{ nodes }} actions={isRoot() ? actions : undefined} buttons={isRoot() && ends.data ? [{ label: t('Add a Corosync link'), run: add }] : []} empty="" />
   <QDevice />
 {:else}
   <p class="empty">{t('This node is in no cluster, so it has no Corosync links.')}</p>

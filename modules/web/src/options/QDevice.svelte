@@ -1,7 +1,7 @@
 <script lang="ts">
   // The QDevice, as the health checks report it.
   import { lookAgain } from '../api/live.svelte';
-  import { call, current } from '../api/session.svelte';
+  import { call, isRoot } from '../api/session.svelte';
   import { confirm, openLazily } from '../frame/dialogs.svelte';
   import { health, sentence } from '../overview/health.svelte';
   import Awaited from '../ui/Awaited.svelte';
@@ -24,7 +24,7 @@
 
 <Section title="QDevice">
   {#snippet end()}
-    {#if check && current()?.user === 'root@pam'}
+    {#if check && isRoot()}
       {#if check.unused}<button class="link" onclick={add}>{t('Add a QDevice…')}</button>{:else}<button class="link" onclick={remove}>{t('Remove the QDevice')}</button>{/if}
     {/if}
   {/snippet}

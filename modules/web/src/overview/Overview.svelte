@@ -1,7 +1,7 @@
 <script lang="ts">
   // The first page: the server's verdict and findings, then nodes, storages, backups and guests.
   import { live, type Answer } from '../api/live.svelte';
-  import { current } from '../api/session.svelte';
+  import { isRoot } from '../api/session.svelte';
   import { openLazily } from '../frame/dialogs.svelte';
   import { guestsIn, type Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
@@ -32,7 +32,7 @@
 
 {#snippet membership()}
   {#if last}{t('Last incident:')} <a class="incident" href="#/incident/{last.number}">{moment(last.time)}</a>{/if}
-  {#if current()?.user === 'root@pam' && status.data}
+  {#if isRoot() && status.data}
     {last ? '·' : ''}
     {#if inCluster}
       <button class="link" onclick={() => openLazily(() => import('../nodes/AddNode.svelte'), {})}>{t('Add a node')}</button>

@@ -1,10 +1,10 @@
 // The buttons of a finding: the pages that deal with it, and its remedy where the console has one.
 import { lookAgain } from '../api/live.svelte';
-import { call, current, mayOn } from '../api/session.svelte';
+import { isRoot, mayOn } from '../api/session.svelte';
 import { confirm, openLazily } from '../frame/dialogs.svelte';
-import { attempt } from '../frame/messages.svelte';
 import { ejectCds } from '../guests/configure';
 import { label, type Guest } from '../guests/guests';
+import { arm } from '../ha/arming';
 import { exitMaintenance } from '../nodes/actions';
 import { t } from '../ui/words';
 import { linksOf, type Link } from './links';
@@ -16,12 +16,6 @@ export interface Remedy extends Partial<Link> {
   /** Replaces the server's remedy, which names the command for this button. */
   hint?: string;
 }
-
-const arm = () =>
-  attempt(t('Could not arm HA'), async () => {
-    await call('POST', '/cluster/ha/status/arm-ha');
-    lookAgain(/ha|health/);
-  });
 
 const eject = (guest: Guest, drive: string) =>
   confirm({
@@ -37,11 +31,11 @@ const eject = (guest: Guest, drive: string) =>
 function action({ id, title, node }: Finding, guest: Guest | undefined): Remedy | undefined {
   const managesHa = mayOn('/', 'Sys.Console');
   const drive = /: ((?:ide|sata|scsi)\d+): '[^']+' is on local storage: eject it first/.exec(title)?.[1];
-  if (['quorum/margin', 'quorum/two-node'].includes(id) && current()?.user === 'root@pam') {
+  if (['quorum/margin', 'quorum/two-node'].includes(id) && isRoot()) {
     return { label: t('Add a QDevice…'), run: () => openLazily(() => import('../nodes/Witness.svelte'), {}), hint: t('Add a third vote: another node, or a QDevice.') };
   }
   if (id === 'ha/disarmed' && managesHa) {
-    return { label: t('Arm HA'), run: arm, hint: t('Arm it when the work is done.') };
+    return { label: t('Arm HA…'), run: arm, hint: t('Arm it when the work is done.') };
   }
   if (node && id === `ha/maintenance:${node}` && managesHa) {
     return { label: t('Exit maintenance mode'), run: () => exitMaintenance(node), hint: t('HA places no guests on it until maintenance mode ends.') };

@@ -10,22 +10,6 @@ export interface StatusRow {
   local?: number;
 }
 
-/** A row of /cluster/ha/status/current. */
-export interface HaRow {
-  type: string;
-  node: string;
-  status: string;
-  id?: string;
-  sid?: string;
-  state?: string;
-  quorate?: number;
-  healthy?: number;
-  warning?: string;
-  'armed-state'?: string;
-  /** Seconds since 1970; absent = until an operator ends it. */
-  'armed-again'?: number;
-}
-
 export interface Capacity {
   /** The number of node failures that the cluster tolerates. */
   absorbs: number;

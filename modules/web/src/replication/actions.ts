@@ -2,7 +2,7 @@
 import { flag } from '../api/edit';
 import { lookAgain } from '../api/live.svelte';
 import { call, mayOn } from '../api/session.svelte';
-import { openLazily } from '../frame/dialogs.svelte';
+import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import { guestsIn, label, nodesIn, onlineIn, type Guest, type Resource } from '../guests/guests';
 import type { Choice } from '../ui/choice';
@@ -20,6 +20,16 @@ const change = (job: Job, what: () => Promise<unknown>) =>
   attempt(t('Could not change the replication job {job}', { job: job.id }), async () => {
     await what();
     lookAgain(/replication|health/);
+  });
+
+const setDisabled = (job: Job, disabled: boolean) => call('PUT', `/cluster/replication/${job.id}`, { disable: flag(disabled) });
+
+const disable = (job: Job, name: string) =>
+  confirm({
+    title: t('Disable the replication of {name}', { name }),
+    text: t('The replica is kept, but no longer updated. A failover loses all data written since the last sync.'),
+    action: t('Disable'),
+    run: () => setDisabled(job, true).then(() => lookAgain(/replication|health/)),
   });
 
 async function edit(job: Job, name: string) {
@@ -43,11 +53,7 @@ export function jobActions(resources: Resource[], job: Job, guest?: Guest): Choi
     ...(node && !job.disable ? [{ label: t('Sync now'), run: () => change(job, () => call('POST', `/nodes/${node}/replication/${job.id}/schedule_now`)) }] : []),
     ...log,
     { label: t('Edit…'), run: () => change(job, () => edit(job, name)) },
-    {
-      label: job.disable ? t('Enable') : t('Disable'),
-      hint: job.disable ? undefined : t('the replica is kept, but no longer updated'),
-      run: () => change(job, () => call('PUT', `/cluster/replication/${job.id}`, { disable: flag(!job.disable) })),
-    },
+    job.disable ? { label: t('Enable'), run: () => change(job, () => setDisabled(job, false)) } : { label: t('Disable…'), run: () => disable(job, name) },
     remove,
   ];
 }

@@ -162,12 +162,19 @@
   .table tr.gap { padding: 0; border: 0; overflow-anchor: none; }
   .act { white-space: nowrap; }
   @media (min-width: 720px) {
+    td:first-child { min-inline-size: 7em; }
     .selectable td:first-child { min-inline-size: 14em; }
+  }
+  /* On a laptop long titles and badges wrap, and columns stand closer. */
+  @container page (min-width: 720px) and (max-width: 1080px) {
+    .table th:not(:last-child), .table :global(.badge) { white-space: normal; }
+    .table :is(th, td):not(:last-child) { padding-inline-end: var(--s-3); }
   }
   /* The rows become a list; of the head, the first column and the menus remain. */
   @media (max-width: 719px) {
     .table thead { display: block; }
     .selectable td:first-child { flex-basis: 68%; }
+    .table tr:has(> .act:empty) td:first-child { flex-basis: 100%; }
     .table thead tr { justify-content: space-between; padding-block: 0; }
     .table th:not(:first-child, :last-child) { display: none; }
   }

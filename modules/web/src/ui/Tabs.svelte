@@ -16,7 +16,7 @@
 
   /** On a phone not all tabs are seen at once. */
   function reveal(bar: HTMLElement, id: string) {
-    bar.children[tabs.findIndex(tab => tab.id === id)]?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    bar.children[tabs.findIndex(tab => tab.id === id)]?.scrollIntoView({ block: 'nearest', inline: 'center' });
   }
 </script>
 

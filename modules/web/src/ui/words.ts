@@ -46,3 +46,5 @@ export function n(count: number, one: string, many: string, values: Record<strin
 export const list = (names: string[]) => new Intl.ListFormat(locale.startsWith('en') ? 'en-GB' : locale).format(names);
 
 export const capital = (sentence: string) => sentence.charAt(0).toUpperCase() + sentence.slice(1);
+
+export const yesNo = (on: unknown) => (on ? t('yes') : t('no'));

@@ -7,7 +7,7 @@
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import TableSection from '../ui/TableSection.svelte';
-  import { capital, n, t, told } from '../ui/words';
+  import { capital, n, t, told, yesNo } from '../ui/words';
   import { described, editOptions, planQuery, start } from './options';
   import type { Plan, PlannedGuest, PlannedNode } from './update';
 
@@ -35,7 +35,7 @@
   const columns: Column<PlannedNode>[] = [
     { id: 'node', label: t('Node'), text: each => each.node },
     { id: 'packages', label: t('Packages'), text: each => packagesOf(each).map(change => change.name).join(', '), order: each => each.packages.length },
-    { id: 'reboot', label: t('Reboot'), text: each => (each.reboot ? t('yes') : t('no')) },
+    { id: 'reboot', label: t('Reboot'), text: each => yesNo(each.reboot) },
     { id: 'guests', label: t('Guests'), text: each => guestLines(each).join('; ') },
   ];
 </script>

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The rolling update: the current or last run, and the plan for the next.
   import { live, type Answer } from '../api/live.svelte';
-  import { call, current } from '../api/session.svelte';
+  import { call, isRoot } from '../api/session.svelte';
   import { confirm } from '../frame/dialogs.svelte';
   import { attempt } from '../frame/messages.svelte';
   import type { Resource } from '../guests/guests';
@@ -15,7 +15,6 @@
 
   const status = live<Run>(() => '/cluster/quorate/update', 3);
   const run = $derived(status.data);
-  const isRoot = current()?.user === 'root@pam';
 
   /** A failure's cause can be long, so it stands below the heading. */
   const [headline, ...cause] = $derived((run?.summary ?? '').split(': '));
@@ -41,7 +40,7 @@
 
 <div class="head">
   <h1>{run && run.state !== 'none' && !status.error ? capital(told(headline)) : t('Rolling update')}</h1>
-  {#if isRoot && run}
+  {#if isRoot() && run}
     <div class="actions">
       {#if run.state === 'running'}<button class="button" title={t('Finishes the current node, and does not begin the next.')} onclick={pause}>{t('Pause')}</button>{/if}
       {#if run.state === 'paused' || run.state === 'failed'}<button class="button is-main" onclick={resume}>{t('Resume…')}</button>{/if}
@@ -56,7 +55,7 @@
   {:else}
     <Progress {status} {run} cause={cause.join(': ')} />
   {/if}
-  {#if !isRoot}
+  {#if !isRoot()}
     <p class="dim">{t('Only root@pam can plan and control a rolling update.')}</p>
   {:else if run.ended}
     <Plan {resources} />

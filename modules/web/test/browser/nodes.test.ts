@@ -118,3 +118,17 @@ scenario('an auditor is offered no change', '#/node/node2/disks', async ({ main 
   await main.getByText('/dev/sdb').waitFor();
   assert.deepEqual(await main.getByRole('button', { name: /maintenance|More|Create/ }).or(main.getByRole('link', { name: /Shell|System log/ })).allTextContents(), []);
 }, { user: 'reader@pve' });
+
+scenario('a node that has joined asks for a password once', '#/', async ({ page, dialog }) => {
+  await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } }));
+  await page.reload();
+  await page.getByRole('button', { name: 'Join a cluster' }).click();
+  await dialog.getByLabel('Join information').fill(Buffer.from('{"ipAddress":"10.0.0.1","fingerprint":"AA:BB","quorateToken":"secret"}').toString('base64'));
+  await page.route('**/cluster/config/join', route => route.fulfill({ json: { data: 'UPID:node1:000004D2:00000000:6B2CFFCA:clusterjoin::root@pam:' } }));
+  // The cluster knows no ticket of the node's.
+  await page.route(/tasks\/.*\/status|access\/ticket/, route => route.fulfill({ status: 401, json: { data: null, message: 'permission denied - invalid PVE ticket' } }));
+  const reloaded = page.waitForEvent('load');
+  await dialog.getByRole('button', { name: 'Join', exact: true }).click();
+  await reloaded;
+  await page.getByLabel('Password').waitFor();
+}, root);

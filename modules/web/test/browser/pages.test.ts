@@ -1,65 +1,94 @@
-// Every page: for all people, on all screens.
+// Every page: for all people, on all screens, in both languages.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, test } from 'node:test';
+import { after } from 'node:test';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
-import { withContainers } from '../mock/containers';
-import { closeBrowser, visit } from './visitor';
+import french from '../../src/ui/fr.json';
+import { ADDRESSES, furnished, show } from './addresses';
+import { scenario } from './steps';
+import { closeBrowser } from './visitor';
 
 after(closeBrowser);
 
-const PAGES = ['#/', '#/health', '#/what-if?lose=node2', '#/incidents', '#/incident/node1', '#/guests', '#/guest/102', '#/guest/100/hardware', '#/guest/102/cloud-init', '#/guest/102/options', '#/guest/102/snapshots', '#/guest/102/tasks', '#/guest/102/history', '#/guest/111/console', '#/console/111', '#/node/node2', '#/ha', '#/ha/rules', '#/ha/order', '#/ha/probes', '#/ha/fencing', '#/ha/sites', '#/storage', '#/storage/vmstore', '#/storage/vmstore/iso', '#/storage/vmstore/disks', '#/storage/local/backups', '#/guest/100/backup', '#/guest/103/replication', '#/ceph', '#/backup', '#/replication', '#/guest/150/resources', '#/guest/150/network', '#/guest/150/dns', '#/guest/150/options', '#/access', '#/access/groups', '#/access/tokens', '#/access/two-factor', '#/access/permissions', '#/access/roles', '#/access/realms', '#/access/pools', '#/tasks', '#/tasks/log'];
+const asRoot = () => ({ cluster: furnished(), user: 'root@pam' });
+const PHONE = { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true };
 
-PAGES.push(...['guests', 'network', 'system', 'certificates', 'disks', 'services', 'updates', 'log', 'tasks'].map(tab => `#/node/node2/${tab}`));
-PAGES.push('#/update', '#/notifications', '#/ceph/monitors', '#/ceph/cephfs', '#/ceph/flags', '#/options', '#/options/mappings', '#/options/metrics', '#/options/links');
-
-/** As a page is: from its heading on, with all that is asked for. */
-async function settled(page: Page, hash: string) {
-  await page.evaluate(wanted => (location.hash = wanted), hash);
-  await page.locator('main h1').first().waitFor();
-  await page.waitForFunction(() => !document.querySelector('main .skeleton'));
+/** What `look` finds on all pages, each finding with its first address. */
+async function onAllPages(page: Page, look: () => Promise<string[]>) {
+  const found = new Map<string, string>();
+  for (const address of ADDRESSES) {
+    await show(page, address);
+    (await look()).forEach(finding => found.set(finding, found.get(finding) ?? address));
+  }
+  return [...found].map(([finding, address]) => `${address}: ${finding}`);
 }
-
-const AXE = readFileSync('node_modules/axe-core/axe.min.js', 'utf8');
 
 /** @param rules all without any */
 async function violations(page: Page, rules: string[]) {
   const options = { resultTypes: ['violations'], ...(rules.length ? { runOnly: rules } : {}) };
-  const found = await page.evaluate(wanted => (window as unknown as { axe: { run: (options: object) => Promise<AxeResults> } }).axe.run(wanted), options);
-  return found.violations.flatMap(({ id, nodes }) => nodes.map(node => `${id}: ${node.target} ${node.html.slice(0, 120)}`));
+  const found = await page.evaluate(wanted => (window as unknown as { axe: { run: (options: object) => Promise<AxeResults> } }).axe.run(wanted).then(results => results.violations), options);
+  return found.flatMap(({ id, nodes }) => nodes.map(node => `${id}: ${node.target} ${node.html.slice(0, 120)}`));
 }
+
+/** What scrolls sideways, or sticks out of its box. */
+const tooWide = (page: Page) =>
+  page.evaluate(() =>
+    [...document.querySelectorAll<HTMLElement>('html, main, main :not(svg, svg *, .tabs, .tty, .tty *)')]
+      .filter(each => each.scrollWidth > each.clientWidth + 1 && each.clientWidth > 0 && getComputedStyle(each).overflowX !== 'hidden' && getComputedStyle(each).display !== 'inline')
+      .map(each => `too wide: ${each.tagName} ${each.className} ${each.textContent?.slice(0, 60)}`),
+  );
+
+/** A guest's tab is the same for all guests, and so on. */
+const kindOf = (address: string) => address.replace(/\?.*/, '').replace(/^(#\/(?:guest|node|storage))\/[^/]+/, '$1/*');
+
+scenario('the list has every page and tab, and each has one heading and all its answers', '#/', async ({ page, cluster }) => {
+  const pages = [...readFileSync('src/frame/pages.ts', 'utf8').matchAll(/^ {2}'?([\w-]*)'?: \{.*load:/gm)].map(([, name]) => name);
+  assert.deepEqual(new Set(ADDRESSES.map(address => address.split(/[/?]/)[1])), new Set(pages));
+  const listed = new Set(ADDRESSES.map(kindOf));
+  const flaws = await onAllPages(page, async () => {
+    const tabs = await page.locator('.tabs a').evaluateAll(links => links.map(link => link.getAttribute('href') ?? ''));
+    const headings = await page.locator('h1').count();
+    const failures = await page.locator('main').getByText(/Page not found|not implemented|undefined|NaN|\[object /).allTextContents();
+    return [...tabs.filter(tab => !listed.has(kindOf(tab))).map(tab => `${tab} is not listed`), ...(headings === 1 ? [] : [`${headings} headings`]), ...failures];
+  });
+  // The mock announces no changes, like a node of an earlier release.
+  assert.deepEqual([...flaws, ...cluster.unanswered], ['GET /cluster/quorate/changes']);
+}, asRoot());
 
 for (const colorScheme of ['light', 'dark'] as const) {
-  test(`all can use every page, ${colorScheme}`, async () => {
-    const { page, troubles, end } = await visit('#/', { colorScheme, cluster: withContainers() });
+  scenario(`all can use every page, ${colorScheme}`, '#/', async ({ page, dialog }) => {
     // In the dark only the colours are others.
     const rules = colorScheme === 'dark' ? ['color-contrast'] : [];
-    try {
-      await page.evaluate(AXE);
-      for (const hash of PAGES) {
-        await settled(page, hash);
-        assert.deepEqual(await violations(page, rules), [], hash);
-      }
-      await page.getByRole('button', { name: 'Create VM' }).click();
-      await page.getByRole('dialog').waitFor();
-      assert.deepEqual(await violations(page, rules), [], 'Create VM');
-      assert.deepEqual(troubles, []);
-    } finally {
-      await end();
-    }
-  });
+    await page.evaluate(readFileSync('node_modules/axe-core/axe.min.js', 'utf8'));
+    assert.deepEqual(await onAllPages(page, () => violations(page, rules)), []);
+    await page.getByRole('button', { name: 'Create VM' }).click();
+    await dialog.waitFor();
+    assert.deepEqual(await violations(page, rules), [], 'Create VM');
+  }, { ...asRoot(), colorScheme });
 }
 
-test('on a phone nothing scrolls sideways', async () => {
-  const { page, end } = await visit('#/', { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true, cluster: withContainers() });
-  try {
-    for (const hash of PAGES) {
-      await settled(page, hash);
-      const wide = await page.evaluate(() => [...document.querySelectorAll<HTMLElement>('main, main :not(svg, svg *, .tabs)')].filter(each => each.scrollWidth > each.clientWidth + 1 && getComputedStyle(each).overflowX !== 'hidden' && each.clientWidth > 0 && getComputedStyle(each).display !== 'inline').map(each => `${each.tagName} ${each.className} ${each.textContent?.slice(0, 60)}`));
-      assert.deepEqual(wide, [], hash);
-    }
-  } finally {
-    await end();
-  }
-});
+scenario('on a phone nothing scrolls sideways', '#/', async ({ page }) => assert.deepEqual(await onAllPages(page, () => tooWide(page)), []), { ...asRoot(), ...PHONE });
+
+/** What users, and programs other than the API, wrote in the mock. */
+const DATA = /^(?:step \d of|start failed:|vm:107 failed|to the other building|Cluster CA|cluster engine daemon|the shift on duty|day and night|phone$)/;
+
+/** Texts that have a translation, or words that only English has. Logs and configuration stay as they are. */
+async function english(page: Page) {
+  const texts = await page.evaluate(() =>
+    [...document.querySelectorAll('.shell :not(pre, pre *, code, .xterm *, style)')].flatMap(element => [
+      ...[...element.childNodes].filter(node => node.nodeType === Node.TEXT_NODE).map(node => node.textContent?.trim() ?? ''),
+      ...['aria-label', 'title', 'placeholder'].map(name => element.getAttribute(name) ?? ''),
+    ]),
+  );
+  const translated = new Set(Object.values(french));
+  const isKey = (text: string) => Object.hasOwn(french, text) && !translated.has(text);
+  return texts.filter(text => (isKey(text) || /(?:^| )(?:the|is|are|of|and|not|with|for|to|has|from) /i.test(text)) && !DATA.test(text));
+}
+
+scenario('in French, no English is left and the longer words fit', '#/', async ({ page }) => {
+  assert.equal(await page.evaluate(() => document.documentElement.lang), 'fr');
+  const onLaptop = await onAllPages(page, async () => [...(await english(page)), ...(await tooWide(page))]);
+  await page.setViewportSize(PHONE.viewport);
+  assert.deepEqual([...onLaptop, ...(await onAllPages(page, () => tooWide(page)))], []);
+}, { ...asRoot(), locale: 'fr-FR', viewport: { width: 1280, height: 760 } });

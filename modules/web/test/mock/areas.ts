@@ -1,6 +1,5 @@
 // The answers of each area of the console. The first pattern that matches a request answers it.
 import { access } from './access';
-import { general } from './answers';
 import type { Answer } from './api';
 import { ceph } from './ceph';
 import { backup } from './backup';
@@ -14,6 +13,8 @@ import { taskAnswers } from './tasks';
 import { hardware } from './hardware';
 import { health } from './health';
 import { nodes } from './nodes';
+import { resources } from './resources';
+import { session } from './session';
 
 const AREAS = [
   access,
@@ -29,7 +30,8 @@ const AREAS = [
   storageAnswers,
   failover,
   ha,
-  general,
+  resources,
+  session,
 ];
 
 export const answers = AREAS.flatMap(area => Object.entries(area)).map(([pattern, answer]): [RegExp, Answer] => [new RegExp(`^${pattern}$`), answer]);

@@ -45,6 +45,8 @@ export class Cluster {
   user = '';
   /** All that the console asked, as "VERB /path". */
   readonly requests: { call: string; parameters: Record<string, string> }[] = [];
+  /** The requests for which the mock has no answer. */
+  readonly unanswered = new Set<string>();
   readonly nodes: NodeRow[] = [1, 2, 3].map(n => ({ id: `node/node${n}`, type: 'node', node: `node${n}`, status: 'online', cpu: 0.09 * n * n, maxcpu: 16, mem: (30 + 40 * n) * GIB, maxmem: 192 * GIB, uptime: 40 * DAY }));
   readonly guests: Guest[] = NAMES.map(guest);
   readonly tasks: Task[] = [

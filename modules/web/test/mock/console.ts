@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 
 const WIDTH = 640;
 const HEIGHT = 400;
+const CLOSE = 0x88;
 const KEY_EVENT = 4;
 const UPDATE_REQUEST = 3;
 
@@ -110,6 +111,10 @@ export function console(request: IncomingMessage, socket: Duplex) {
   socket.on('data', data => {
     for (const content of payloads(data)) {
       serve(content);
+    }
+    // The browser waits for the answer to its closing frame.
+    if (data[0] === CLOSE) {
+      socket.end(Buffer.from([CLOSE, 0]));
     }
   });
 }

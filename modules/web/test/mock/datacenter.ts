@@ -24,7 +24,7 @@ export const runIn = (state: Run['state'], summary: string): Run => ({
   nodes: [['node2', 'done'], ['node3', 'evacuate'], ['node1', 'pending']].map(([node, step]) => ({ node, step, since: now() - 60, packages: 2, reboot: 1, 'waiting-for': step === 'evacuate' ? 'VM 102 to migrate' : '' })),
 });
 
-const CANNOT = 'hostpci0: a host device is passed through';
+const CANNOT = 'it uses device hostpci0';
 
 export const datacenter: Answers = {
   'GET /cluster/options': ({ options }) => ({ ...options, digest: 'o1' }),
@@ -36,7 +36,7 @@ export const datacenter: Answers = {
   '(?:POST|PUT|DELETE) /cluster/(?:metrics/server|mapping|notifications/(?:endpoints|matchers)).*': () => undefined,
   'GET /cluster/quorate/links': ({ nodes }) => [0, 1].flatMap(link => nodes.map(({ node }, index) => ({ link, node, address: `10.0.${link}.${index + 1}`, connected: 1 }))),
   '(?:POST|PUT|DELETE) /cluster/quorate/links.*': cluster => cluster.start('clusterlink', ''),
-  'GET /cluster/mapping/(?:pci|usb)': () => [],
+  'GET /cluster/mapping/pci/gpu': () => ({ id: 'gpu', map: ['node=node3,path=0000:41:00,id=10de:27b8'], digest: 'm2' }),
   'GET /cluster/mapping/dir(/media)?': (_, [one]) => {
     const media = { id: 'media', map: ['node=node1,path=/srv/media,description=old disk', 'node=gone,path=/srv/media'], digest: 'm1' };
     return one ? media : [media];

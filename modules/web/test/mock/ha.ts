@@ -4,7 +4,7 @@ import type { Connection, FenceOptions } from '../../src/fencing/power';
 import type { Guest } from '../../src/guests/guests';
 import type { HaResource, HaRule, OrderRule, Probe, Site } from '../../src/ha/ha';
 import { Refusal, stateOf, type Answers } from './api';
-import { now, type Cluster } from './cluster';
+import { LOST_AGO, now, type Cluster } from './cluster';
 
 const STAMP = 'Thu Dec  3 10:42:07 2026';
 const DIGEST = 'ha-digest';
@@ -17,7 +17,7 @@ export const haState = stateOf(() => ({
   settings: new Map<string, Partial<HaResource>>([['vm:102', { max_restart: 3, comment: 'the database' }]]),
   rules: [
     { rule: 'db-apart', type: 'resource-affinity', affinity: 'negative', resources: 'vm:102,vm:103' },
-    { rule: 'site-a', type: 'node-affinity', strict: 1, nodes: 'node1:2,node2', resources: 'vm:999', problem: 'vm:999 does not exist' },
+    { rule: 'site-a', type: 'node-affinity', strict: 1, nodes: 'node1:2,node2', resources: 'vm:999', problem: "rule 'site-a' has no effect: a resource is in more than one node affinity rule; keep it in only one (vm:999)" },
   ] as HaRule[],
   order: [{ rule: 'app-after-db', resources: 'vm:104', after: 'vm:102', ready: 'agent', timeout: 300 }] as OrderRule[],
   probes: [{ sid: 'vm:102', check: 'tcp:10.0.0.7:5432' }] as Probe[],
@@ -138,4 +138,20 @@ export const ha: Answers = {
     haState(cluster).drills.set(node, { time: now(), passed: 1, detail: name ?? 'softdog' });
     return name ? { node, power: 'on', switches: [name], 'off-seconds': 1.4, 'left-seconds': 3.1 } : { node, watchdog: 'softdog', 'timeout-seconds': 10, 'left-seconds': 12.6 };
   },
+  'GET /cluster/ha/quorate/capacity': () => ({ absorbs: 1, kept: 1, text: 'the cluster tolerates 1 node failure with all HA guests recovered; without node1 and node2 there is no quorum' }),
+  'GET /cluster/ha/quorate/why/vm:(\\d+)': (cluster, [id]) => ({
+    sid: `vm:${id}`,
+    node: cluster.guest(id).node,
+    state: 'started',
+    because: [`it stays on ${cluster.guest(id).node}: that node is eligible, and a running guest is not migrated without a reason`],
+    rules: ["rule 'db-apart': separate from vm:103"],
+    nodes: cluster.nodes.map(({ node }) => ({ node, current: node === cluster.guest(id).node ? 1 : 0, text: node === cluster.guest('103').node ? "is not allowed by rule 'db-apart'" : 'is eligible (2 services there)' })),
+    probe: [],
+    'waits-for': [],
+    next: [],
+    past: [
+      { time: now() - LOST_AGO, text: 'changed state from started to fence' },
+      { time: now() - LOST_AGO + 2, text: `recovered from node1 to ${cluster.guest(id).node}` },
+    ],
+  }),
 };

@@ -135,7 +135,7 @@ export function play(cluster: Cluster, day: keyof typeof DAYS) {
 
 export const health: Answers = {
   'GET /cluster/quorate/health': cluster => today(cluster).report ?? usual(cluster),
-  'GET /cluster/quorate/notices': cluster => (today(cluster).report ? [] : [{ file: 'ha/rules.cfg', line: 12, reason: 'vm:200 does not exist' }]),
+  'GET /cluster/quorate/notices': cluster => (today(cluster).report ? [] : [{ file: 'ha/rules.cfg', line: 12, reason: 'the guest of vm:200 does not exist' }]),
   'GET /cluster/status': ({ nodes }) => [
     { type: 'cluster', name: 'lyon', quorate: Number(nodes.filter(node => node.status === 'online').length > nodes.length / 2), nodes: nodes.length },
     ...nodes.map(({ node, status }, index) => ({ type: 'node', name: node, nodeid: index + 1, ip: `192.0.2.${index + 1}`, online: Number(status === 'online'), local: Number(index === 0) })),

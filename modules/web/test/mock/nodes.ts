@@ -91,4 +91,7 @@ export const nodes: Answers = {
     digest: 'r1',
     files: [{ path: '/etc/apt/sources.list.d/debian.sources', repositories: [{ Enabled: 1, Types: ['deb'], URIs: ['http://deb.example.org/debian'], Suites: ['trixie'], Components: ['main'] }] }],
   }),
+  'POST /cluster/config/qdevice': (_, __, { authority, certificate: signed }) => (signed ? { done: 'yes' } : authority ? { paste: 'corosync-qnetd-certutil -s', answer: 'certificate' } : { paste: 'corosync-qnetd-certutil -i', answer: 'authority' }),
+  'POST /cluster/quorate/join-token': () => ({ information: Buffer.from(JSON.stringify({ ipAddress: '10.0.0.1', fingerprint: 'AA:BB', quorateToken: 'secret' })).toString('base64'), seconds: 10800 }),
+  'POST /cluster/ha/quorate/node-maintenance/(\\w+)': (cluster, [node], { action }) => void (cluster.resting = action === 'enable' ? node : ''),
 };

@@ -64,6 +64,7 @@ export function serve(cluster: Cluster, port: number): Promise<Server> {
         return;
       }
     }
+    cluster.unanswered.add(wanted);
     reply(501, { data: null, message: `Method '${wanted}' not implemented` });
   });
   server.on('upgrade', serveConsole);

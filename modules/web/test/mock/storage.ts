@@ -1,6 +1,7 @@
 // Storages, their content, and scans.
 import { Refusal, stateOf, type Answers } from './api';
 import { GIB, now, type Cluster } from './cluster';
+import { holdsOn } from './session';
 
 type Options = Record<string, string | number>;
 
@@ -55,7 +56,7 @@ export const storageAnswers: Answers = {
     throw new Refusal("'zfs' is not installed on this node: install the package 'zfsutils-linux'");
   },
 
-  'GET /nodes/\\w+/storage': ({ storages }) => storages,
+  'GET /nodes/\\w+/storage': cluster => cluster.storages.filter(({ storage }) => holdsOn(cluster, `/storage/${storage}`, 'Datastore.Audit')),
   [`GET ${ONE}/content`]: ({ volumes }, [id], { content, vmid }) => volumes.filter(volume => volume.volid.startsWith(`${id}:`) && (!content || volume.content === content) && (!vmid || String(volume.vmid) === vmid)),
   [`PUT ${ONE}/content/(.+)`]: ({ volumes }, [, volid], changes) => apply(volumes.find(volume => volume.volid === volid) as never, changes),
   [`DELETE ${ONE}/content/(.+)`]: (cluster, [, volid]) => cluster.start('imgdel', '', () => cluster.volumes.splice(cluster.volumes.findIndex(volume => volume.volid === volid), 1)),

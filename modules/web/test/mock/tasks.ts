@@ -22,4 +22,6 @@ export const taskAnswers: Answers = {
     return [...lines, ...end].map((t, n) => ({ n: n + 1, t })).slice(Number(start));
   },
   'DELETE /nodes/\\w+/tasks/([^/]+)': ({ tasks }, [upid]) => void Object.assign(tasks.find(each => each.upid === upid) ?? {}, { endtime: now(), status: 'interrupted by signal' }),
+  'GET /nodes/(\\w+)/tasks': ({ tasks }, [node], { vmid, typefilter, since = 0, until = Infinity }) =>
+    tasks.filter(each => (vmid ? each.id === vmid : each.node === node) && (!typefilter || each.type === typefilter) && each.starttime >= Number(since) && each.starttime <= Number(until)),
 };

@@ -6,8 +6,8 @@
   import type { Choice } from '../../ui/choice';
   import type { Column } from '../../ui/columns';
   import TableSection from '../../ui/TableSection.svelte';
-  import { t } from '../../ui/words';
-  import { REFRESH_SECONDS, saved, yesNo } from '../access';
+  import { t, yesNo } from '../../ui/words';
+  import { REFRESH_SECONDS, saved } from '../access';
   import { maySync } from '../rights';
   import EditRealm from './EditRealm.svelte';
   import { isBuiltIn, isDirectory, realmType, type Realm } from './realms';

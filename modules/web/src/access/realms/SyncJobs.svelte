@@ -7,8 +7,8 @@
   import type { Column } from '../../ui/columns';
   import { moment } from '../../ui/units';
   import TableSection from '../../ui/TableSection.svelte';
-  import { t } from '../../ui/words';
-  import { REFRESH_SECONDS, saved, yesNo } from '../access';
+  import { t, yesNo } from '../../ui/words';
+  import { REFRESH_SECONDS, saved } from '../access';
   import { maySync } from '../rights';
   import EditSyncJob from './EditSyncJob.svelte';
   import type { Settings, SyncJob } from './realms';

@@ -1,25 +1,20 @@
 // The container that the Create CT dialog is about to create: what the user chose, and defaults for the rest.
 import { may, mayOn } from '../../api/session.svelte';
-import { allocatable, DEFAULT_BRIDGE, networkChoice } from '../../guests/allowed';
 import { Inventory, type Image } from '../../guests/create/inventory.svelte';
+import { Location, type ChosenLocation } from '../../guests/create/location.svelte';
 import type { NodeRow } from '../../guests/guests';
-import { usable } from '../../guests/storages';
 
 /** The values whose defaults depend on the nodes. */
-interface Chosen {
+interface Chosen extends ChosenLocation {
   template: string;
-  node: string;
-  storage: string;
-  bridge: string;
-  vlan: string;
   ha: boolean;
 }
 
-export class Plan {
+export class Plan extends Location<Chosen> {
+  protected readonly content = 'rootdir';
   /** The online nodes, the most suitable first. */
   readonly nodes: NodeRow[];
   inventory: Inventory;
-  chosen = $state<Partial<Chosen>>({});
   form = $state({
     hostname: '',
     password: '',
@@ -41,6 +36,7 @@ export class Plan {
   readonly mayUseHa = mayOn('/', 'Sys.Console');
 
   constructor(nodes: NodeRow[]) {
+    super();
     this.nodes = nodes;
     this.inventory = $state.raw(this.look());
   }
@@ -60,38 +56,6 @@ export class Plan {
     const { template, inventory } = this;
     const has = (node: string) => !template || (template.node ? inventory.images.some(image => image.volid === template.volid && image.node === node) : inventory.has(node, template.storage));
     return this.nodes.filter(({ node }) => has(node));
-  }
-
-  get node(): NodeRow | undefined {
-    return this.candidates.find(each => each.node === this.chosen.node) ?? this.candidates[0];
-  }
-
-  get offer() {
-    return this.inventory.offers[this.node?.node ?? ''];
-  }
-
-  get storages() {
-    return allocatable(this.inventory.permissions, usable(this.offer?.storages, 'rootdir'));
-  }
-
-  get storage() {
-    return this.storages.find(each => each.storage === this.chosen.storage) ?? this.storages.find(each => each.shared) ?? this.storages.at(0);
-  }
-
-  private get proposal() {
-    return networkChoice(this.inventory.permissions, this.offer?.bridges ?? [], { bridge: this.chosen.bridge || DEFAULT_BRIDGE, vlan: '' });
-  }
-
-  get bridges() {
-    return this.proposal.bridges;
-  }
-
-  get bridge() {
-    return this.chosen.bridge ?? this.proposal.network.bridge;
-  }
-
-  get vlan() {
-    return this.chosen.vlan ?? this.proposal.network.vlan;
   }
 
   get ha() {

@@ -1,27 +1,22 @@
 // The VM that the Create VM dialog is about to create: what the user chose, and defaults for the rest.
 import { may, mayOn } from '../../api/session.svelte';
 import { GIB, MIB, parseSize } from '../../ui/sizes';
-import { allocatable, DEFAULT_BRIDGE, networkChoice } from '../allowed';
 import type { Guest, NodeRow } from '../guests';
 import type { Config } from '../hardware';
 import { PORTABLE_CPU } from '../hardware/cpuTypes.svelte';
-import { usable } from '../storages';
 import { Inventory, type Image } from './inventory.svelte';
+import { Location, type ChosenLocation } from './location.svelte';
 import { isWindows, type Login } from './parameters';
 
 export type Source = 'iso' | 'cloud' | 'template' | 'none';
 
 /** What the user can override. */
-export interface Chosen {
+export interface Chosen extends ChosenLocation {
   source: Source;
   image: string;
   template: string;
   ostype: string;
   drivers: string;
-  node: string;
-  storage: string;
-  bridge: string;
-  vlan: string;
   cores: string;
   cpu: string;
   memory: string;
@@ -33,12 +28,12 @@ export interface Chosen {
 
 const isDrivers = (image: Image) => /virtio/i.test(image.volid);
 
-export class Plan {
+export class Plan extends Location<Chosen> {
+  protected readonly content = 'images';
   readonly inventory: Inventory;
   /** The online nodes, the most suitable first. */
   nodes: NodeRow[] = [];
   templates: Guest[] = [];
-  chosen = $state<Partial<Chosen>>({});
   login = $state<Login>({ user: '', sshKeys: '', ip: '', gateway: '' });
   agent = $state(false);
   onboot = $state(false);
@@ -47,6 +42,7 @@ export class Plan {
   templateConfig = $state.raw<Config>();
 
   constructor(nodes: NodeRow[], templates: Guest[]) {
+    super();
     this.nodes = nodes;
     this.templates = templates;
     this.inventory = new Inventory(nodes.map(each => each.node));
@@ -84,14 +80,6 @@ export class Plan {
     return this.nodes.filter(({ node }) => (template ? node === template.node : !image || this.reaches(node, image)));
   }
 
-  get node(): NodeRow | undefined {
-    return this.candidates.find(each => each.node === this.chosen.node) ?? this.candidates[0];
-  }
-
-  get offer() {
-    return this.inventory.offers[this.node?.node ?? ''];
-  }
-
   /** The ISO images that can go into a second drive while Windows is installed. */
   get driverImages() {
     const wanted = isWindows(this.ostype) && (this.source === 'iso' || this.source === 'none');
@@ -100,30 +88,6 @@ export class Plan {
 
   get drivers() {
     return this.chosen.drivers === '' ? undefined : (this.driverImages.find(image => image.id === this.chosen.drivers) ?? this.driverImages.find(isDrivers));
-  }
-
-  get storages() {
-    return allocatable(this.inventory.permissions, usable(this.offer?.storages, 'images'));
-  }
-
-  get storage() {
-    return this.storages.find(each => each.storage === this.chosen.storage) ?? this.storages.find(each => each.shared) ?? this.storages.at(0);
-  }
-
-  private get proposal() {
-    return networkChoice(this.inventory.permissions, this.offer?.bridges ?? [], { bridge: this.chosen.bridge || DEFAULT_BRIDGE, vlan: '' });
-  }
-
-  get bridges() {
-    return this.proposal.bridges;
-  }
-
-  get bridge() {
-    return this.chosen.bridge ?? this.proposal.network.bridge;
-  }
-
-  get vlan() {
-    return this.chosen.vlan ?? this.proposal.network.vlan;
   }
 
   /** The preset of the OS type, with the user's changes. */

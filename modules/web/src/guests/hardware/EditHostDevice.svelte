@@ -1,12 +1,12 @@
 <script lang="ts">
   // Passes a PCI or USB device through, by a mapping or (root@pam only) by its address.
+  import { isRoot } from '../../api/session.svelte';
   import { live } from '../../api/live.svelte';
   import { ApiError } from '../../api/request';
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
   import ConfigDialog from '../settings/ConfigDialog.svelte';
   import { Draft } from '../settings/draft.svelte';
-  import { isRoot } from '../settings/editing';
   import Input from '../settings/Input.svelte';
   import { named, type Editor } from '../settings/kinds';
   import { pciOptions, usbOptions, type PciDevice, type UsbDevice } from './hostDevices';

@@ -1,7 +1,7 @@
 <script lang="ts">
+  import { isRoot } from '../../api/session.svelte';
   import { t } from '../../ui/words';
   import ConfigDialog from '../settings/ConfigDialog.svelte';
-  import { isRoot } from '../settings/editing';
   import type { Editor, Input } from '../settings/kinds';
 
   const editor: Editor = $props();

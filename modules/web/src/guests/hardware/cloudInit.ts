@@ -42,8 +42,8 @@ export const cloudInitKinds = (config: Config): Kind[] => [
   textKind('ciuser', () => t('image default'), CLOUD_INIT),
   password,
   { ...textKind('sshkeys', () => 'ssh-ed25519 AAAA… me@desk', CLOUD_INIT, () => ({ type: 'area', mono: true, hint: t('One key per line.') })), text: sshKeys },
-  textKind('searchdomain', () => t('use host settings'), NETWORK),
-  textKind('nameserver', () => t('use host settings'), NETWORK, () => ({ hint: t('Separate several addresses with spaces.') })),
+  textKind('searchdomain', () => t('as on the node'), NETWORK),
+  textKind('nameserver', () => t('as on the node'), NETWORK, () => ({ hint: t('Separate several addresses with spaces.') })),
   switchKind('ciupgrade', true, () => t('The guest upgrades its packages at its first boot.'), CLOUD_INIT),
   ...Object.keys(config)
     .filter(key => /^net\d+$/.test(key))

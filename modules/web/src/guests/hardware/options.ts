@@ -1,9 +1,9 @@
 // The rows of a VM's Options tab.
 import { isOn } from '../../api/edit';
-import { t } from '../../ui/words';
+import { t, yesNo } from '../../ui/words';
 import { hasAgent, labelOf, type Config } from '../hardware';
 import { nameFlaw } from '../names';
-import { listed, OPTIONS, otherKind, protection, startAtBoot, startOrder, switchKind, yesNo } from '../settings/common';
+import { listed, OPTIONS, otherKind, protection, startAtBoot, startOrder, switchKind } from '../settings/common';
 import { named, type Kind } from '../settings/kinds';
 import { partsAt, SMBIOS_TEXTS, valueAt } from '../settings/values';
 import { bootOrder } from './boot';

@@ -1,13 +1,11 @@
 // The kinds of settings that VMs and containers share.
 import { isOn } from '../../api/edit';
-import { t } from '../../ui/words';
+import { t, yesNo } from '../../ui/words';
 import { labelOf } from '../hardware';
 import type { Kind } from './kinds';
 import { partsAt } from './values';
 
 export const OPTIONS = ['VM.Config.Options'];
-
-export const yesNo = (on: boolean) => (on ? t('yes') : t('no'));
 
 /** Those of the texts that apply. */
 export const listed = (...texts: (string | false | undefined)[]) => texts.filter(Boolean).join(', ');

@@ -1,5 +1,5 @@
 // Opens the dialogs of a guest's settings.
-import { current, mayOn } from '../../api/session.svelte';
+import { isRoot, mayOn } from '../../api/session.svelte';
 import { confirm, open, openLazily } from '../../frame/dialogs.svelte';
 import type { Choice } from '../../ui/choice';
 import { t } from '../../ui/words';
@@ -9,8 +9,6 @@ import ConfigDialog from './ConfigDialog.svelte';
 import type { Kind, Subject } from './kinds';
 
 /** Only root@pam may give a guest access to its host. */
-export const isRoot = () => current()?.user === 'root@pam';
-
 export const mayChange = (guest: Guest, kind: Kind, value = '') => kind.privileges.some(privilege => mayOn(`/vms/${guest.vmid}`, privilege)) && (isRoot() || !kind.rootOnly?.(value));
 
 export function edit(kind: Kind, subject: Subject) {

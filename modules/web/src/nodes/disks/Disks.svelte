@@ -1,6 +1,6 @@
 <script lang="ts">
   import { live } from '../../api/live.svelte';
-  import { call, current, mayOn } from '../../api/session.svelte';
+  import { call, isRoot, mayOn } from '../../api/session.svelte';
   import { confirm, open } from '../../frame/dialogs.svelte';
   import type { Choice } from '../../ui/choice';
   import type { Column } from '../../ui/columns';
@@ -41,7 +41,7 @@
     const offered: [boolean, Choice][] = [
       [whole && mayOn('/', 'Sys.Audit'), { label: t('Show SMART values'), run: () => open(Smart, { node, disk: disk.devpath }) }],
       [whole && isUnused(disk) && mayOn('/', 'Sys.Modify'), { label: t('Initialize with GPT…'), run: () => initialise(disk) }],
-      [!disk.mounted && current()?.user === 'root@pam', { label: t('Wipe…'), danger: true, run: () => wipe(disk) }],
+      [!disk.mounted && isRoot(), { label: t('Wipe…'), danger: true, run: () => wipe(disk) }],
     ];
     return offered.flatMap(([allowed, choice]) => (allowed ? [choice] : []));
   }

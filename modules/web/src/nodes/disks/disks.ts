@@ -1,8 +1,7 @@
 // A node's local disks, and the kinds of storage that can be created on them.
 import { filled, type Values } from '../../api/edit';
-import { lookAgain } from '../../api/live.svelte';
 import { call, mayOn } from '../../api/session.svelte';
-import { ended } from '../../guests/operations';
+import { finishing } from '../../guests/operations';
 import { openForm, plain, type FormField } from '../../ui/forms';
 import { size } from '../../ui/units';
 import { t } from '../../ui/words';
@@ -42,10 +41,7 @@ export const isUnused = (disk: Disk) => !disk.used && !disk.mounted;
 export const diskLabel = (disk: Disk) => [disk.devpath, size(disk.size), disk.model, disk.serial].filter(Boolean).join(', ');
 
 /** Waits for the task that a request starts. */
-export async function finished(request: Promise<string>) {
-  await ended(await request);
-  lookAgain(/disks|resources|storage/);
-}
+export const finished = finishing(/disks|resources|storage/);
 
 const RAID_LEVELS = () => [
   { value: 'single', label: t('Single disk or stripe (no redundancy)') },

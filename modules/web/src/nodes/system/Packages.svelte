@@ -2,14 +2,14 @@
   // A node's available updates, installed versions and repositories. The rolling update installs them.
   import { flag } from '../../api/edit';
   import { live, lookAgain } from '../../api/live.svelte';
-  import { call, current, mayOn } from '../../api/session.svelte';
+  import { call, isRoot, mayOn } from '../../api/session.svelte';
   import { confirm } from '../../frame/dialogs.svelte';
   import { ended } from '../../guests/operations';
   import type { Choice } from '../../ui/choice';
   import type { Column } from '../../ui/columns';
   import Icon from '../../ui/Icon.svelte';
   import TableSection from '../../ui/TableSection.svelte';
-  import { t } from '../../ui/words';
+  import { t, yesNo } from '../../ui/words';
   import type { NodeProperties } from '../node';
 
   const { node, path }: NodeProperties = $props();
@@ -66,7 +66,7 @@
 
   const buttons: Choice[] = [
     { label: t('Refresh the package lists'), run: refresh },
-    ...(current()?.user === 'root@pam' ? [{ label: t('Install with a rolling update'), run: () => (location.hash = '#/update') }] : []),
+    ...(isRoot() ? [{ label: t('Install with a rolling update'), run: () => (location.hash = '#/update') }] : []),
   ];
   const name: Column<Package> = { id: 'package', label: t('Package'), text: each => each.Package };
   const installed: Column<Package> = { id: 'old', label: t('Installed version'), text: each => each.OldVersion ?? '' };
@@ -75,7 +75,7 @@
     { id: 'uris', label: 'URI', text: each => each.URIs.join(' ') },
     { id: 'suites', label: t('Suites'), text: each => each.Suites.join(' ') },
     { id: 'components', label: t('Components'), text: each => each.Components.join(' ') },
-    { id: 'enabled', label: t('Enabled'), text: each => (each.Enabled ? t('yes') : t('no')) },
+    { id: 'enabled', label: t('Enabled'), text: each => yesNo(each.Enabled) },
     { id: 'file', label: t('File'), optional: true, text: each => each.file },
   ];
   const actions = (each: Repository) => (modifies ? [{ label: each.Enabled ? t('Disable…') : t('Enable…'), run: () => toggle(each) }] : []);

@@ -4,6 +4,7 @@ import datacenter from './datacenter.json';
 import fencing from './fencing.json';
 import health from './health.json';
 import placement from './placement.json';
+import rules from './rules.json';
 import status from './status.json';
 import storage from './storage.json';
 import units from './units.json';
@@ -14,6 +15,7 @@ export default {
   ...fencing,
   ...health,
   ...placement,
+  ...rules,
   ...status,
   ...storage,
   ...units,
