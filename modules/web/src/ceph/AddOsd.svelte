@@ -30,7 +30,7 @@
   }
 </script>
 
-<Confirm title={t('Create an OSD')} text={t('The selected disks are formatted. Only unused disks are listed.')} action={t('Create')} {run} {close}>
+<Confirm title={t('Create an OSD on {node}', { node })} text={t('The selected disks are formatted. Only unused disks are listed.')} action={t('Create')} {run} {close}>
   <Field name="node" label={t('Node')} bind:value={node} options={plain(nodes)} />
   <Awaited of={disks} rows={1} />
   {#if disks.data}

@@ -21,8 +21,8 @@ const HARMLESS: [call: RegExp, label?: string][] = [
   [/^PUT .*\/content\//, 'Protected'],
 ];
 
-/** A guest, a node, several guests, or what a cluster has only one of. */
-const OBJECT = /\(\d+\)|\bnode\d|\b\d+ guests|^(?:Arm|Disarm) HA$|the rolling update$/;
+/** A guest, a node, several guests, a realm or option by its name, or what a cluster has only one of. */
+const OBJECT = /\(\d+\)|\bnode\d|\b\d+ guests|^(?:Arm|Disarm) HA$|the rolling update$|the (?:realm|option) \w+$/;
 
 function flawsOf({ action, subject, sent, dialog }: Outcome): string[] {
   const flaws = sent.filter(call => !HARMLESS.some(([pattern, label = '']) => pattern.test(call) && action.endsWith(label))).map(call => `sends ${call} unconfirmed`);

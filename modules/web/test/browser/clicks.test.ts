@@ -27,7 +27,7 @@ const USUAL: Record<string, Step[]> = {
   'move a guest while it runs': ['erp-app', 'Migrate', 'Migrate'],
   'move a disk to another storage': ['web-01', 'Hardware', 'Actions: Disk scsi0', 'Move storage', ['Target storage', 'local'], 'Move disk'],
   'put a guest under HA': ['gitlab', 'More', 'Add to HA', /^HA$/],
-  'keep guests on certain nodes': ['High availability', 'Add a rule', ['Name', 'site-b'], 'web-01', ['Rule type', 'best'], 'node1', 'Add'],
+  'keep guests on certain nodes': ['High availability', 'Rules', 'Add a rule', ['Name', 'site-b'], 'web-01', 'node1', 'Add'],
   'take a snapshot': ['db-primary', 'Take snapshot', 'Take snapshot'],
   'back a guest up now': ['mail', 'More', 'Back up…', 'Back up'],
   'see why a guest is where it is': ['db-primary', /a running guest is not migrated without a reason/],
@@ -89,10 +89,14 @@ const counted = new Map<string, number>();
 async function follow(page: Page, steps: Step[]): Promise<number> {
   const front = page.locator('dialog[open], body:not(:has(dialog[open]))');
   let clicks = 0;
-  for (const step of steps) {
+  for (const [index, step] of steps.entries()) {
     if (step instanceof RegExp) {
-      await front.getByText(step).first().waitFor();
+      await front.getByText(step).filter({ visible: true }).first().waitFor();
     } else if (typeof step === 'string') {
+      // A dialog's button is often named like the one that opens it, which is there until the dialog's code has loaded.
+      if (index > 0 && String(steps[index - 1]).startsWith(step)) {
+        await page.getByRole('dialog').waitFor();
+      }
       const [first, ...others] = (['button', 'link', 'menuitem', 'checkbox'] as const).map(role => front.getByRole(role, { name: new RegExp(`(^|\\d )${step.replace(/[.…]/g, '\\$&')}`) }));
       await others.reduce((any, other) => any.or(other), first).first().click();
       await page.waitForFunction(() => !document.querySelector('[aria-busy=true]'));
