@@ -44,7 +44,7 @@ test('tasks at work come first, and an open console is none', () => {
   const at = day.getTime() / 1000;
   const tasks = [{ type: 'vncproxy' }, { type: 'vzstart', endtime: at, status: 'no disk\nmore' }, { type: 'qmstop', endtime: at - 3600, status: 'timeout' }, { type: 'vzdump' }] as Task[];
   assert.deepEqual(newest(tasks).map(task => task.type), ['vzdump', 'vncproxy', 'vzstart', 'qmstop']);
-  assert.deepEqual(tally(tasks, day), { running: 1, failed: 1 });
+  assert.deepEqual(tally(tasks, day), { running: 1, consoles: 1, failed: 1 });
   assert.equal(result(tasks[1]), 'no disk');
   assert.deepEqual([title({ type: 'vzstart', id: '101' }, 'dns'), title({ type: 'vzdump', id: '' }), title({ type: 'constructor', id: '1' })], ['Start dns (101)', 'Backup job', 'constructor: 1']);
   assert.equal(moment(at, day), '00:05:09');

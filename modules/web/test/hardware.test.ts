@@ -1,7 +1,7 @@
 // A VM's settings as they are read, edited and created.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { creation, type Wish } from '../src/guests/create/parameters';
+import { cloudInit, creation, type Wish } from '../src/guests/create/parameters';
 import { bytesOf, free, hasCloudInit } from '../src/guests/hardware';
 import { bootOrder } from '../src/guests/hardware/boot';
 import { usbOptions } from '../src/guests/hardware/hostDevices';
@@ -31,7 +31,9 @@ test('an edit changes only what was typed, and keeps the parts that have no fiel
   assert.deepEqual(composed(config, { 'net0.model': 'virtio', 'net0.tag': '', 'cpu.cputype': 'max', cores: ' 2' }), { net0: `virtio=${MAC},bridge=vmbr0,firewall=1`, cpu: 'max,flags=+aes;-pcid' });
   assert.deepEqual(composed(config, { 'scsi0.ssd': '1', 'agent.enabled': '', 'startup.up': '30' }), { scsi0: 's:1/d.raw,aio=native,size=8G,ssd=1', agent: '', startup: 'up=30' });
   assert.deepEqual(composed({ net0: `model=e1000,macaddr=${MAC}` }, { 'net0.bridge': 'b' }), { net0: `e1000=${MAC},bridge=b` });
-  assert.throws(() => composed(config, { 'net0.rate': '1,5' }), { fields: { 'net0.rate': 'A comma is not allowed here.' } });
+  assert.throws(() => composed(config, { 'net0.rate': '1,5' }), { fields: { 'net0.rate': 'A comma or an equals sign is not allowed here.' } });
+  assert.throws(() => composed(config, { 'net0.macaddr': 'tag=5' }), { fields: { 'net0.macaddr': 'A comma or an equals sign is not allowed here.' } });
+  assert.throws(() => cloudInit({ user: '', sshKeys: '', ip: 'dhcp,ip6=auto', gateway: '' }), { fields: { ipconfig0: 'A comma or an equals sign is not allowed here.' } });
 });
 
 test('SMBIOS texts and SSH keys are encoded for the API only', () => {

@@ -101,7 +101,7 @@
       if (!shown) {
         tell({ title: t('Create VM'), text: (error as Error).message });
       }
-      expanded ||= error instanceof ApiError && Object.keys(error.fields).some(field => ['cores', 'memory', 'cpu', 'disk', 'storage', 'net0'].includes(field));
+      expanded ||= error instanceof ApiError && Object.keys(error.fields).some(field => ['cores', 'memory', 'cpu', 'disk', 'storage', 'net0', 'bridge', 'tag'].includes(field));
       await tick();
       throw error;
     }

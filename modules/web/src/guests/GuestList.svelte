@@ -15,7 +15,7 @@
   import { every } from './actions';
   import { columnsOf, runs } from './columns';
   import { Details } from './details.svelte';
-  import { find, guestsIn, haState, haWord, isUnknown, sign, tagsOf, type Guest, type Resource } from './guests';
+  import { find, guestsIn, haState, haWord, isUnknown, lockName, sign, tagsOf, type Guest, type Resource } from './guests';
   import Selection from './Selection.svelte';
 
   const { resources, query }: { resources: Answer<Resource[]>; query: URLSearchParams } = $props();
@@ -42,7 +42,7 @@
   {@const { shape, tone, word } = sign(guest)}
   <Icon {shape} {tone} {word} />
   <a class="name" href="#/guest/{guest.vmid}">{guest.name}</a>
-  {#if guest.lock}<span class="badge is-warn">{t('locked: {why}', { why: guest.lock })}</span>{/if}
+  {#if guest.lock}<span class="badge is-warn">{t('locked: {why}', { why: lockName(guest.lock) })}</span>{/if}
 {/snippet}
 {#snippet ha(guest: Guest)}{#if guest.hastate}<span class="badge {haWord(guest)?.tone}">{haState(guest)}</span>{/if}{/snippet}
 {#snippet tags(guest: Guest)}{#if guest.tags}<span class="badges">{#each tagsOf(guest) as tag, index (index)}<Tag name={tag} />{/each}</span>{/if}{/snippet}

@@ -22,6 +22,11 @@
   const why = live<Reasons>(() => (explained ? `/cluster/ha/quorate/why/${sidOf(guest)}` : ''), 5);
   const forecast = live<Forecast[]>(() => (foreseen ? `/cluster/ha/quorate/forecast?lose=${guest.node}` : ''), 30);
 
+  /** A guest has no HA state until the manager's next round. */
+  const unseen = $derived(!guest.hastate && !guest.template && mayOn('/', 'Sys.Audit'));
+  const configured = live<{ sid: string; state?: string }[]>(() => (unseen ? '/cluster/ha/resources' : ''), 5);
+  const added = $derived(unseen && configured.data?.some(each => each.sid === sidOf(guest) && each.state !== 'ignored'));
+
   const failure = $derived(forecast.error ? undefined : forecast.data?.[0]);
   const restart = $derived(failure?.restarts.find(each => each.sid === sidOf(guest)));
   const obstacle = $derived(why.data?.['no-failover'] ?? failure?.stranded.find(each => each.sid === sidOf(guest))?.why);
@@ -34,7 +39,7 @@
   const lost = (text: string) => /^recovered from (\S+) to /.exec(text)?.[1];
 </script>
 
-{#snippet end()}{#if action}<button class="link" onclick={action.run}>{action.label}</button>{/if}{/snippet}
+{#snippet end()}{#if action && !added}<button class="link" onclick={action.run}>{action.label}</button>{/if}{/snippet}
 
 {#snippet part(word: string, sentences: string[])}
   {#if sentences.length > 0}<div><dt>{word}</dt><dd>{#each sentences as text, index (index)}<p>{told(text)}</p>{/each}</dd></div>{/if}
@@ -75,9 +80,9 @@
       {/if}
     {:else}
       <div><dt>{t('Node')}</dt><dd>{guest.node}</dd></div>
-      {#if !guest.template}<div><dt>{t('High availability')}</dt><dd>{haState(guest) || t('not managed: the guest does not fail over')}</dd></div>{/if}
+      {#if !guest.template && (!unseen || configured.data)}<div><dt>{t('High availability')}</dt><dd>{haState(guest) || (added ? t('added; waiting for the HA manager') : t('not managed: the guest does not fail over'))}</dd></div>{/if}
     {/if}
     {#if guest.pool}<div><dt>{t('Pool')}</dt><dd>{guest.pool}</dd></div>{/if}
   </dl>
-  {#if explained}<Awaited of={why} />{/if}
+  {#if explained}<Awaited of={why} />{:else if unseen}<Awaited of={configured} rows={1} />{/if}
 </Section>

@@ -5,7 +5,7 @@ import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import type { Choice } from '../ui/choice';
 import { t } from '../ui/words';
-import { isUnknown, label, pathOf, sidOf, type Guest } from './guests';
+import { isUnknown, label, lockName, pathOf, sidOf, type Guest } from './guests';
 import { begin, mayUse } from './operations';
 import { power } from './power';
 
@@ -56,7 +56,7 @@ const unlock = (guest: Guest) =>
     text:
       guest.lock === 'suspended'
         ? t('The saved memory of the hibernated guest is discarded. Its next start is a cold boot.')
-        : t('The lock "{lock}" is removed. If the operation that holds it is still running, another operation can then damage the guest’s disks.', { lock: guest.lock ?? '' }),
+        : t('The lock "{lock}" is removed. If the operation that holds it is still running, another operation can then damage the guest’s disks.', { lock: lockName(guest.lock ?? '') }),
     action: t('Unlock'),
     run: () => begin(guest, call('PUT', `${pathOf(guest)}/config`, { delete: 'lock', skiplock: '1' })),
   });

@@ -150,6 +150,24 @@ export function haWord(guest: Guest): { text: string; tone: string } | null {
 /** Empty if HA does not manage the guest. */
 export const haState = ({ hastate }: Guest) => (hastate ? (HA_WORDS[hastate]?.() ?? (hastate === 'started' || hastate === 'stopped' ? t('managed') : hastate === 'unknown' ? t('unknown') : hastate)) : '');
 
+const LOCKS: Record<string, () => string> = {
+  backup: () => t('backup'),
+  clone: () => t('clone'),
+  create: () => t('creation'),
+  destroyed: () => t('removal'),
+  disk: () => t('disk change'),
+  migrate: () => t('migration'),
+  mounted: () => t('mounted'),
+  rollback: () => t('rollback'),
+  snapshot: () => t('snapshot'),
+  'snapshot-delete': () => t('snapshot removal'),
+  suspended: () => t('hibernated'),
+  suspending: () => t('hibernation'),
+};
+
+/** What holds a guest's lock, in words. */
+export const lockName = (lock: string) => LOCKS[lock]?.() ?? lock;
+
 export const tagsOf = (guest: Guest) => (guest.tags ?? '').split(/[;, ]+/).filter(Boolean);
 
 /** Every search word must match some field. */

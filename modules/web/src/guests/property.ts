@@ -1,4 +1,6 @@
 // Property strings: "virtio=BC:24:11:2E:C5:01,bridge=vmbr0,tag=20".
+import { ApiError } from '../api/request';
+import { t } from '../ui/words';
 
 export type Parts = Map<string, string>;
 
@@ -15,13 +17,25 @@ export function partsOf(text: string, first: string): Parts {
   );
 }
 
-/** Parts without a value are left out. */
-export function written(parts: Parts, first: string): string {
+/**
+ * Parts without a value are left out.
+ * @param fields the name of the field of each part that a user has typed
+ * @throws ApiError for those fields whose text would be read as further parts
+ */
+export function written(parts: Parts, first: string, fields: Record<string, string> = {}): string {
+  const broken = Object.keys(fields).filter(name => /[,=]/.test(parts.get(name) ?? ''));
+  if (broken.length) {
+    const why = t('A comma or an equals sign is not allowed here.');
+    throw new ApiError(0, why, Object.fromEntries(broken.map(name => [fields[name], why])));
+  }
   return [...parts]
     .filter(([, value]) => value !== '')
     .map(([name, value]) => (name === first ? value : `${name}=${value}`))
     .join(',');
 }
+
+/** For `written`: these parts have fields that are named as "net0.bridge". */
+export const fieldsOf = (key: string, names: string[]) => Object.fromEntries(names.map(name => [name, `${key}.${name}`]));
 
 /** The drives, empty and with their other options. One that has been removed or has become a disk meanwhile is left alone. */
 export function withoutCds(config: Record<string, unknown>, drives: string[]): Record<string, string> {

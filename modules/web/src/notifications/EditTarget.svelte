@@ -36,14 +36,14 @@
   const mails = $derived(text.type === 'smtp' || text.type === 'sendmail');
   const users = live<{ userid: string; email?: string }[]>(() => (mails ? '/access/users' : ''), 60);
   const addressees = $derived((users.data ?? []).map(({ userid, email }) => ({ value: userid, label: `${userid} (${email || t('no address')})` })));
-  const named = (rows: NamedValue[]) => repeated(rows.filter(row => row.name.trim() || row.value).map(namedText));
+  const named = (rows: NamedValue[], field: string) => repeated(rows.filter(row => row.name.trim() || row.value).map(row => namedText(row, field)));
 
   const values = (): Values => ({
     ...Object.fromEntries(['name', 'comment', ...TEXTS[text.type]].map(key => [key, text[key].trim()])),
     disable: flag(!enabled),
     ...(mails ? { mailto: repeated(items(mailto)), 'mailto-user': repeated(recipients) } : {}),
     ...(text.type === 'smtp' ? { password: text.password } : {}),
-    ...(text.type === 'webhook' ? { body: toBase64(body), header: named(headers), secret: named(secrets) } : {}),
+    ...(text.type === 'webhook' ? { body: toBase64(body), header: named(headers, 'header'), secret: named(secrets, 'secret') } : {}),
   });
   const before = values();
 

@@ -1,5 +1,5 @@
 // The texts in which the API keeps a webhook's headers and a matcher's rules.
-import { partsOf } from '../guests/property';
+import { partsOf, written } from '../guests/property';
 
 export const toBase64 = (text: string) => btoa(Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join(''));
 
@@ -25,7 +25,8 @@ export function namedValue(text: string): NamedValue {
   return { name: parts.get('name') ?? '', value: fromBase64(parts.get('value') ?? ''), stored: !parts.has('value') };
 }
 
-export const namedText = ({ name, value, stored }: NamedValue) => `name=${name.trim()}${stored && !value ? '' : `,value=${toBase64(value)}`}`;
+/** @param field shows the error of a wrong name */
+export const namedText = ({ name, value, stored }: NamedValue, field = 'name') => `${written(new Map([['name', name.trim()]]), '', { name: field }) || 'name='}${stored && !value ? '' : `,value=${toBase64(value)}`}`;
 
 export interface FieldRule {
   how: string;

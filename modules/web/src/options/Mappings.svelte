@@ -6,7 +6,7 @@
   import { confirm } from '../frame/dialogs.svelte';
   import { attempt } from '../frame/messages.svelte';
   import { nodesIn, type NodeRow, type Resource } from '../guests/guests';
-  import { partsOf } from '../guests/property';
+  import { partsOf, written } from '../guests/property';
   import type { Choice } from '../ui/choice';
   import type { Column } from '../ui/columns';
   import { asValues, openForm, repeated, type FormField } from '../ui/forms';
@@ -47,7 +47,8 @@
     function parameters(values: Values): Values {
       const entries = nodes.map(({ node }, index) => {
         const value = values[`node ${node}`];
-        return value === shown[index] ? firsts[index] : value && `node=${node},${kind === 'dir' ? 'path=' : ''}${value}`;
+        const place = () => (kind === 'dir' ? written(new Map([['path', value]]), '', { path: `node ${node}` }) : value);
+        return value === shown[index] ? firsts[index] : value && `node=${node},${place()}`;
       });
       const map = [...entries.filter(Boolean), ...(stored?.map ?? []).filter(entry => !firsts.includes(entry))];
       if (!map.length) {

@@ -106,7 +106,7 @@ export function changes(options: Options, before: Values, values: Values): Value
   const now: Options = { ...options };
   const keys = Object.keys(values).filter(name => values[name] !== before[name]).map(name => {
     const [key, part] = name.split('.');
-    now[key] = part ? Object.fromEntries(parts(now, key).set(part, values[name])) : values[name];
+    now[key] = part ? written(parts(now, key).set(part, values[name]), '', { [part]: name }) : values[name];
     return key;
   });
   const texts = (of: Options) => Object.fromEntries(keys.map(key => [key, textOf(of, key)]));

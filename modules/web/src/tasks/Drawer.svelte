@@ -29,7 +29,7 @@
   /** The guest or node whose page is open. */
   const subject = $derived(['guest', 'node'].includes(place().page) ? place().id : '');
   const own = $derived((tasks.data ?? []).filter(task => !narrowed || !subject || (place().page === 'guest' ? task.id : task.node) === subject));
-  const { running, failed } = $derived(tally(own.filter(task => task.endtime || isReachable(task)), new Date(nodesTime(tasks.at))));
+  const { running, consoles, failed } = $derived(tally(own.filter(task => task.endtime || isReachable(task)), new Date(nodesTime(tasks.at))));
 
   function choose(log: boolean) {
     showsLog = log;
@@ -44,7 +44,8 @@
     {#if subject && !showsLog && !folded.value}<label class="check dim not-phone"><input type="checkbox" bind:checked={narrowed} />{t('Only {name}', { name: subject })}</label>{/if}
     <span class="counts dim cut">
       {#if tasks.data && !tasks.stale}
-        <span class:not-phone={failed > 0}>{n(running, '{n} task running', '{n} tasks running')}</span>
+        {#if running || !consoles}<span class:not-phone={failed > 0}>{n(running, '{n} task running', '{n} tasks running')}</span>{/if}
+        {#if consoles}<span class:not-phone={failed + running > 0}>{n(consoles, '{n} console open', '{n} consoles open')}</span>{/if}
         {#if failed}<a class="bad" href="#/tasks?status=failed">{n(failed, '{n} task failed today', '{n} tasks failed today')}</a>{/if}
       {/if}
     </span>
@@ -71,6 +72,7 @@
   .tab { flex: none; min-block-size: var(--control); color: var(--text-2); }
   .tab[aria-pressed="true"] { color: var(--text); font-weight: 600; }
   .counts { display: flex; gap: var(--s-4); margin-inline-start: auto; }
+  .counts > * { min-inline-size: 0; }
   .is-bare { flex: none; }
   .is-folded :global(.icon) { rotate: 180deg; }
   /* room for three is reserved, so that the layout does not shift */
@@ -79,5 +81,6 @@
 
   @media (max-width: 719px) {
     header { gap: var(--s-3); padding-inline: var(--s-4) 0; font-size: var(--t-s); }
+    .counts { white-space: normal; line-height: 1.1; text-align: end; }
   }
 </style>

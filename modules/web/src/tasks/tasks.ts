@@ -68,8 +68,9 @@ const WORKING_MAX = 4;
 /** For the drawer: the tasks at work, then the latest others. @param tasks newest first */
 export const newest = (tasks: Task[]) => [...tasks.filter(isWorking).slice(0, WORKING_MAX), ...tasks.filter(task => !isWorking(task)).slice(0, LATEST)];
 
-/** How many tasks are at work, and how many failed on the given day. */
+/** How many tasks are at work, how many consoles are open, and how many tasks failed on the given day. */
 export const tally = (tasks: Task[], day: Date) => ({
   running: tasks.filter(isWorking).length,
+  consoles: tasks.filter(task => !task.endtime && isSession(task)).length,
   failed: tasks.filter(task => outcome(task).tone === 'bad' && new Date((task.endtime ?? 0) * 1000).toDateString() === day.toDateString()).length,
 });

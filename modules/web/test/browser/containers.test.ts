@@ -28,7 +28,10 @@ scenario('Create CT downloads a template, checks its fields and warns of what wo
   await fill({ IPv4: 'static', Memory: '1 GiB', 'Root disk': '512 MiB' });
   await press('Create and start');
   await dialog.getByText('Enter an address with its prefix length.').waitFor();
-  await fill({ 'IPv4 address': '10.0.0.9/24', 'IPv4 gateway': '10.0.0.1' });
+  await fill({ 'IPv4 address': '10.0.0.9/24', 'IPv4 gateway': '10.0.0.1,tag=5' });
+  await press('Create and start');
+  await dialog.locator('.field', { hasText: 'IPv4 gateway' }).getByText('A comma or an equals sign is not allowed here.').waitFor();
+  await fill({ 'IPv4 gateway': '10.0.0.1' });
   await press('Create and start');
   await dialog.getByText('The passwords do not match.').waitFor();
   await fill({ 'Confirm password': 'hunter2' });
@@ -41,6 +44,24 @@ scenario('Create CT downloads a template, checks its fields and warns of what wo
   ]);
   await page.getByRole('heading', { name: /^cache/ }).waitFor();
 }, { cluster: withContainers() });
+
+scenario('root adds a template mirror without leaving Create CT', '#/guests', async ({ page, press, sent }) => {
+  await page.getByRole('button', { name: 'Create CT' }).click();
+  await press('Download a template…');
+  await press('Add a mirror…');
+  const mirror = page.getByRole('dialog', { name: 'Add a template mirror' });
+  await mirror.getByLabel('Name').fill('site');
+  await mirror.getByLabel('URL').fill('https://mirror.example.com/');
+  await mirror.getByRole('button', { name: 'Add', exact: true }).click();
+  await mirror.getByText('This field is required.').waitFor();
+  await mirror.getByLabel('Public OpenPGP key').fill('KEY');
+  const updated = page.waitForResponse(/aplinfo\/update/);
+  await mirror.getByLabel('URL').press('Enter');
+  await updated;
+  await mirror.waitFor({ state: 'detached' });
+  assert.deepEqual(sent(), [['POST /cluster/template-mirrors', { id: 'site', url: 'https://mirror.example.com/', 'verify-signature': '1', keyring: 'KEY' }], ['POST /nodes/node1/aplinfo/update', {}]]);
+  await page.getByRole('dialog', { name: 'Create CT' }).waitFor();
+}, { cluster: withContainers(), user: 'root@pam' });
 
 scenario('a volume is added, resized, moved, detached, attached and destroyed', '#/guest/151/resources', async ({ main, dialog, click, choose, fill, press, submit }) => {
   await click('Edit: Memory');
@@ -132,3 +153,12 @@ scenario('an auditor can change nothing in a container', '#/guest/150/resources'
   }
   assert.equal(await page.getByRole('button', { name: 'Create CT' }).count(), 0);
 }, { cluster: withContainers(), user: 'reader@pve' });
+
+scenario('a guest that the HA manager has not seen yet is not called unmanaged', '#/guests', async ({ page, main, go, cluster }) => {
+  cluster.guests.forEach(guest => delete guest.hastate);
+  await page.route('**/cluster/ha/resources', route => route.fulfill({ json: { data: [{ sid: 'ct:150', state: 'started' }] } }));
+  await go('#/guest/150');
+  await main.getByText('added; waiting for the HA manager').waitFor();
+  await go('#/guest/151');
+  await main.getByText('not managed: the guest does not fail over').waitFor();
+}, { cluster: withContainers() });

@@ -69,5 +69,6 @@ export const storageAnswers: Answers = {
     { template: 'debian-13-standard_13.1-2_amd64.tar.zst', section: 'system', headline: 'Debian 13' },
   ],
   'POST /nodes/\\w+/aplinfo': (cluster, _, { storage, template }) => cluster.start('download', storage, () => cluster.volumes.push({ volid: `${storage}:vztmpl/${template}`, content: 'vztmpl', format: 'txz', size: GIB / 8, ctime: now() })),
+  'POST /cluster/template-mirrors': () => null,
   'POST /nodes/\\w+/aplinfo/update': cluster => cluster.start('aplupdate', ''),
 };

@@ -30,7 +30,7 @@ export type RealmForm = ReturnType<typeof formOf>;
 export function valuesOf(type: string, form: RealmForm, stored: Settings): Values {
   const texts = (names: string[]) => Object.fromEntries(names.map(name => [name, form.texts[name]]));
   const flags = (names: object) => Object.fromEntries(Object.keys(names).map(name => [name, flag(form.flags[name])]));
-  const merged = (name: string, parts: Values) => written(new Map([...partsOf(String(stored[name] ?? ''), 'scope'), ...Object.entries(parts)]), '');
+  const merged = (name: string, parts: Values, fields?: Values) => written(new Map([...partsOf(String(stored[name] ?? ''), 'scope'), ...Object.entries(parts)]), '', fields);
   const common = { comment: form.texts.comment, default: form.flags.default ? '1' : '' };
   if (type === 'openid') {
     return { ...common, ...texts(PROVIDER), ...flags(PROVIDER_FLAGS) };
@@ -44,7 +44,7 @@ export function valuesOf(type: string, form: RealmForm, stored: Settings): Value
     tfa,
     ...texts([...DIRECTORY, 'mode', ...(type === 'ad' ? ['domain'] : [])]),
     ...flags(DIRECTORY_FLAGS),
-    sync_attributes: merged('sync_attributes', form.attributes),
+    sync_attributes: merged('sync_attributes', form.attributes, { email: 'sync_attributes', firstname: 'firstname', lastname: 'lastname', comment: 'description' }),
     'sync-defaults-options': merged('sync-defaults-options', syncValues(form.sync)),
   };
 }

@@ -1,13 +1,14 @@
 <script lang="ts">
   // Downloads a template from the mirrors without leaving the Create CT dialog.
   import { live, lookAgain } from '../../api/live.svelte';
-  import { call, mayOn } from '../../api/session.svelte';
+  import { call, isRoot, mayOn } from '../../api/session.svelte';
   import { ended } from '../../guests/operations';
   import { usable, withRoom } from '../../guests/storages';
   import Awaited from '../../ui/Awaited.svelte';
   import Field from '../../ui/Field.svelte';
   import Icon from '../../ui/Icon.svelte';
   import { t, told } from '../../ui/words';
+  import AddMirror from './AddMirror.svelte';
   import type { Plan } from './plan.svelte';
 
   const { plan, downloaded }: { plan: Plan; downloaded: (volid: string) => Promise<void> } = $props();
@@ -24,6 +25,7 @@
 
   let busy = $state(false);
   let error = $state('');
+  let adding = $state(false);
 
   async function perform(work: () => Promise<void>) {
     if (!busy) {
@@ -45,7 +47,7 @@
 <div class="download">
   <Awaited of={offered} rows={1} />
   {#if offered.data?.length === 0}
-    <p>{t('No mirror offers templates. root@pam can add a mirror with pveam mirror add. You can also upload a template, or download it from a URL, on a storage’s page.')}</p>
+    <p>{t('No mirror offers templates. Only root@pam can add a mirror. You can also upload a template, or download it from a URL, on a storage’s page.')}</p>
   {:else if offered.data && !storage}
     <p>{t('{node} has no active storage for container templates that you may use.', { node })}</p>
   {:else if offered.data}
@@ -54,10 +56,12 @@
   {/if}
   <p class="buttons">
     {#if template && storage}<button type="button" class="button" onclick={() => download(storage, template)}>{t('Download')}</button>{/if}
+    {#if isRoot()}<button type="button" class={offered.data?.length === 0 ? 'button' : 'link'} onclick={() => (adding = true)}>{t('Add a mirror…')}</button>{/if}
     {#if mayOn(`/nodes/${node}`, 'Sys.Modify')}<button type="button" class="link" onclick={update}>{t('Update the list')}</button>{/if}
     <span role="status">{#if busy}<Icon shape="busy" word={t('loading')} />{:else if error}<Icon shape="warn" tone="bad" /> {error}{/if}</span>
   </p>
 </div>
+{#if adding}<AddMirror added={update} close={() => (adding = false)} />{/if}
 
 <style>
   .download { display: grid; gap: var(--s-3); padding-inline-start: var(--s-3); border-inline-start: 2px solid var(--line); }

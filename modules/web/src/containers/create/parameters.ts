@@ -3,7 +3,7 @@ import { filled, flag, type Values } from '../../api/edit';
 import { ApiError } from '../../api/request';
 import { may } from '../../api/session.svelte';
 import { nameFlaw } from '../../guests/names';
-import { written } from '../../guests/property';
+import { fieldsOf, written } from '../../guests/property';
 import { bytesIn } from '../../ui/SizeField.svelte';
 import { MIB } from '../../ui/sizes';
 import { t } from '../../ui/words';
@@ -28,7 +28,7 @@ function network({ form, bridge, vlan }: Plan): Values {
   }
   requireAddresses('net0', ip, ip6);
   const parts = Object.entries({ name: 'eth0', bridge, tag: vlan, ip, gw, ip6, gw6 });
-  return { hostname, net0: written(new Map(parts.map(([name, value]) => [name, value.trim()])), '') };
+  return { hostname, net0: written(new Map(parts.map(([name, value]) => [name, value.trim()])), '', { ...fieldsOf('net0', ['ip', 'gw', 'ip6', 'gw6']), bridge: 'bridge', tag: 'tag' }) };
 }
 
 /** Options that the user may not set are left to the API's defaults. @throws ApiError if a field is wrong */

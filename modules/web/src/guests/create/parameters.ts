@@ -1,6 +1,7 @@
 // The API parameters of a new VM.
 import { filled, type Values } from '../../api/edit';
 import { hasFormats } from '../hardware/formats';
+import { written } from '../property';
 import type { Storage } from '../storages';
 
 export interface Login {
@@ -41,7 +42,7 @@ export const cloudInit = ({ user, sshKeys, ip, gateway }: Login): Values =>
   filled({
     ciuser: user.trim(),
     sshkeys: encodeURIComponent(sshKeys.trim()),
-    ipconfig0: ip.trim() && [`ip=${ip.trim()}`, gateway.trim() && `gw=${gateway.trim()}`].filter(Boolean).join(','),
+    ipconfig0: ip.trim() && written(new Map([['ip', ip.trim()], ['gw', gateway.trim()]]), '', { ip: 'ipconfig0', gw: 'gw' }),
   });
 
 export function creation(wish: Wish): Values {
@@ -63,7 +64,7 @@ export function creation(wish: Wish): Values {
     tpmstate0: wish.tpm ? `${storage}:1,version=v2.0` : '',
     scsihw: 'virtio-scsi-single',
     [disk]: `${storage}:${content}${format},discard=on`,
-    net0: wish.bridge && `${emulated ? 'e1000e' : 'virtio'},bridge=${wish.bridge}${wish.vlan ? `,tag=${wish.vlan}` : ''}`,
+    net0: wish.bridge && written(new Map([['model', emulated ? 'e1000e' : 'virtio'], ['bridge', wish.bridge], ['tag', wish.vlan]]), 'model', { bridge: 'bridge', tag: 'tag' }),
     ide2: wish.iso ? `${wish.iso},media=cdrom` : '',
     ide0: wish.drivers ? `${wish.drivers},media=cdrom` : '',
     // The kernels of some cloud images have no IDE or SATA driver.

@@ -10,7 +10,7 @@
   import Section from '../../ui/Section.svelte';
   import { t } from '../../ui/words';
   import { refresh } from '../change/change';
-  import { label, pathOf, type Guest } from '../guests';
+  import { label, lockName, pathOf, type Guest } from '../guests';
   import type { Config } from '../hardware';
   import { edit, mayChange } from './editing';
   import { configsIn, rowsOf, type Kind, type PendingRow, type Row } from './kinds';
@@ -46,7 +46,7 @@
 <Section {title} end={heading}>
   <Awaited of={answer} rows={8} />
   {#if configs}
-    {#if config.lock}<p class="note"><Icon shape="warn" tone="warn" /> {t('The guest is locked ({lock}), so its settings cannot be changed now.', { lock: config.lock })}</p>{/if}
+    {#if config.lock}<p class="note"><Icon shape="warn" tone="warn" /> {t('The guest is locked ({lock}), so its settings cannot be changed now.', { lock: lockName(String(config.lock)) })}</p>{/if}
     {@render children?.(config)}
     <dl class="props settings">
       {#each rows as row (row.key)}

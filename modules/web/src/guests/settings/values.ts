@@ -1,8 +1,6 @@
 // Options as forms see them: property strings in their parts, without their encodings.
-import { ApiError } from '../../api/request';
-import { t } from '../../ui/words';
 import { cardOf, type Config } from '../hardware';
-import { partsOf, written, type Parts } from '../property';
+import { fieldsOf, partsOf, written, type Parts } from '../property';
 
 /** What a user typed, by "option" or "option.part". */
 export type Typed = Record<string, string>;
@@ -68,23 +66,23 @@ export function valueAt(config: Config, at: string): string {
   return key === 'sshkeys' ? decodedBy(decodeURIComponent, String(config[key] ?? '')) : String(config[key] ?? '');
 }
 
-function textOf(key: string, given: Parts): string {
+/** @param typed the parts that were changed */
+function textOf(key: string, given: Parts, typed: string[]): string {
   const parts = new Map([...given].filter(([, value]) => value !== ''));
   if (key === 'smbios1') {
     const texts = SMBIOS_TEXTS.filter(name => parts.has(name));
     texts.forEach(name => parts.set(name, toBase64(parts.get(name) ?? '')));
     parts.set('base64', texts.length ? '1' : '');
   }
-  const [broken] = [...parts].find(([, value]) => value.includes(',')) ?? [];
-  if (broken) {
-    throw new ApiError(0, t('A comma is not allowed here.'), { [`${key}.${broken}`]: t('A comma is not allowed here.') });
-  }
+  const fields = fieldsOf(key, typed.filter(name => key !== 'smbios1' || !SMBIOS_TEXTS.includes(name)));
   if (isVmCard(key, parts)) {
-    const card = [parts.get('model') ?? 'virtio', parts.get('macaddr')].filter(Boolean).join('=');
-    return [card, written(new Map([...parts].filter(([name]) => name !== 'model' && name !== 'macaddr')), '')].filter(Boolean).join(',');
+    const model = parts.get('model') ?? 'virtio';
+    const others = [...parts].filter(([name]) => name !== 'model' && name !== 'macaddr');
+    const address = parts.get('macaddr');
+    return written(new Map([address ? [model, address] : ['model', model], ...others]), 'model', { ...fields, [model]: `${key}.macaddr` });
   }
   const [, first, bare] = firstOf(key);
-  return written(new Map([[first, ''], ...parts]), bare ? first : '');
+  return written(new Map([[first, ''], ...parts]), bare ? first : '', fields);
 }
 
 /** The new values of the options in which something was changed; their other parts are kept. Empty = remove it. */
@@ -102,7 +100,7 @@ export function composed(config: Config, typed: Typed): Record<string, string> {
       wanted[key] = key === 'sshkeys' ? encodeURIComponent(value) : value;
     }
   }
-  edited.forEach((parts, key) => (wanted[key] = textOf(key, parts)));
+  edited.forEach((parts, key) => (wanted[key] = textOf(key, parts, changed.filter(([at]) => at.startsWith(`${key}.`)).map(([at]) => at.slice(key.length + 1)))));
   return wanted;
 }
 

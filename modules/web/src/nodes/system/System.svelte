@@ -64,7 +64,7 @@
       save: (values, before) => {
         const changes = edits(before, values);
         if (changes.wakeonlan) {
-          changes.wakeonlan = written(partsOf(config.data?.wakeonlan ?? '', 'mac').set('mac', changes.wakeonlan), 'mac');
+          changes.wakeonlan = written(partsOf(config.data?.wakeonlan ?? '', 'mac').set('mac', changes.wakeonlan), 'mac', { mac: 'wakeonlan' });
         }
         return saved(call('PUT', `${path}/config`, { ...changes, digest }));
       },
