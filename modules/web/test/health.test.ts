@@ -40,9 +40,15 @@ test('a finding links to the pages of its check and its subject', () => {
   assert.deepEqual(findings.map(one => linksOf(one).map(({ href }) => href).join()), ['#/ha,#/guest/107', '#/storage/local?node=a', '#/node/a', '#/health', '']);
 });
 
+test('a fence device is tested with its button, not with a command', () => {
+  assert.match(linksOf(warning('fence-devices/a:bmc', { remedy: "Run 'quorate fence test a'." }))[0].hint ?? '', /Fencing tab/);
+  assert.equal(linksOf(warning('fence-devices/a:bmc', { remedy: 'Check its cable.' }))[0].hint, undefined);
+});
+
 test('a guest is named where it is the subject, but not in a command', () => {
   const guests = [{ vmid: 100, name: 'web' }] as Guest[];
   assert.equal(named("without a, vm:100 cannot run (run 'ha-manager set vm:100')", guests), "without a, web (100) cannot run (run 'ha-manager set vm:100')");
+  assert.equal(named('The last backup of VM 100 failed', guests), 'The last backup of web (100) failed');
   assert.equal(named('ct:1000 is down', guests), 'ct:1000 is down');
 });
 

@@ -142,6 +142,8 @@ function forgetTicket() {
 
 export function signOut() {
   forgetTicket();
+  // The next user may have no permission for this page.
+  location.replace('#/');
   signOuts++;
   session = null;
   permissions = permissionsRequest = undefined;

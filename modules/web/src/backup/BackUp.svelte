@@ -34,7 +34,7 @@
     ([first = [], ...others]) => {
       storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
       storage = (storages.find(each => each.shared) ?? storages[0])?.storage ?? '';
-      trouble = storage ? '' : t('No active storage accepts your backups. A storage needs the content type Backups.');
+      trouble = storage ? '' : t('No active storage accepts your backups. A storage needs the content type Backups, and you need the privilege Datastore.AllocateSpace on it.');
     },
     (error: Error) => (trouble = error.message),
   );

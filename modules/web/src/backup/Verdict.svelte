@@ -1,6 +1,7 @@
 <script lang="ts">
   // The heading of a page, which is the verdict of one of the server's health checks, and that check's findings.
-  import type { Snippet } from 'svelte';
+  import { onMount, type Snippet } from 'svelte';
+  import { observeWrites } from '../api/session.svelte';
   import Findings from '../overview/Findings.svelte';
   import { health, sentence, signOf } from '../overview/health.svelte';
   import Awaited from '../ui/Awaited.svelte';
@@ -10,7 +11,12 @@
   const { check, title, children }: { check: string; title: string; children: Snippet } = $props();
 
   const checked = health();
-  const verdict = $derived(checked.check(check));
+  const latest = $derived(checked.check(check));
+
+  /** When the user last changed something here. The server reuses a result for a while, which would contradict the page. */
+  let changed = $state(0);
+  onMount(() => observeWrites(() => () => (changed = Date.now())));
+  const verdict = $derived(latest && checked.answer.at - (latest.age + 1) * 1000 >= changed ? latest : undefined);
 </script>
 
 <div class="head">

@@ -41,6 +41,7 @@
   <div role="status">
     {#await results}
       <p class="dim"><Icon shape="busy" tone="busy" /> {t('testing…')}</p>
+      <p class="dim">{t('If the device does not respond or refuses the login, the test can take more than a minute.')}</p>
     {:then rows}
       {#if !rows.length}<Problem text={t('The device has no usable connection to a node.')} />{/if}
       <ul class="lines">

@@ -13,7 +13,7 @@
   import Meter from '../ui/Meter.svelte';
   import Section from '../ui/Section.svelte';
   import { sizeOf } from '../ui/units';
-  import { n, t } from '../ui/words';
+  import { decimal, n, t } from '../ui/words';
   import type { NodeProperties } from './node';
 
   const { node, path, online, resources }: NodeProperties = $props();
@@ -66,7 +66,7 @@
         {@const host = status.data}
         <dl class="props">
           <div><dt>{t('Processors')}</dt><dd>{n(host.cpuinfo.cpus, '{n} core', '{n} cores')}, {host.cpuinfo.model}</dd></div>
-          <div><dt>{t('Load')}</dt><dd class="num">{host.loadavg.join(' · ')}</dd></div>
+          <div><dt>{t('Load')}</dt><dd class="num">{host.loadavg.map(load => decimal(Number(load), 2)).join(' · ')}</dd></div>
           {#if row}<div><dt>{t('Memory')}</dt><dd>{sizeOf(row.mem, row.maxmem)}</dd></div>{/if}
           <div><dt>{t('Swap')}</dt><dd>{host.swap.total ? sizeOf(host.swap.used, host.swap.total) : t('none')}</dd></div>
           <div><dt>{t('Root file system')}</dt><dd>{sizeOf(host.rootfs.used, host.rootfs.total)}</dd></div>

@@ -24,7 +24,7 @@ export interface Interface {
   comments?: string;
 }
 
-export const typeLabel = (type: string) => ({ bridge: t('Linux bridge'), bond: t('Linux bond'), vlan: t('Linux VLAN'), eth: t('Network device'), unknown: t('unknown') })[type] ?? type;
+export const typeLabel = (type: string) => ({ bridge: t('Linux bridge'), bond: t('Linux bond'), vlan: t('Linux VLAN'), eth: t('Network device'), unknown: t('Unknown') })[type] ?? type;
 
 const BOND_MODES = ['active-backup', '802.3ad', 'balance-rr', 'balance-xor', 'balance-tlb', 'balance-alb', 'broadcast'];
 

@@ -11,7 +11,7 @@ export interface Link {
 
 /** By the finding's ID; the first that matches. */
 const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
-  [/^(fence-devices|watchdogs)\//, () => ({ label: t('Fencing'), href: '#/ha/fencing' })],
+  [/^(fence-devices|watchdogs)\//, ({ remedy }) => ({ label: t('Fencing'), href: '#/ha/fencing', hint: /^Run 'quorate fence test \S+'\.$/.test(remedy) ? t('Check the device’s settings on the Fencing tab, then test it there.') : undefined })],
   [/^ha\/(vm|ct|probe):/, ({ title }) => ({ label: t('High availability'), href: '#/ha', hint: title.endsWith("state 'error'") ? t('The guest’s page gives the reason. Once it is corrected, set the requested state to disabled, then to started.') : t('The guest’s page gives the reason.') })],
   [/^ha\/(?!maintenance)/, () => ({ label: t('High availability'), href: '#/ha' })],
   [/^failover\/capacity/, () => ({ label: t('What if'), href: '#/what-if', hint: t('What if shows which guests would not fail over, and why.') })],

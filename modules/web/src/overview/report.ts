@@ -70,9 +70,9 @@ export const select = (report: Report, selection: Selection): Finding[] =>
 /** A title or summary of the server as a sentence. One that begins with an identifier, such as vm:100, keeps its case. */
 export const sentence = (text: string) => told(text).replace(/^[\p{Ll}’]+\s/u, capital);
 
-/** Replaces an HA resource's ID by its guest's name where it is the subject; commands keep it. */
+/** Replaces "VM 100" by the guest's name, and an HA resource's ID where it is the subject; commands keep it. */
 export const named = (text: string, guests: Guest[]) =>
-  text.replace(/(?<=^|, )(?:vm|ct):(\d+)/g, (sid, vmid: string) => {
+  text.replace(/(?:(?<=^|, )(?:vm|ct):|\b(?:VM|CT) )(\d+)/g, (sid, vmid: string) => {
     const guest = guests.find(one => String(one.vmid) === vmid);
     return guest ? label(guest) : sid;
   });

@@ -53,6 +53,14 @@ scenario('jobs show their last results, and are added, edited, run and removed',
   await page.route('**/quorate/health', route => route.fulfill({ json: { data: { status: 'ok', hidden: 0, findings: [], checks: [{ name: 'backups', status: 'ok', partial: 1, age: 1, summary: 'none of them has a backup' }] } } }));
   await go('#/backup');
   await main.getByRole('heading', { name: 'None of them has a backup' }).waitFor();
+  // A result that the server made before a change says nothing about the new jobs.
+  await page.route('**/quorate/health', route => route.fulfill({ json: { data: { status: 'ok', hidden: 0, findings: [], checks: [{ name: 'backups', status: 'ok', age: 50, summary: 'an earlier result' }] } } }));
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+  await main.getByRole('heading', { name: 'An earlier result' }).waitFor();
+  await choose('Actions: nightly', 'Edit…');
+  await fill({ Comment: 'all' });
+  await submit('Save', ['PUT /cluster/backup/nightly', { comment: 'all' }]);
+  await main.getByRole('heading', { level: 1, name: 'Backup', exact: true }).waitFor();
   await page.route('**/quorate/health', route => route.fulfill({ status: 500, json: { message: 'broken' } }));
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   await main.getByRole('heading', { level: 1, name: 'Backup', exact: true }).waitFor();

@@ -325,7 +325,7 @@ story('a second factor is asked for, and the address survives it', '#/guest/102'
   await page.getByRole('heading', { name: /^db-primary/ }).waitFor();
 }, { user: 'careful@pve', code: '123 456' });
 
-story('who has signed in again stays, whatever is refused late', '#/', async page => {
+story('who has signed in again stays, whatever is refused late', '#/ha', async page => {
   let release = () => {};
   const late = new Promise<void>(done => (release = done));
   await page.route('**/cluster/tasks', async route => {
@@ -336,6 +336,7 @@ story('who has signed in again stays, whatever is refused late', '#/', async pag
   await page.reload();
   await asked;
   await userMenu(page, 'Sign out');
+  assert.equal(new URL(page.url()).hash, '#/', 'the next user does not inherit the address');
   await page.getByLabel('User').fill('ops@pve');
   await page.getByLabel('Password').fill('secret');
   await page.keyboard.press('Enter');

@@ -50,7 +50,7 @@
   const columns: Column<Disk>[] = [
     { id: 'devpath', label: t('Device'), text: disk => disk.devpath },
     { id: 'type', label: t('Type'), text: disk => disk.type },
-    { id: 'used', label: t('Usage'), text: disk => disk.used ?? (disk.mounted ? t('mounted') : t('unused')) },
+    { id: 'used', label: t('Usage'), text: disk => (disk.used && disk.used !== 'mounted' ? disk.used : isUnused(disk) ? t('unused') : t('mounted')) },
     { id: 'size', label: t('Size'), right: true, text: disk => size(disk.size), order: disk => disk.size },
     { id: 'model', label: t('Model'), text: disk => disk.model ?? '' },
     { id: 'serial', label: t('Serial number'), optional: true, text: disk => disk.serial ?? '' },

@@ -103,7 +103,9 @@ public final class StorageCapacities {
 
   /** Why an unavailable storage is unavailable. */
   public String reason(StorageId storage) {
-    String reason = failures.getOrDefault(storage, "it is not responding");
+    String failure = failures.getOrDefault(storage, "it is not responding");
+    String name = "storage '" + storage + "': ";
+    String reason = failure.startsWith(name) ? failure.substring(name.length()) : failure;
     return reason.substring(0, Math.min(reason.length(), REASON_MAX));
   }
 

@@ -81,6 +81,7 @@ class StorageStatusTest {
       Map<String, Object> row = row("\t" + option + "\n");
       assertThat(row).containsEntry("active", 0);
       assertThat(row.get("reason")).asString().contains(directory.resolve("fresh").toString());
+      assertThat(row.get("reason")).asString().doesNotStartWith("storage 'fresh': ");
       assertThat(directory.resolve("fresh")).doesNotExist();
     }
   }
