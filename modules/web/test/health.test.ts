@@ -45,6 +45,10 @@ test('a fence device is tested with its button, not with a command', () => {
   assert.equal(linksOf(warning('fence-devices/a:bmc', { remedy: 'Check its cable.' }))[0].hint, undefined);
 });
 
+test('the Replication page replaces the command that lists the jobs', () => {
+  assert.equal(linksOf(warning('replication/1-0', { remedy: "It has no replica. See 'pvesr status' on the guest's node." }))[0].hint, 'It has no replica.');
+});
+
 test('a guest is named where it is the subject, but not in a command', () => {
   const guests = [{ vmid: 100, name: 'web' }] as Guest[];
   assert.equal(named("without a, vm:100 cannot run (run 'ha-manager set vm:100')", guests), "without a, web (100) cannot run (run 'ha-manager set vm:100')");

@@ -67,10 +67,11 @@
       {/if}
       {#each stuck.slice(0, STUCK_SHOWN) as finding (finding.id)}
         {@const { title, remedy, vmid } = finding}
-        {@const action = remedies(finding, guestsIn(resources.data).find(guest => String(guest.vmid) === vmid)).find(each => each.run)}
+        {@const guest = guestsIn(resources.data).find(each => String(each.vmid) === vmid)}
+        {@const action = remedies(finding, guest).find(each => each.run)}
         <p class="links">
           <span><b>{t('Maintenance is stuck.')}</b> {named(sentence(title), guestsIn(resources.data))}. {told(remedy)}</span>
-          {#if vmid}<a href="#/guest/{vmid}">{t('Open {name}', { name: vmid })}</a>{/if}
+          {#if vmid}<a href="#/guest/{vmid}">{t('Open {name}', { name: guest?.name ?? vmid })}</a>{/if}
           {#if action}<button class="link" onclick={action.run}>{action.label}</button>{/if}
         </p>
       {/each}

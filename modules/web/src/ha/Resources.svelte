@@ -45,7 +45,7 @@
 
   function stateText(row: HaResource): string {
     const state = stateOf(row);
-    return state && unsure ? t('unknown (last known: {state})', { state: stateWord(state) }) : stateWord(state ?? 'unknown');
+    return state && state !== 'unknown' && unsure ? t('unknown (last known: {state})', { state: stateWord(state) }) : stateWord(state ?? 'unknown');
   }
 
   const columns: Column<HaResource>[] = [

@@ -49,7 +49,7 @@ export function timeline(incident: Incident): Happening[] {
   const first = nodes.filter(each => each.lost === incident.lost).map(each => each.node);
   const events = nodes.flatMap(ofNode);
   if (first.length) {
-    events.push({ time: beginning(incident), what: n(first.length, '{nodes} stopped responding', '{nodes} all stopped responding', { nodes: list(first) }), detail: t('estimated from the Corosync timeouts'), shape: 'warn', tone: 'bad' });
+    events.push({ time: beginning(incident), what: n(first.length, '{nodes} stopped responding', '{nodes} stopped responding at the same time', { nodes: list(first) }), detail: t('estimated from the Corosync timeouts'), shape: 'warn', tone: 'bad' });
   }
   if (quorum) {
     events.push(

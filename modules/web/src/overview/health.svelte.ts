@@ -1,6 +1,7 @@
 // The live health report, for every page that shows a verdict.
 import { live, lookAgain, OVERDUE_MS, type Answer } from '../api/live.svelte';
 import { mayOn } from '../api/session.svelte';
+import { cluster } from '../frame/clusterState.svelte';
 import { ticking } from '../ui/clock';
 import { select, type Check, type Finding, type Report, type Selection } from './report';
 import type { StatusRow } from './rows';
@@ -25,7 +26,7 @@ export interface Health {
   readonly allowed: boolean;
   /** For `Awaited`. Its data may be outdated. */
   readonly answer: Answer<Report>;
-  /** Undefined while it loads, after a failed request, when it is old, and from a change of membership to the next answer. */
+  /** Undefined while it loads, after a failed request, without a connection, when it is old, and from a change of membership to the next answer. */
   readonly report: Report | undefined;
   /** Whether there is no report, but one is expected at any moment. */
   readonly pending: boolean;
@@ -53,7 +54,7 @@ export function health(): Health {
     }
   });
 
-  const report = $derived(!answer.error && answer.at >= changed && ticking() - answer.at < OLD_MS ? answer.data : undefined);
+  const report = $derived(cluster().connected && !answer.error && answer.at >= changed && ticking() - answer.at < OLD_MS ? answer.data : undefined);
   return {
     answer,
     get allowed() {
@@ -63,7 +64,7 @@ export function health(): Health {
       return report;
     },
     get pending() {
-      return allowed && !report && !answer.error && ticking() - (answer.waitingSince || Infinity) < OVERDUE_MS;
+      return allowed && cluster().connected && !report && !answer.error && ticking() - (answer.waitingSince || Infinity) < OVERDUE_MS;
     },
     get count() {
       return report && report.findings.length + report.hidden;

@@ -1,5 +1,5 @@
 // The pages that deal with a finding.
-import { t } from '../ui/words';
+import { t, told } from '../ui/words';
 import type { Finding } from './report';
 
 export interface Link {
@@ -8,6 +8,8 @@ export interface Link {
   /** Replaces the server's remedy, which names the command that prints what this page shows. */
   hint?: string;
 }
+
+const REPLICATION_COMMAND = " See 'pvesr status' on the guest's node.";
 
 /** By the finding's ID; the first that matches. */
 const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
@@ -18,7 +20,7 @@ const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
   [/^failover\//, () => ({ label: t('What if'), href: '#/what-if', hint: t('It stays down if its node fails.') })],
   [/^ceph\//, () => ({ label: 'Ceph', href: '#/ceph' })],
   [/^backups\//, () => ({ label: t('Backup'), href: '#/backup' })],
-  [/^replication\//, () => ({ label: t('Replication'), href: '#/replication' })],
+  [/^replication\//, ({ remedy }) => ({ label: t('Replication'), href: '#/replication', hint: remedy.endsWith(REPLICATION_COMMAND) ? told(remedy.slice(0, -REPLICATION_COMMAND.length)) : undefined })],
   [/^notifications\//, () => ({ label: t('Notifications'), href: '#/notifications' })],
   [/^configuration\//, () => ({ label: t('Details'), href: '#/health', hint: t('The Health page lists the reason for each line.') })],
 ];

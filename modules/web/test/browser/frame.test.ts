@@ -76,6 +76,7 @@ story('a node that fails or hangs is named, and nothing stays green', '#/tasks',
   await page.clock.runFor(11_000);
   await banner.waitFor();
   assert.equal(await greenSigns(page), 0);
+  assert.equal(await page.getByRole('banner').getByText(/attention/).count(), 0);
   await Promise.allSettled(held.map(route => route.continue()));
   await page.unroute(API);
   await gone(banner);

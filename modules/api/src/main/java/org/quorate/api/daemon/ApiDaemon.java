@@ -173,7 +173,7 @@ public final class ApiDaemon implements AutoCloseable {
     replication.schedule();
     ha.scheduleRearming(node.scheduler(), node.members()::isFirst);
     backup.schedule();
-    health.module().schedule(node.scheduler());
+    health.module().schedule(node.scheduler(), publisher::awaitFirst);
     update.schedule();
     guest.schedule(publisher::wake);
     watch =

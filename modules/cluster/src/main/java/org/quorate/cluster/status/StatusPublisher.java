@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterFsClient;
@@ -57,6 +59,7 @@ public final class StatusPublisher {
   private final AtomicBoolean changed = new AtomicBoolean(true);
 
   private final Map<String, byte[]> told = new HashMap<>();
+  private final CountDownLatch first = new CountDownLatch(1);
   private final Job job;
 
   /** Starts publishing; it ends when the scheduler is closed. */
@@ -81,6 +84,14 @@ public final class StatusPublisher {
     wake();
   }
 
+  /**
+   * Whether this daemon has replaced the status from before its start, which the other nodes keep
+   * even across a reboot. Waits for at most one period.
+   */
+  public boolean awaitFirst() throws InterruptedException {
+    return first.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   private void publish() throws IOException, InterruptedException {
     if (changed.get()) {
       Thread.sleep(SETTLE);
@@ -94,6 +105,7 @@ public final class StatusPublisher {
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
       tell(one.getKey(), one.getValue());
     }
+    first.countDown();
   }
 
   /**

@@ -84,7 +84,7 @@ public record HaChecks(
                   ? Finding.critical(
                           "ha/daemon:" + node,
                           "quorate-ha does not respond on node " + node,
-                          "Run 'systemctl status quorate-ha' on that node.")
+                          "If it has just booted, wait a minute. Run 'systemctl status quorate-ha' on that node.")
                       .about(Finding.NODE, node)
                       .causedBy("clocks/*")
                       .notifiedAfter(Duration.ofMinutes(2))

@@ -268,10 +268,13 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     }
     boolean outdated =
         nodes.stream()
+            .filter(node -> node.name().equals(status.node()))
             .anyMatch(
                 node ->
-                    node.name().equals(status.node())
-                        && (node.returnedMs() == 0 || nowMs - node.returnedMs() < REPUBLISHED_MS));
+                    node.returnedMs() == 0
+                        || nowMs - node.returnedMs() < REPUBLISHED_MS
+                        // No guest outlives the fencing of its node.
+                        || status.startedMs() < node.provenMs());
     boolean runs = status.startedMs() != 0 && !outdated;
     Incident.Fate fate =
         !runs

@@ -77,8 +77,19 @@ public final class NodeReporter {
     return new Sample<>("report-" + name, read, System::nanoTime);
   }
 
-  public void schedule(Scheduler scheduler) {
-    scheduler.every("health-report", INTERVAL, this::publish);
+  /**
+   * @param statusPublished whether this daemon has published the node's guests and storages. Other
+   *     nodes believe those as soon as there is a report, so none is published before.
+   */
+  public void schedule(Scheduler scheduler, Callable<Boolean> statusPublished) {
+    scheduler.every(
+        "health-report",
+        INTERVAL,
+        () -> {
+          if (statusPublished.call()) {
+            publish();
+          }
+        });
   }
 
   public void publish() throws IOException, InterruptedException {

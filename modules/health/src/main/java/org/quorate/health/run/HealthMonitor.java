@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -51,22 +52,29 @@ public final class HealthMonitor {
     this.nanos = nanos;
   }
 
-  /** For commands. A slow check contributes its previous result. */
+  /**
+   * For commands. A slow check contributes its previous result. One with findings is repeated soon
+   * even if it is costly: whoever has applied the remedy waits for the finding to go.
+   */
   public HealthReport current() throws InterruptedException {
-    return report(_ -> ON_DEMAND, WAIT);
+    return report(_ -> ON_DEMAND, outcome -> !outcome.findings().isEmpty(), WAIT);
   }
 
   /** For alerts and metrics: each check runs at its own interval. */
   public HealthReport periodic() throws InterruptedException {
-    return report(HealthCheck::interval, WAIT);
+    return report(HealthCheck::interval, _ -> false, WAIT);
   }
 
   /** Keeps results ready on a node that does not report. */
   public HealthReport standby() throws InterruptedException {
-    return report(check -> check.name().equals(QUORUM) ? check.interval() : STANDBY, Duration.ZERO);
+    return report(
+        check -> check.name().equals(QUORUM) ? check.interval() : STANDBY,
+        _ -> false,
+        Duration.ZERO);
   }
 
-  private HealthReport report(Function<HealthCheck, Duration> maxAge, Duration wait)
+  private HealthReport report(
+      Function<HealthCheck, Duration> maxAge, Predicate<CheckOutcome> urgent, Duration wait)
       throws InterruptedException {
     Membership membership;
     try {
@@ -79,7 +87,7 @@ public final class HealthMonitor {
         checks.stream()
             .filter(one -> membership.quorate() || one.check().name().equals(QUORUM))
             .toList();
-    runnable.forEach(one -> one.sample().refresh(membership, maxAge.apply(one.check())));
+    runnable.forEach(one -> one.sample().refresh(membership, maxAge.apply(one.check()), urgent));
     long deadlineNs = System.nanoTime() + wait.toNanos();
     for (Monitored one : runnable) {
       // A check that hangs is waited for once, not by every report.

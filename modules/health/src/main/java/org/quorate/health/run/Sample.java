@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.model.InvalidInput;
@@ -25,6 +26,8 @@ public final class Sample<T> {
 
   /** A reading that took long, such as one that timed out, is repeated after this at the latest. */
   private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
+
+  private static final Duration URGENT_PAUSE_MAX = Duration.ofSeconds(5);
 
   /**
    * A finished reading.
@@ -58,13 +61,22 @@ public final class Sample<T> {
   }
 
   /** Starts a reading unless one runs, or the last one is in this context and recent enough. */
-  public synchronized void refresh(Object context, Duration maxAge) {
+  public void refresh(Object context, Duration maxAge) {
+    refresh(context, maxAge, _ -> false);
+  }
+
+  /**
+   * @param urgent whether a value is to be confirmed soon, even if the reading is costly
+   */
+  public synchronized void refresh(Object context, Duration maxAge, Predicate<T> urgent) {
+    Duration pauseMax =
+        last != null && last.value().filter(urgent).isPresent() ? URGENT_PAUSE_MAX : PAUSE_MAX;
     long now = nanos.getAsLong();
     boolean recent =
         last != null
             && last.context().equals(context)
             && now - last.beganNs()
-                < Math.max(maxAge.toNanos(), Math.min(SHARE * costNs, PAUSE_MAX.toNanos()));
+                < Math.max(maxAge.toNanos(), Math.min(SHARE * costNs, pauseMax.toNanos()));
     if (runningSinceNs.isEmpty() && !recent) {
       runningSinceNs = OptionalLong.of(now);
       Thread.ofPlatform().daemon().name(name).start(() -> run(context, now));

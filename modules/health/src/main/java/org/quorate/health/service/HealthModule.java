@@ -217,8 +217,11 @@ public final class HealthModule {
         new HealthCheck("notifications", REGULARLY, configuration::notifications));
   }
 
-  public void schedule(Scheduler scheduler) {
-    reporter.schedule(scheduler);
+  /**
+   * @param statusPublished see {@link NodeReporter#schedule}
+   */
+  public void schedule(Scheduler scheduler, Callable<Boolean> statusPublished) {
+    reporter.schedule(scheduler, statusPublished);
     queue.schedule(scheduler);
     incidents.schedule(scheduler);
     alerts.schedule(scheduler);

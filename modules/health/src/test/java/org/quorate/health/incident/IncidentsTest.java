@@ -100,6 +100,20 @@ class IncidentsTest implements IncidentFacts {
   }
 
   @Test
+  void aGuestOfAFencedNodeHasNotKeptRunningWhateverItsOldStatusSays() {
+    lose("node2", 200);
+    pass(3);
+    fence("node2");
+    pass(40);
+    nodes.put("node2", Presence.MEMBER);
+    guests.put(200, new GuestStatus("node2", START_MS - 300_000, false, 0, ""));
+    pass(30);
+    assertThat(state.confirmed().getFirst().guests())
+        .extracting(Incident.AffectedGuest::fate)
+        .containsExactly(Incident.Fate.DOWN);
+  }
+
+  @Test
   void aPowerCutIsOneIncidentWithPhasesAndDowntimes() {
     lose("node2", 100, 101, 200);
     pass(3);

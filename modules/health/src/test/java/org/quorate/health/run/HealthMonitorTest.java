@@ -108,6 +108,28 @@ class HealthMonitorTest implements ClusterView {
   }
 
   @Test
+  void aFindingOfACostlyCheckGoesSoonAfterItsRemedy() {
+    AtomicInteger problems = new AtomicInteger(1);
+    HealthMonitor monitor =
+        monitor(
+            () -> {
+              runs.incrementAndGet();
+              nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+              return problems.get() == 0
+                  ? CheckOutcome.ok("fine")
+                  : CheckOutcome.of("", List.of(Finding.warning("storages/a", "gone", "Mount.")));
+            });
+    await().atMost(Duration.ofMinutes(1)).until(() -> isReported(monitor) && runs.get() >= 2);
+    problems.set(0);
+    nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+    shows(monitor, "fine", "fine");
+  }
+
+  private static boolean isReported(HealthMonitor monitor) throws InterruptedException {
+    return !monitor.current().findings().isEmpty();
+  }
+
+  @Test
   void aResultDoesNotSurviveAMembershipChange() {
     HealthMonitor monitor = monitor(this::hanging);
     shows(monitor, "fine", "fine");
