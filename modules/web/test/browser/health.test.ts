@@ -48,7 +48,7 @@ story('a storage fills, a backup fails, and maintenance sticks', 'all well', asy
 
   play(cluster, 'backup failed');
   await refresh(page);
-  await notices(page).getByRole('heading', { name: 'The last backup of VM 101 failed: No space left on device' }).waitFor();
+  await notices(page).getByRole('heading', { name: /^The last backup of \S+ \(101\) failed: No space left on device$/ }).waitFor();
   await section(page, 'Checks').getByText('2 of 13 guests with a current backup; 1 failed').waitFor();
 
   play(cluster, 'maintenance stuck');

@@ -158,7 +158,7 @@ day('no backup was made yet, and the first one fails', { guests: [cache('node1')
   await guest.getByRole('link', { name: /^failed at/ }).click();
   await says(main.getByRole('log'), /No space left on device/, /TASK ERROR/);
   await go('#/');
-  await says(notices, /The last backup of VM 202 failed: .*No space left on device/);
+  await says(notices, /The last backup of \S+ \(202\) failed: .*No space left on device/);
   await says(section('Backups'), /Last backup failed 1 guest/);
 
   await freeStorage();
