@@ -1,6 +1,7 @@
 // Operations on a guest: who may begin them, and how their tasks end.
 import { onDestroy } from 'svelte';
 import { lookAgain } from '../api/live.svelte';
+import { ApiError } from '../api/request';
 import { call, mayOn } from '../api/session.svelte';
 import { tell } from '../frame/messages.svelte';
 import { parse, pathOf, title } from '../tasks/tasks';
@@ -9,6 +10,13 @@ import { t, told } from '../ui/words';
 import type { Guest } from './guests';
 
 const LOOK_EVERY_MS = 700;
+
+/** Longer than a restart of quorate-clusterfs. */
+const REFUSED_MS = 30_000;
+
+const SERVER_ERROR = 500;
+
+const pause = () => new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
 
 interface TaskState {
   status: string;
@@ -19,6 +27,19 @@ export const mayUse = (guest: Pick<Guest, 'vmid'>, privilege: string) => mayOn(`
 
 export const mayConfigure = (guest: Guest) => ['Options', 'CPU', 'Memory', 'Disk', 'Network', 'HWType', 'CDROM'].some(part => mayUse(guest, `VM.Config.${part}`));
 
+/** A task goes on while its node briefly refuses requests, as when creating or joining a cluster mounts /etc/pve anew. */
+async function stateOf(upid: string): Promise<TaskState> {
+  for (const began = Date.now(); ; await pause()) {
+    try {
+      return await call<TaskState>('GET', `${pathOf(upid)}/status`);
+    } catch (error) {
+      if (!(error instanceof ApiError && error.status >= SERVER_ERROR) || Date.now() - began > REFUSED_MS) {
+        throw error;
+      }
+    }
+  }
+}
+
 /**
  * Waits for a task to finish.
  * @param upid null = there is no task
@@ -26,7 +47,7 @@ export const mayConfigure = (guest: Guest) => ['Options', 'CPU', 'Memory', 'Disk
  */
 export async function ended(upid: string | null) {
   while (upid) {
-    const task = await call<TaskState>('GET', `${pathOf(upid)}/status`);
+    const task = await stateOf(upid);
     if (task.status === 'stopped') {
       lookAgain();
       const end = task.exitstatus ?? '';
@@ -35,7 +56,7 @@ export async function ended(upid: string | null) {
       }
       return;
     }
-    await new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
+    await pause();
   }
 }
 
