@@ -22,7 +22,7 @@ scenario('users and groups are added, edited, disabled and removed', '#/access',
     ['POST /access/users', { userid: 'anna@pve', password: 'long enough', email: 'anna@example.org', expire: '1580515199', enable: '1', groups: 'admins' }],
     ['PUT /access/acl', { path: '/', roles: 'PVEAuditor', users: 'anna@pve' }],
   );
-  await main.getByRole('row', { name: /anna@pve account expired 31 Jan 2020 admins No/ }).waitFor();
+  await main.getByRole('row', { name: /anna@pve account expired 31 Jan 2020 admins no/ }).waitFor();
 
   await choose('Actions: anna@pve', 'Edit…');
   await fill({ Email: '', Expires: '', 'First name': 'Anna' });
