@@ -135,8 +135,10 @@ scenario('a node that has joined asks for a password once', '#/', async ({ page,
 
 scenario('a cluster is created although the node refuses requests while it mounts /etc/pve anew', '#/', async ({ page, click, fill, submit }) => {
   await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } }));
-  await page.route(/tasks\/.*\/status/, route => route.fulfill({ status: 503, json: { data: null, message: '/etc/pve is not mounted' } }), { times: 2 });
+  await page.route('**/cluster/config', route => route.fulfill({ json: { data: 'UPID:node1:000004D2:00000000:6B2CFFCA:clustercreate:lyon:root@pam:' } }));
+  await page.route(/tasks\/.*\/status/, route => route.fulfill({ json: { data: { status: 'stopped', exitstatus: 'OK' } } }));
+  await page.route(/tasks\/.*\/status/, route => route.fulfill({ status: 500, json: { data: null, message: '/etc/pve is not mounted' } }), { times: 2 });
   await click('Create a cluster');
   await fill({ Name: 'lyon' });
-  await submit('Create', ['POST /cluster/config', { clustername: 'lyon' }]);
+  await submit('Create');
 }, root);
