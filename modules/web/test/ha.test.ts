@@ -25,6 +25,8 @@ test('checks and priorities are written as they were read', () => {
 test("an incident is found by its number, or as a node's last one before a time", () => {
   const all = [3, 2, 1].map(number => ({ number, lost: number * 100, nodes: [{ node: number === 2 ? 'b' : 'a' }] }) as Incident);
   assert.deepEqual([findIncident(all, '2'), findIncident(all, 'a'), findIncident(all, 'a', 250), findIncident(all, 'a', 50)].map(found => found?.number), [2, 3, 1, undefined]);
+  // The failover was decided in the second of the failure, and is dated by its beginning.
+  assert.equal(findIncident(all, 'a', 299.1)?.number, 3);
 });
 
 test('the time axis ends after the last start', () => {

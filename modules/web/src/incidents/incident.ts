@@ -62,10 +62,13 @@ const EXACT_MAX = 120;
 
 export const span = (seconds: number) => (seconds < EXACT_MAX ? `${decimal(seconds)}\u00a0s` : duration(seconds));
 
+/** In seconds. HA's decisions are dated by whole seconds, and by another node's clock. */
+const DECISION_SLACK = 2;
+
 /** @param id a number; or a node, for its last incident up to the time `at` */
 export function findIncident(all: Incident[], id: string, at = Infinity): Incident | undefined {
   const own = all.filter(incident => incident.nodes.some(({ node }) => node === id));
-  return all.find(incident => String(incident.number) === id) ?? own.find(incident => incident.lost <= at);
+  return all.find(incident => String(incident.number) === id) ?? own.find(incident => incident.lost <= at + DECISION_SLACK);
 }
 
 export function cause({ nodes, quorum }: Incident): string {

@@ -39,7 +39,7 @@ function colours(canvas: HTMLCanvasElement): number {
 }
 
 async function askStatus({ main }: Visit) {
-  await says(main.getByRole('status'), /^connected$/);
+  await says(main.locator('.head').getByRole('status'), /^connected$/);
   const terminal = main.locator('.xterm');
   // The guest hears nothing before it has booted.
   await eventually(async () => {
@@ -127,7 +127,7 @@ test('three hosts become a cluster, and run a first guest', async context => {
 
   await step('a node has a shell', async () => {
     await one.go('#/node/node2/shell');
-    await says(one.main.getByRole('status'), /^connected$/);
+    await says(one.main.locator('.head').getByRole('status'), /^connected$/);
     await one.main.locator('.xterm textarea').pressSequentially('echo shell of $(hostname)\n');
     await says(one.main.locator('.xterm'), /shell of node2/);
   });
