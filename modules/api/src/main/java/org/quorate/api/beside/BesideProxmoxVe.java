@@ -72,7 +72,7 @@ public final class BesideProxmoxVe {
         new MethodTable(
             List.of(
                 new HaMethods(resources, cluster, evacuation),
-                new HaInsightMethods(resources, cluster, InstantSource.system()),
+                new HaInsightMethods(resources, cluster, InstantSource.system(), evacuation),
                 new HaProbeMethods(resources, cluster),
                 new HaFenceMethods(resources, devices),
                 new FencingMethods(

@@ -127,7 +127,7 @@ final class HaWiring {
         new HaMethods(resources, cluster, evacuation),
         new CrmCommandMethods(commands, disks),
         new HaGroupMethods(resources),
-        new HaInsightMethods(resources, cluster, InstantSource.system()),
+        new HaInsightMethods(resources, cluster, InstantSource.system(), evacuation),
         new HaRuleMethods(resources),
         new HaProbeMethods(resources, cluster),
         new HaStartOrderMethods(resources),

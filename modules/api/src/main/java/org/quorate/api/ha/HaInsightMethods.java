@@ -11,6 +11,7 @@ import org.quorate.api.Type;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.AdmissionControl;
+import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaInsights;
 
 /**
@@ -20,9 +21,12 @@ import org.quorate.ha.manage.report.HaInsights;
 public final class HaInsightMethods implements MethodSet {
   private final HaResources resources;
   private final HaInsights insights;
+  private final Evacuation evacuation;
   private final AdmissionControl admission;
 
-  public HaInsightMethods(HaResources resources, ClusterView cluster, InstantSource clock) {
+  public HaInsightMethods(
+      HaResources resources, ClusterView cluster, InstantSource clock, Evacuation evacuation) {
+    this.evacuation = evacuation;
     this.resources = resources;
     this.admission = resources.admission();
     this.insights = new HaInsights(resources.files(), cluster, clock);
@@ -51,7 +55,7 @@ public final class HaInsightMethods implements MethodSet {
             HaMethod.OWN + "/why/{sid}",
             "Explain a guest's HA state: its placement, what it is waiting for, and the next action.",
             Parameters.none(),
-            call -> insights.why(resources.resolve(call.path("sid")))),
+            call -> insights.why(resources.resolve(call.path("sid")), evacuation)),
         HaMethod.read(
             HaMethod.OWN + "/forecast",
             "Simulate node failures: show where each guest would fail over, and which guests could not.",

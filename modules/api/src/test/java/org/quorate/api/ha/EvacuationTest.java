@@ -75,6 +75,17 @@ class EvacuationTest extends HaStory {
   }
 
   @Test
+  void aGuestThatCannotLeaveIsNotSaidToMigrate() throws IOException {
+    status("maintenance", "\"node1\":{\"maintenance\":1}", "started");
+    String why = "/cluster/ha/quorate/why/vm:";
+    assertThat(row(call(Verb.GET, why + 201, Map.of())).get("next").toString())
+        .contains("it migrates to node2");
+    Map<String, Object> blocked = row(call(Verb.GET, why + 203, Map.of()));
+    assertThat(blocked.get("next").toString()).doesNotContain("it migrates");
+    assertThat(blocked.get("because").toString()).contains("it cannot migrate: ide2: ");
+  }
+
+  @Test
   void theOrderNamesWhoWillNotLeave() throws IOException {
     Map<String, Object> answer = row(call(Verb.POST, ENABLE, Map.of("action", "enable")));
     assertThat(answer.get("staying").toString())

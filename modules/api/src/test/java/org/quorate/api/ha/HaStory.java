@@ -103,7 +103,7 @@ abstract class HaStory {
                 methods,
                 new CrmCommandMethods(commands, node -> disksNeed),
                 new HaGroupMethods(resources),
-                new HaInsightMethods(resources, cluster(), InstantSource.system()),
+                new HaInsightMethods(resources, cluster(), InstantSource.system(), evacuation),
                 new HaProbeMethods(resources, cluster()),
                 new HaStartOrderMethods(resources),
                 new HaFenceMethods(resources, devices),

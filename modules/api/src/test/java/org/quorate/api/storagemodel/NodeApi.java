@@ -39,6 +39,7 @@ import org.quorate.guest.stream.StreamTls;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicationJob;
@@ -103,6 +104,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             () -> BackupDefaults.NONE,
             (_, _) -> {});
     ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
+    HaResources resources = HaResources.of(etcPve, run, unused, view);
     List<MethodSet> methods =
         List.of(
             new QemuMethods(
@@ -123,7 +125,10 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             new NodeReplicationMethods(jobs),
             new ReplicaHostMethods(guests.replication()),
             new HaInsightMethods(
-                HaResources.of(etcPve, run, unused, view), view, InstantSource.system()));
+                resources,
+                view,
+                InstantSource.system(),
+                new Evacuation(resources.files(), view, (_, _, _) -> List.of())));
     return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs, guests));
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.order.StartWait;
@@ -71,6 +72,7 @@ public final class Explainer {
   private final Situation situation;
   private final ServiceId sid;
   private final Facts facts;
+  private final Function<NodeName, List<String>> obstacles;
   private final List<String> because = new ArrayList<>();
   private final List<String> waitsFor = new ArrayList<>();
   private final List<String> next = new ArrayList<>();
@@ -78,14 +80,24 @@ public final class Explainer {
   /** The guest is tied to its node or has no usable replica; set before its state is explained. */
   private boolean cannotFailOver;
 
-  private Explainer(Situation situation, ServiceId sid, Facts facts) {
+  private Explainer(
+      Situation situation, ServiceId sid, Facts facts, Function<NodeName, List<String>> obstacles) {
+    this.obstacles = obstacles;
     this.situation = situation;
     this.sid = sid;
     this.facts = facts;
   }
 
   public static Explanation of(Situation situation, ServiceId sid, Facts facts) {
-    return new Explainer(situation, sid, facts).explained();
+    return of(situation, sid, facts, _ -> List.of());
+  }
+
+  /**
+   * @param obstacles what prevents the guest's migration to a node
+   */
+  public static Explanation of(
+      Situation situation, ServiceId sid, Facts facts, Function<NodeName, List<String>> obstacles) {
+    return new Explainer(situation, sid, facts, obstacles).explained();
   }
 
   private Explanation explained() {
@@ -331,15 +343,23 @@ public final class Explainer {
     }
     NodeName better = ranking.chosen().filter(chosen -> !chosen.equals(node)).orElse(null);
     if (better != null) {
-      next.add(
-          (GuestType.VM.matches(sid) ? "it migrates to " : "it is relocated to ")
-              + better
-              + " "
-              + NEXT_ROUND);
+      moves(better);
     }
     NodeName home = record.maintenanceNode();
     if (home != null && !home.equals(node)) {
       next.add("it returns to " + home + " when that node's maintenance ends");
+    }
+  }
+
+  private void moves(NodeName target) {
+    List<String> found = obstacles.apply(target);
+    found.forEach(why -> because.add("it cannot migrate: " + why));
+    if (found.isEmpty()) {
+      next.add(
+          (GuestType.VM.matches(sid) ? "it migrates to " : "it is relocated to ")
+              + target
+              + " "
+              + NEXT_ROUND);
     }
   }
 

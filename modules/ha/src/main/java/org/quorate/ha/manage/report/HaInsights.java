@@ -1,6 +1,7 @@
 package org.quorate.ha.manage.report;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastDetails;
 import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.forecast.Forecasts;
+import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.live.ProbeResults;
 import org.quorate.ha.probe.HealthCheck;
@@ -68,7 +70,7 @@ public final class HaInsights {
     return cluster.info().foreign() ? ForecastTimings.ROUNDS : ForecastTimings.WATCHING;
   }
 
-  public Map<String, Object> why(ServiceId sid) throws IOException {
+  public Map<String, Object> why(ServiceId sid, Evacuation evacuation) throws IOException {
     Situation situation = situation();
     Explainer.Facts facts =
         new Explainer.Facts(
@@ -86,9 +88,18 @@ public final class HaInsights {
             now(),
             new Downtimes(files, cluster, clock.instant())
                 .of(sid, situation.status().services().get(sid), situation.services().get(sid)));
-    Map<String, Object> data = data(Explainer.of(situation, sid, facts));
+    Map<String, Object> data =
+        data(Explainer.of(situation, sid, facts, target -> obstacles(evacuation, sid, target)));
     FailoverLimits.of(situation, sid).ifPresent(why -> data.put("no-failover", why));
     return data;
+  }
+
+  private static List<String> obstacles(Evacuation evacuation, ServiceId sid, NodeName target) {
+    try {
+      return evacuation.migrationObstacles(sid, target, true);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   private String lock(Situation situation, ServiceId sid) throws IOException {
