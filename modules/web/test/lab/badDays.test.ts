@@ -306,7 +306,8 @@ day('all nodes are gone', { guests: [web('node1')] }, async visited => {
     await go(hash);
     await says(banner, /^No connection to node1\. The values shown are from [\d:]+\. The console keeps retrying\. Open the console of another node:/);
     const links = await banner.getByRole('link').evaluateAll(all => all.map(link => `${link.textContent} ${link.getAttribute('href')}`));
-    assert.deepEqual(links.sort(), addresses.map(({ name, ip }) => `${name} https://${ip}:8006/${hash}`).sort());
+    // A page may add its choices to the address.
+    assert.deepEqual(links.map(link => link.split('?')[0]).sort(), addresses.map(({ name, ip }) => `${name} https://${ip}:8006/${hash}`).sort());
     assert.deepEqual(await greenSigns(), [], `green signs on ${hash}`);
   }
 
