@@ -234,11 +234,15 @@ day('a node is lost', { guests: [web('node3'), cache('node3')] }, async visited 
   await dialog.getByRole('button', { name: 'Power on', exact: true }).click();
   await says(dialog, /The command was sent\./);
   await submit('Close');
+  await isHealthy(visited);
   await go(incident);
   await says(main, /node3 was back online after/);
+  await says(row('Guests', 'cache'), /down, not managed by HA/);
   // An incident is ongoing while one of its guests is down.
   await go('#/guest/202');
   await click('Start');
+  await go(incident);
+  await says(row('Guests', 'cache'), /restarted on node3/);
   await go('#/incidents');
   await says(row('Incidents', `${incident.split('/').at(-1)} node3 failed.`).first(), /closed/);
 });
