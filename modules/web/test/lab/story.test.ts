@@ -78,13 +78,14 @@ test('three hosts become a cluster, and run a first guest', async context => {
     await says(one.notices, /The cluster loses quorum if one more node fails/);
     await one.click('Add a QDevice…');
     await one.field('QNetd host name or address').fill('10.70.3.3');
+    const paste = (command: string) => lab('exec', 'node3', '--', 'sh', '-c', command);
     const next = one.dialog.getByRole('button', { name: 'Next' });
     await next.click();
     const first = await one.field('Command to run').inputValue();
-    await one.field('Output').fill(await on('node3', first));
+    await one.field('Output').fill(await paste(first));
     await next.click();
     await eventually(async () => assert.notEqual(await one.field('Command to run').inputValue(), first));
-    await one.field('Output').fill(await on('node3', await one.field('Command to run').inputValue()));
+    await one.field('Output').fill(await paste(await one.field('Command to run').inputValue()));
     await one.submit('Next');
     await says(one.section('Checks'), /the QDevice 10\.70\.3\.3 votes/, /quorate with 2 of 2 nodes; tolerates 1 node failure/);
   });
