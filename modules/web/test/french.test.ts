@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import french from '../src/ui/fr.json';
 import { duration, percent, sizeOf } from '../src/ui/units';
-import { list, n, speak, t } from '../src/ui/words';
+import { capital, list, n, speak, t } from '../src/ui/words';
 import { sentences } from './keys';
 
 const values = (text: string) => (text.match(/\{\w+\}/g) ?? []).sort().join();
@@ -28,4 +28,8 @@ test('figures and numbers as French people write them', () => {
   } finally {
     speak('en-GB', {});
   }
+});
+
+test('a name at the start of a sentence keeps its case', () => {
+  assert.deepEqual(['vm:999 does not exist', 'node1 is offline', 'quorate-ha does not respond', 'storage 2 is full'].map(capital), ['vm:999 does not exist', 'node1 is offline', 'quorate-ha does not respond', 'Storage 2 is full']);
 });

@@ -45,6 +45,7 @@ export function n(count: number, one: string, many: string, values: Record<strin
 /** "a, b and c" */
 export const list = (names: string[]) => new Intl.ListFormat(locale.startsWith('en') ? 'en-GB' : locale).format(names);
 
-export const capital = (sentence: string) => sentence.charAt(0).toUpperCase() + sentence.slice(1);
+/** A sentence that starts with a name such as vm:100, node1 or quorate-ha keeps its case. */
+export const capital = (sentence: string) => (/^(?:\S*\d|quorate-)/.test(sentence) ? sentence : sentence.charAt(0).toUpperCase() + sentence.slice(1));
 
 export const yesNo = (on: unknown) => (on ? t('yes') : t('no'));
