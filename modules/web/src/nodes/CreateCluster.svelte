@@ -1,7 +1,7 @@
 <script lang="ts">
   import { lookAgain } from '../api/live.svelte';
   import { ApiError } from '../api/request';
-  import { call } from '../api/session.svelte';
+  import { call, renew } from '../api/session.svelte';
   import { ended } from '../guests/operations';
   import Dialog from '../ui/Dialog.svelte';
   import Field, { type Flaw } from '../ui/Field.svelte';
@@ -21,6 +21,8 @@
       throw new ApiError(0, '', { link0: t('Link 0 is required when link 1 is set.') });
     }
     await ended(await call<string>('POST', '/cluster/config', { clustername, ...given(links) }));
+    // The cluster's name comes with the ticket.
+    await renew();
     lookAgain(/./);
   }
 </script>

@@ -139,6 +139,11 @@ scenario('a cluster is created although the node refuses requests while it mount
   await page.route(/tasks\/.*\/status/, route => route.fulfill({ json: { data: { status: 'stopped', exitstatus: 'OK' } } }));
   await page.route(/tasks\/.*\/status/, route => route.fulfill({ status: 500, json: { data: null, message: '/etc/pve is not mounted' } }), { times: 2 });
   await click('Create a cluster');
-  await fill({ Name: 'lyon' });
+  await page.route('**/access/ticket', async route => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replace('"lyon"', '"paris"') });
+  });
+  await fill({ Name: 'paris' });
   await submit('Create');
+  await page.getByRole('banner').getByText('paris').waitFor();
 }, root);
