@@ -128,9 +128,11 @@ scenario('a VM migrates live and a container by a restart, and the old node is l
   await dialog.getByText(/The CD in ide2 is ejected first/).waitFor();
   await dialog.getByText(/about 41\ss at 1 Gbit/).waitFor();
   cluster.config('104').ide2 = 'local:iso/virtio-win.iso,media=cdrom';
+  // In the order of sending: the refresh after the eject may arrive later than the migration's request.
+  const calls: string[] = [];
+  page.on('request', request => calls.push(`${request.method()} ${new URL(request.url()).pathname.replace('/api2/json', '')}`));
   await submit('Migrate', ['PUT /nodes/node2/qemu/104/config', { ide2: 'none,media=cdrom', digest: 'x' }], ['POST /nodes/node2/qemu/104/migrate', { target: 'node3', online: '1' }]);
   await main.getByText(/^running on node3/).waitFor();
-  const calls = cluster.requests.map(({ call }) => call);
   assert.deepEqual(calls.slice(calls.indexOf('POST /nodes/node2/qemu/104/migrate') + 1).filter(call => call.includes('/node2/qemu/104/')), []);
 
   await go('#/guest/150');
