@@ -82,7 +82,8 @@ async function english(page: Page) {
     ]),
   );
   const translated = new Set(Object.values(french));
-  const isKey = (text: string) => Object.hasOwn(french, text) && !translated.has(text);
+  // A storage of the mock has the name of a lock.
+  const isKey = (text: string) => Object.hasOwn(french, text) && !translated.has(text) && text !== 'backup';
   return texts.filter(text => (isKey(text) || /(?:^| )(?:the|is|are|of|and|not|with|for|to|has|from) /i.test(text)) && !DATA.test(text));
 }
 
