@@ -262,11 +262,16 @@ public record ClusterMetrics(
             "pve_not_backed_up_info", "A guest that no enabled backup job selects.", 1, "id", id);
       }
       BackupRecord record = records.getOrDefault(vmid, BackupRecord.NONE);
-      if (record.kept().time() != 0) {
+      if (record.success() != 0) {
+        // Without a sample, a rule on the age would be silent when the last archive is gone.
+        Number age = Double.POSITIVE_INFINITY;
+        if (record.kept().time() != 0) {
+          age = cluster.clock().instant().getEpochSecond() - record.kept().time();
+        }
         out.gauge(
             "quorate_backup_age_seconds",
-            "The time since the guest's last successful backup.",
-            cluster.clock().instant().getEpochSecond() - record.kept().time(),
+            "The time since the guest's newest backup that still exists.",
+            age,
             "id",
             id);
       }

@@ -53,6 +53,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
@@ -830,6 +831,9 @@ class ChecksTest {
     backup("", "nas:backup/" + archiveName());
     stored(last);
     is("backups", OK); // only an extra backup was removed
+    stored();
+    assertThat(cluster.module.metrics(Map.of(), _ -> GuestConfig.parse("")).text(_ -> true))
+        .contains("quorate_backup_age_seconds{id=\"qemu/200\"} +Inf\n");
   }
 
   @Test

@@ -37,7 +37,8 @@ public final class Exposition {
           labels[i + 1].toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
       out.append(i == 0 ? '{' : ',').append(labels[i]).append("=\"").append(text).append('"');
     }
-    out.append(labels.length == 0 ? " " : "} ").append(value).append('\n');
+    String number = value.toString().replace("Infinity", value.doubleValue() > 0 ? "+Inf" : "Inf");
+    out.append(labels.length == 0 ? " " : "} ").append(number).append('\n');
   }
 
   public String text() {
