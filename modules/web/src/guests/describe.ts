@@ -1,4 +1,5 @@
 // The options of VMs and containers in words, for the summary and the history.
+import { MIB } from '../ui/sizes';
 import { isOn } from '../api/edit';
 import { size } from '../ui/units';
 import { capital, n, t } from '../ui/words';
@@ -8,7 +9,6 @@ import { bytesOf, isCd, labelOf, storageOf, type Config } from './hardware';
 import { FIRMWARES, systems } from './hardware/names';
 import { partsOf } from './property';
 
-const MIB = 1024 ** 2;
 const VOLUME = /^(?:(?:ide|sata|scsi|virtio|mp|unused|efidisk|tpmstate)\d+|rootfs)$/;
 const SWITCH = /^(?:acpi|agent|autostart|ciupgrade|console|freeze|kvm|localtime|numa|onboot|protection|reboot|tablet|template|unprivileged)$/;
 

@@ -27,7 +27,7 @@ export const mayUse = (guest: Pick<Guest, 'vmid'>, privilege: string) => mayOn(`
 
 export const mayConfigure = (guest: Guest) => ['Options', 'CPU', 'Memory', 'Disk', 'Network', 'HWType', 'CDROM'].some(part => mayUse(guest, `VM.Config.${part}`));
 
-/** A task goes on while its node briefly refuses requests, as when creating or joining a cluster mounts /etc/pve anew. */
+/** A task goes on while its node briefly refuses requests, as when creating or joining a cluster remounts /etc/pve. */
 async function stateOf(upid: string): Promise<TaskState> {
   for (const began = Date.now(); ; await pause()) {
     try {

@@ -133,7 +133,7 @@ scenario('a node that has joined asks for a password once', '#/', async ({ page,
   await page.getByLabel('Password').waitFor();
 }, root);
 
-scenario('a cluster is created although the node refuses requests while it mounts /etc/pve anew', '#/', async ({ page, click, fill, submit }) => {
+scenario('a cluster is created although the node refuses requests while it remounts /etc/pve', '#/', async ({ page, click, fill, submit }) => {
   await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node1', online: 1, local: 1 }] } }));
   await page.route('**/cluster/config', route => route.fulfill({ json: { data: 'UPID:node1:000004D2:00000000:6B2CFFCA:clustercreate:lyon:root@pam:' } }));
   await page.route(/tasks\/.*\/status/, route => route.fulfill({ json: { data: { status: 'stopped', exitstatus: 'OK' } } }));
