@@ -4,6 +4,7 @@ import org.quorate.bench.failover.FailoverBench;
 import org.quorate.bench.failover.Scenario;
 import org.quorate.bench.failover.Setting;
 import org.quorate.lab.plan.LabPaths;
+import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,9 +21,13 @@ import picocli.CommandLine.Option;
       "  ./bench failover --runs 20 --token 500",
       "  ./bench failover --without-devices",
       "  ./bench failover --containers",
+      "  ./bench failover --guests 40 --runs 3",
       "  ./bench failover --runs 1 --timeline   show the events of one failover"
     })
 final class FailoverCommand extends BenchCommand {
+  /** Each takes about 40 MiB of memory, and as much for its bare copy. */
+  private static final int GUESTS_MAX = 200;
+
   @Option(
       names = "--runs",
       paramLabel = "N",
@@ -62,11 +67,24 @@ final class FailoverCommand extends BenchCommand {
               + " 'qm list'.")
   boolean containers;
 
+  @Option(
+      names = "--guests",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Number of VMs on the failing node, at most "
+              + GUESTS_MAX
+              + ". With more than one, compare their starts with those of bare QEMUs.")
+  int guests;
+
   @Override
   public Integer call() throws Exception {
+    if (guests < 1 || guests > GUESTS_MAX || (guests > 1 && containers)) {
+      throw new LabFailure("--guests takes 1 to " + GUESTS_MAX + " VMs, and no containers.");
+    }
     Setting setting = new Setting(token, !withoutDevices, scenario, containers);
     new FailoverBench(LabPaths.fromProperties().home(), Math.max(1, runs), timeline, setting, out)
-        .run();
+        .run(guests);
     return 0;
   }
 }

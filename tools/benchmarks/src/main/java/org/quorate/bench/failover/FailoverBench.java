@@ -53,8 +53,12 @@ public final class FailoverBench {
     out.printf(Locale.ROOT, format + "%n", values);
   }
 
-  /** Measures and reports. */
-  public void run() throws IOException {
+  /**
+   * Measures and reports.
+   *
+   * @param guests how many guests the failing node runs
+   */
+  public void run(int guests) throws IOException {
     say("%s", Machine.here().before(Machine.load()));
     List<Phases> all = new ArrayList<>();
     try {
@@ -74,6 +78,8 @@ public final class FailoverBench {
       }
       if (setting.containers()) {
         new ContainerRuns(plan, paths, out).measure(runs, setting.scenario());
+      } else if (guests > 1) {
+        new WholeNodeRuns(plan, paths, guests, out).measure(runs, setting.scenario());
       } else {
         measure(plan, all);
       }
@@ -130,7 +136,8 @@ public final class FailoverBench {
       new FenceDevices(plan, paths).awaitVerified();
       Waiting.pause(CALM);
       Recovery recovery = failover.of(setting.scenario().fault, host, guest, boot);
-      Phases phases = Phases.of(recovery);
+      List<String> qemu = NodeFiles.of(paths, recovery.host()).commandLine(HeartbeatGuest.VMID);
+      Phases phases = Phases.of(recovery, BareStarts.of(paths, recovery.host(), List.of(qemu)));
       all.add(phases);
       say("%3d  %s", run, phases);
       if (timelines) {

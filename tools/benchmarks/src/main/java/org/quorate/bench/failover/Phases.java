@@ -13,8 +13,12 @@ import org.quorate.lab.demo.Recovery;
  * @param proofMs until the fence device reported off, or the node's lease expired
  * @param startMs until the new QEMU had started
  * @param bootMs until the guest had written to its disk: the guest's own part
+ * @param bareStartMs what {@code startMs} would be if only QEMU had to start
  */
-record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
+record Phases(long membershipMs, long proofMs, long startMs, long bootMs, long bareStartMs) {
+  /** From the membership change to QEMU's start, if a BMC fences the node. */
+  private static final long REACTION_MAX_MS = 450;
+
   /** A column of the table, with its target time. */
   private record Column(String name, ToLongFunction<Phases> value, String aim) {}
 
@@ -27,12 +31,13 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
         new Column("total until guest is up", Phases::aliveMs, ""));
   }
 
-  static Phases of(Recovery recovery) {
+  static Phases of(Recovery recovery, BareStarts bare) {
     return new Phases(
         recovery.lostMs(),
         recovery.provenMs() - recovery.lostMs(),
         recovery.startedMs() - recovery.provenMs(),
-        recovery.aliveMs() - recovery.startedMs());
+        recovery.aliveMs() - recovery.startedMs(),
+        bare.firstPidMs() - bare.calledMs());
   }
 
   long restartMs() {
@@ -62,13 +67,35 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs) {
                   Locale.ROOT,
                   "%-24s %8.2f %8.2f %8.2f   %s",
                   column.name(),
-                  (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2e3,
+                  medianMs(all, column.value()) / 1e3,
                   sorted[0] / 1e3,
                   sorted[sorted.length - 1] / 1e3,
                   column.aim())
               .stripTrailing());
     }
+    if (setting.byBmc()) {
+      lines.add(reaction(all));
+    }
     return lines;
+  }
+
+  private static String reaction(List<Phases> all) {
+    double reactionMs = medianMs(all, one -> one.proofMs() + one.startMs());
+    double limitMs = medianMs(all, one -> one.proofMs() + one.bareStartMs());
+    return String.format(
+        Locale.ROOT,
+        "membership change to QEMU started %.2f s; fencing and a bare QEMU %.2f s; ratio %.2f;"
+            + " target %.2f s: %s",
+        reactionMs / 1e3,
+        limitMs / 1e3,
+        reactionMs / limitMs,
+        REACTION_MAX_MS / 1e3,
+        reactionMs <= REACTION_MAX_MS ? "PASS" : "MISS");
+  }
+
+  private static double medianMs(List<Phases> all, ToLongFunction<Phases> value) {
+    long[] sorted = all.stream().mapToLong(value).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2.0;
   }
 
   @Override

@@ -12,6 +12,10 @@ public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario, bool
     return !fenceDevices || scenario == Scenario.POWER_BMC_ONLY;
   }
 
+  boolean byBmc() {
+    return fenceDevices && scenario == Scenario.CRASH;
+  }
+
   String membershipAim() {
     return tokenMs == 0 ? "Corosync's: 2.46 s" : "Corosync's";
   }

@@ -13,18 +13,20 @@ class PhasesTest {
         Math.round(membership * 1e3),
         Math.round(proof * 1e3),
         Math.round(start * 1e3),
-        Math.round(boot * 1e3));
+        Math.round(boot * 1e3),
+        30);
   }
 
   @Test
   void aTableOfMediansAndExtremes() {
     List<String> table =
         Phases.table(List.of(ofSeconds(2.4, 1, 0.5, 3), ofSeconds(2.6, 2, 0.7, 4)), USUAL);
-    assertThat(table).hasSize(6);
+    assertThat(table).hasSize(7);
     assertThat(table.get(0)).contains("2 failovers");
     assertThat(table.get(1)).matches("membership changed +2.50 +2.40 +2.60 .*");
     assertThat(table.get(4)).matches("total until restart +4.60 +3.90 +5.30 .*");
     assertThat(table.get(5)).matches("total until guest is up +8.10 +6.90 +9.30");
+    assertThat(table.get(6)).contains("started 2.10 s", "bare QEMU 1.53 s", "ratio 1.37", "MISS");
   }
 
   @Test
