@@ -81,6 +81,7 @@ prepare() { # node
   echo "$host$node" >"$at/root/etc/hostname"
   echo 'tmpfs /run tmpfs nosuid,nodev,noexec,mode=755 0 0' >>"$at/root/etc/fstab" # as Debian's initramfs mounts it
   echo QUORATE_ALLOW_EMULATION=1 >"$at/root/etc/default/quorate-api" # the containers have no KVM
+  install -D -m 644 -t "$at/root/etc/systemd/system/quorate-aot-cache.service.d" "$root/dist/src/test/hosts/without-training.conf"
   chroot "$at/root" chpasswd <<<"root:$password"
   cp "$package" "$at/root/root/"
 }
