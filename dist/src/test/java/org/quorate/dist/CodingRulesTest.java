@@ -30,7 +30,6 @@ class CodingRulesTest {
           Map.entry(
               "CertificateAuthorityFiles", "the next CA key, when it becomes the current one"),
           Map.entry("ClusterFiles", "the database, to and from its backup"),
-          Map.entry("ConfigStore", "a guest's configuration, to another node"),
           Map.entry("DatabaseCopies", "a copy that SQLite has written"),
           Map.entry("DirectoryStorage", "disk images"),
           Map.entry("History", "a damaged database"),
@@ -41,7 +40,7 @@ class CodingRulesTest {
           Map.entry("ReflinkSnapshots", "a reflink copy of a disk image"),
           Map.entry("Subvolume", "a btrfs subvolume"),
           Map.entry("TaskFiles", "the task index, when it is rotated"),
-          Map.entry("Tree", "a guest's configuration, for HA recovery"),
+          Map.entry("ReplicatedFiles", "a guest's configuration, to another node"),
           Map.entry("UnsignedJars", "a jar, at build time"));
 
   /** The classes that write files without {@code DurableFile}, and why they can. */

@@ -6,7 +6,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +26,9 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Mount;
+import org.quorate.model.tree.ReplicatedFiles;
 
 /**
  * The configuration files of one type of guest, {@code nodes/NODE/TYPE/ID.conf}. The directory a
@@ -187,8 +188,9 @@ public class ConfigStore<C extends GuestConfig> {
   /** Replaces the file atomically; readers see either the old or the new text. */
   public void write(VmId vmid, C config) throws IOException {
     Path file = file(node, vmid);
-    try (DurableFile.Staged staged = DurableFile.stageReplicated(file, config.bytes())) {
-      catalogs.replacing(vmid, config.text(), staged::commit);
+    try {
+      catalogs.replacing(
+          vmid, config.text(), () -> DurableFile.writeReplicated(file, config.bytes()));
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }
@@ -218,14 +220,13 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** Moves the configuration to another node atomically: the guest always has exactly one owner. */
   public void handOver(VmId vmid, NodeName target) throws IOException {
-    Path there = file(target, vmid);
+    Path there = root().relativize(file(target, vmid));
+    Batch move =
+        new Batch()
+            .directories(there.resolveSibling("").toString()) // for the first guest of a new node
+            .move(root().relativize(file(node, vmid)).toString(), there.toString());
     try {
-      Path directory = there.getParent();
-      if (directory != null && !Files.isDirectory(directory)) {
-        Files.createDirectories(directory); // the first guest of a new node
-      }
-      catalogs.exclusively(
-          () -> Files.move(file(node, vmid), there, StandardCopyOption.ATOMIC_MOVE));
+      catalogs.exclusively(() -> ReplicatedFiles.at(root()).apply(move));
     } catch (FileSystemException refused) {
       throw explained(vmid, refused);
     }

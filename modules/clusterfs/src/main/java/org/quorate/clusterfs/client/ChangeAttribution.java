@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.UserId;
-import org.quorate.model.tree.ChangeAuthor;
+import org.quorate.model.batch.ChangeAuthor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +47,11 @@ public final class ChangeAttribution extends ChangeAuthor {
       LOG.trace("{} works", announcement);
       behalf.runAsCurrent(work);
     }
+  }
+
+  @Override
+  protected String user() {
+    return user.toString();
   }
 
   @Override

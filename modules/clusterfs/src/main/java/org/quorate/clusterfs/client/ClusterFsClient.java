@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
-import org.quorate.model.tree.ChangeAuthor;
+import org.quorate.model.batch.ChangeAuthor;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 

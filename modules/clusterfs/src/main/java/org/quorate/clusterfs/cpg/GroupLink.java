@@ -139,7 +139,10 @@ final class GroupLink implements AutoCloseable {
     if (now == null || now.mcast(message) == SendOutcome.BUSY) {
       outbox.cameBack();
       events.notSent(group, connection, message);
-      if (group == Group.DCDB && EpochMessage.parse(message).isPresent()) {
+      if (group == Group.DCDB
+          && EpochMessage.parse(message)
+              .filter(lost -> lost.kind() != EpochMessage.Kind.BATCH)
+              .isPresent()) {
         // The machine leaves the group now. A STATE that is queued behind this message must not
         // go out first: the others would take this node for an older release, or for pmxcfs.
         disconnect();

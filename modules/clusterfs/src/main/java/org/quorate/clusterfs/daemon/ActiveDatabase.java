@@ -142,7 +142,13 @@ final class ActiveDatabase implements AutoCloseable {
         new Records(
             history, discarded, meter, () -> space.flatMap(SpaceMonitor::latest), this::name);
     ClusterFsSocket socket =
-        opened(ClusterFsSocket.listen(settings.socket(), engine, records, authors));
+        opened(
+            ClusterFsSocket.listen(
+                settings.socket(),
+                engine,
+                records,
+                authors,
+                new EngineBatches(engine, authors, settings.mountPoint(), settings.realTime())));
     engine.start(
         cluster,
         new Outlets(

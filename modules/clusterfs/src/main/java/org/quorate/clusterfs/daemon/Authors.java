@@ -56,15 +56,15 @@ final class Authors implements ThreadAuthors {
 
   /** Records that the process served by this thread is about to change the path. */
   void note(String path) {
-    Requester.current()
-        .ifPresent(
-            requester -> {
-              Caller caller = caller(requester);
-              synchronized (byPath) {
-                byPath.remove(path);
-                byPath.put(path, caller);
-              }
-            });
+    Requester.current().ifPresent(requester -> note(path, caller(requester)));
+  }
+
+  /** Records that the caller is about to change the path. */
+  void note(String path, Caller caller) {
+    synchronized (byPath) {
+      byPath.remove(path);
+      byPath.put(path, caller);
+    }
   }
 
   /** Null for other nodes' changes. */

@@ -33,6 +33,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.cpg.GroupEvents;
 import org.quorate.clusterfs.socket.NodeRequests;
+import org.quorate.model.batch.BatchStep;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,7 +150,19 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     return ask(path, id -> new Input.LockBreak(id, path, digest)) == 1;
   }
 
+  Outcome batch(List<BatchStep> steps) {
+    return outcome(id -> new Input.LocalBatch(id, steps));
+  }
+
   private int ask(String path, LongFunction<Input> input) throws FsException {
+    return switch (outcome(input)) {
+      case Outcome.Done done -> done.value();
+      case Outcome.Failed failed -> throw new FsException(failed.errno(), path);
+      case Outcome.Partial _ -> throw new IllegalStateException("only a batch has several steps");
+    };
+  }
+
+  private Outcome outcome(LongFunction<Input> input) {
     long id = ids.incrementAndGet();
     CompletableFuture<Outcome> end = new CompletableFuture<>();
     waiting.put(id, end);
@@ -157,10 +170,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     if (stopping) {
       failAll();
     }
-    return switch (end.join()) {
-      case Outcome.Done done -> done.value();
-      case Outcome.Failed failed -> throw new FsException(failed.errno(), path);
-    };
+    return end.join();
   }
 
   private void put(Input input) {

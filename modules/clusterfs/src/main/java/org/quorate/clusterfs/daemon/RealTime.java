@@ -74,6 +74,15 @@ final class RealTime {
     }
   }
 
+  /** For a thread that was started later by one without the priority. */
+  static void raiseThisThread() {
+    try {
+      setScheduler(0);
+    } catch (IOException refused) {
+      LOG.debug("cannot get real-time priority: {}", refused.getMessage());
+    }
+  }
+
   private static List<Integer> threads() throws IOException {
     try (Stream<Path> tasks = Files.list(TASKS)) {
       return tasks

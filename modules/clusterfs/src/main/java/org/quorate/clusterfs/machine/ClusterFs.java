@@ -21,6 +21,7 @@ import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.epoch.EpochRecord;
 import org.quorate.clusterfs.epoch.Rules;
+import org.quorate.clusterfs.sync.BatchSupport;
 import org.quorate.clusterfs.sync.GroupMachine;
 import org.quorate.clusterfs.sync.Mode;
 import org.quorate.clusterfs.sync.Participant;
@@ -29,6 +30,7 @@ import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.tree.TreeRules;
 import org.quorate.clusterfs.wire.TreeMessage;
+import org.quorate.model.batch.BatchStep;
 
 /**
  * The cluster file system of one node: two groups ({@link GroupMachine} has the table of states),
@@ -126,6 +128,7 @@ public final class ClusterFs implements Machine {
     commands.add(command);
     if (command instanceof Command.Complete complete) {
       reserved.release(complete.id());
+      tree.batches().ended(complete.id());
       tree.appends()
           .ended(complete.id(), dcdb.round())
           .filter(turn -> dcdb.canSend())
@@ -145,6 +148,7 @@ public final class ClusterFs implements Machine {
       case Input.GroupLost lost -> in(lost.group()).lost();
       case Input.MulticastFailed failed -> in(failed.group()).multicastFailed(failed.message());
       case Input.LocalRequest request -> request(request.id(), request.operation());
+      case Input.LocalBatch batch -> batch(batch.id(), batch.steps());
       case Input.StatusSet set ->
           emit(new Command.Complete(set.id(), status.set(set.key(), set.value(), now)));
       case Input.Log said -> status.log(said, now);
@@ -180,6 +184,7 @@ public final class ClusterFs implements Machine {
       }
     }
     append();
+    sendBatches();
     refresh();
     return commands;
   }
@@ -258,6 +263,32 @@ public final class ClusterFs implements Machine {
       case Operation.Append append -> send(id, Appends.write(append, tree.tree()));
       case Operation.SetTimes times -> setTimes(id, times);
     }
+  }
+
+  private void batch(long id, List<BatchStep> steps) {
+    if (refusal().isPresent() || !LocalRules.admits(steps, tree.tree(), reserved)) {
+      decline(id);
+    } else if (identity.clustered()) {
+      reserved.reserve(id, Reservations.room(steps));
+      tree.batches().add(id, steps);
+    } else {
+      emit(new Command.Complete(id, tree.apply(steps, 0, now.wallSeconds(), true, now)));
+    }
+  }
+
+  /** Advances the batches that wait for a round to be decided. */
+  private void sendBatches() {
+    if (!tree.batches().isEmpty()) {
+      switch (refusal().isPresent() ? BatchSupport.State.UNAVAILABLE : dcdb.batchSupport()) {
+        case AVAILABLE -> tree.batches().send(dcdb, now);
+        case UNAVAILABLE -> tree.batches().unsent().forEach(this::decline);
+        case UNDECIDED -> {}
+      }
+    }
+  }
+
+  private void decline(long id) {
+    emit(new Command.Complete(id, new Outcome.Failed(Errno.ENOTSUP)));
   }
 
   private static Optional<byte[]> written(Operation operation) {

@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.machine;
 
+import java.util.List;
 import java.util.Optional;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Operation;
@@ -7,6 +8,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.tree.Path;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeRules;
+import org.quorate.model.batch.BatchStep;
 
 /** The rules by which this node refuses an operation before it asks the cluster. */
 final class LocalRules {
@@ -19,6 +21,28 @@ final class LocalRules {
     return paths(operation)
         .or(() -> writability(writable))
         .or(() -> limits(operation, tree, reserved));
+  }
+
+  /**
+   * Whether a batch may be sent. If not, its client goes through the mount, where the kernel
+   * resolves links and each change gets its own error.
+   */
+  static boolean admits(List<BatchStep> steps, Tree tree, Reservations reserved) {
+    for (BatchStep step : steps) {
+      if (!isPlain(step.path()) || (step instanceof BatchStep.Move move && !isPlain(move.to()))) {
+        return false;
+      }
+    }
+    Reservations.Room room = Reservations.room(steps);
+    return tree.size() + reserved.entries() + room.entries() <= View.Usage.ENTRIES_MAX
+        && tree.bytes() + reserved.bytes() + room.bytes() <= View.Usage.BYTES_MAX;
+  }
+
+  private static boolean isPlain(String path) {
+    int slash = path.indexOf('/');
+    return !path.isEmpty()
+        && path(path).isEmpty()
+        && (slash < 0 || !VirtualFiles.owns(path.substring(0, slash)));
   }
 
   private static Optional<Errno> paths(Operation operation) {

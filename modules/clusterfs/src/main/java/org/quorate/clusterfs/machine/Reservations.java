@@ -1,10 +1,12 @@
 package org.quorate.clusterfs.machine;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.tree.Entry;
 import org.quorate.clusterfs.tree.Tree;
+import org.quorate.model.batch.BatchStep;
 
 /**
  * The space reserved for this node's changes in flight. They are not in the tree yet, and the
@@ -15,7 +17,7 @@ final class Reservations {
   private static final Room NONE = new Room(0, 0);
 
   /** Bytes of files, and entries. */
-  private record Room(long bytes, int entries) {}
+  record Room(long bytes, int entries) {}
 
   /** An entry is removed when its request completes. */
   private final Map<Long, Room> byRequest = new HashMap<>();
@@ -44,6 +46,27 @@ final class Reservations {
           case Operation.Rename rename -> NONE;
           case Operation.SetTimes times -> NONE;
         };
+    reserve(request, room);
+  }
+
+  /** The most that a batch can need. */
+  static Room room(List<BatchStep> steps) {
+    long bytes = 0;
+    int entries = 0;
+    for (BatchStep step : steps) {
+      switch (step) {
+        case BatchStep.Replace replace -> {
+          bytes += replace.content().length;
+          entries++;
+        }
+        case BatchStep.Directories _ -> entries += step.path().split("/", -1).length;
+        case BatchStep.Move _, BatchStep.Remove _ -> {}
+      }
+    }
+    return new Room(bytes, entries);
+  }
+
+  void reserve(long request, Room room) {
     if (!room.equals(NONE)) {
       byRequest.put(request, room);
       bytes += room.bytes();

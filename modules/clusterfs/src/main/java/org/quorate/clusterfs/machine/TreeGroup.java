@@ -25,6 +25,7 @@ import org.quorate.clusterfs.epoch.Epochs;
 import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.sync.Application;
 import org.quorate.clusterfs.sync.SentRequest;
+import org.quorate.clusterfs.tree.BatchRules;
 import org.quorate.clusterfs.tree.Change;
 import org.quorate.clusterfs.tree.DiscardFinder;
 import org.quorate.clusterfs.tree.Entry;
@@ -41,6 +42,8 @@ import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.clusterfs.wire.UpdateEntry;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.batch.BatchFormat;
+import org.quorate.model.batch.BatchStep;
 
 /** The configuration files: applies the messages of the dcdb group to this node's tree. */
 final class TreeGroup implements Application {
@@ -51,6 +54,7 @@ final class TreeGroup implements Application {
   private final Consumer<TreeMessage.Unlock> unlock;
   private final Epochs epochs;
   private final Appends appends = new Appends();
+  private final Batches batches = new Batches();
   private final LockTimers timers = new LockTimers();
 
   /**
@@ -114,6 +118,11 @@ final class TreeGroup implements Application {
   /** This node's pending appends. */
   Appends appends() {
     return appends;
+  }
+
+  /** This node's pending batches. */
+  Batches batches() {
+    return batches;
   }
 
   Tree tree() {
@@ -186,7 +195,7 @@ final class TreeGroup implements Application {
 
   @Override
   public List<SentRequest> opened(byte[] payload) {
-    return appends.takeBack(epochs.opened(payload));
+    return batches.takeBack(appends.takeBack(epochs.opened(payload)));
   }
 
   @Override
@@ -269,6 +278,10 @@ final class TreeGroup implements Application {
           Optional.of(
               "a change to /etc/pve arrived while this node had no quorum: synchronizing again"));
     }
+    if (message.subtype() == TreeMessage.BATCH) {
+      List<BatchStep> steps = BatchFormat.parse(message.payload());
+      return Delivery.of(apply(steps, sender.nodeid(), message.time(), sender.equals(self), now));
+    }
     TreeMessage change = TreeMessage.parse(message.subtype(), message.payload());
     return Delivery.of(apply(change, sender.nodeid(), message.time(), sender.equals(self), now));
   }
@@ -321,12 +334,32 @@ final class TreeGroup implements Application {
     };
   }
 
+  /** Applies an ordered batch up to the first step that is refused; the same on every node. */
+  Outcome apply(List<BatchStep> steps, int writer, long mtime, boolean local, Now now) {
+    for (int i = 0; i < steps.size(); i++) {
+      BatchStep step = steps.get(i);
+      Optional<Change> change;
+      do {
+        change = BatchRules.next(step, new TreeRules(tree, guests, writer, mtime));
+        if (change.isPresent()
+            && take(change.get(), false, local, now) instanceof Outcome.Failed(Errno errno)) {
+          return new Outcome.Partial(i, errno);
+        }
+      } while (change.isPresent() && step instanceof BatchStep.Directories);
+    }
+    return new Outcome.Done(steps.size());
+  }
+
   private boolean holds(String path, Digest digest) {
     Entry entry = tree.find(path);
     return entry != null && TreeRules.isLock(path, entry) && entry.lockDigest().equals(digest);
   }
 
   private Outcome take(TreeMessage message, Change change, boolean local, Now now) {
+    return take(change, message instanceof TreeMessage.SetMtime, local, now);
+  }
+
+  private Outcome take(Change change, boolean onlyMtime, boolean local, Now now) {
     return switch (change) {
       case Change.Refused refused -> new Outcome.Failed(refused.errno());
       case Change.Applied applied -> {
@@ -336,12 +369,11 @@ final class TreeGroup implements Application {
         versions = versions.changed(applied.paths());
         applied.paths().forEach(path -> timers.touch(path, tree, now));
         out.accept(
-            isRefresh(message)
+            onlyMtime && isRefresh(applied)
                 ? new Command.PersistLater(applied.rows())
                 : new Command.Persist(applied.rows()));
         announce(before, applied.paths(), new FileChange.Ordered());
-        boolean content = !(message instanceof TreeMessage.SetMtime);
-        if (content && applied.paths().contains(COROSYNC_CONF)) {
+        if (!onlyMtime && applied.paths().contains(COROSYNC_CONF)) {
           writeCorosyncConf(local);
         }
         yield new Outcome.Done(applied.value());
@@ -353,8 +385,8 @@ final class TreeGroup implements Application {
    * Holders refresh their locks every few seconds; after a crash of all nodes every lock's timer
    * restarts anyway (section 8).
    */
-  private static boolean isRefresh(TreeMessage message) {
-    return message instanceof TreeMessage.SetMtime set && Path.isLock(set.path());
+  private static boolean isRefresh(Change.Applied newMtime) {
+    return Path.isLock(newMtime.paths().getFirst());
   }
 
   private void announce(Tree before, List<String> paths, FileChange.Cause cause) {

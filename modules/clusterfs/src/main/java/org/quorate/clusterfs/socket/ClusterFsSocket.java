@@ -40,6 +40,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final NodeRequests node;
   private final SocketRequests requests;
   private final ThreadAuthors announcements;
+  private final NodeBatches batches;
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
@@ -55,7 +56,8 @@ public final class ClusterFsSocket implements AutoCloseable {
       ServerSocketChannel server,
       NodeRequests node,
       NodeRecords records,
-      ThreadAuthors announcements)
+      ThreadAuthors announcements,
+      NodeBatches batches)
       throws IOException {
     this.path = path;
     this.server = server;
@@ -63,11 +65,16 @@ public final class ClusterFsSocket implements AutoCloseable {
     this.node = node;
     this.requests = new SocketRequests(node, records);
     this.announcements = announcements;
+    this.batches = batches;
   }
 
   /** Listens at once; a file left by an earlier daemon is replaced. */
   public static ClusterFsSocket listen(
-      Path path, NodeRequests node, NodeRecords records, ThreadAuthors announcements)
+      Path path,
+      NodeRequests node,
+      NodeRecords records,
+      ThreadAuthors announcements,
+      NodeBatches batches)
       throws IOException {
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null) {
@@ -77,7 +84,8 @@ public final class ClusterFsSocket implements AutoCloseable {
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(path));
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-    ClusterFsSocket socket = new ClusterFsSocket(path, server, node, records, announcements);
+    ClusterFsSocket socket =
+        new ClusterFsSocket(path, server, node, records, announcements, batches);
     Thread.ofPlatform().daemon().name("socket").start(socket::accept);
     return socket;
   }
@@ -153,6 +161,10 @@ public final class ClusterFsSocket implements AutoCloseable {
             author(peer, lines, request);
             return;
           }
+          case "batches" -> {
+            batches(peer);
+            return;
+          }
           default -> send(peer, requests.answer(request));
         }
       }
@@ -182,6 +194,18 @@ public final class ClusterFsSocket implements AutoCloseable {
     } finally {
       watchers.remove(watcher);
       writer.interrupt();
+    }
+  }
+
+  /**
+   * Batches get a platform thread, which wakes without a poller and can have real-time priority.
+   */
+  private void batches(SocketChannel peer) throws IOException {
+    send(peer, SocketRequests.ok());
+    try {
+      Thread.ofPlatform().daemon().name("batches").start(new BatchStream(peer, batches)).join();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -99,7 +99,7 @@ final class SocketRequests {
           throw new InvalidInput(
               "'"
                   + Quoted.of(op)
-                  + "' is not an operation: use info, durability, watch, author, status-set,"
+                  + "' is not an operation: use info, durability, watch, author, batches, status-set,"
                   + " status-get, log, log-get, lock-holder, lock-break, history, history-get or"
                   + " stats");
     };

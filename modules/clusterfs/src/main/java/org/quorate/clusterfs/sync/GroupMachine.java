@@ -95,6 +95,8 @@ public final class GroupMachine implements Participant {
 
   private final DelayedAppends delayed = new DelayedAppends();
 
+  private final BatchSupport batches = new BatchSupport();
+
   /** The hourly comparison; a membership change aborts it. */
   private final Verification verification = new Verification();
 
@@ -182,6 +184,23 @@ public final class GroupMachine implements Participant {
   private void request(SentRequest request, Now now) {
     requests.await(outgoing.nextCount(), request);
     send(request.subtype(), request.payload(), now);
+  }
+
+  /** Whether {@link #batch} may be called now. */
+  public BatchSupport.State batchSupport() {
+    if (mode != Mode.SYNCED || !changes.areAccepted()) {
+      return BatchSupport.State.UNDECIDED;
+    }
+    return !changes.areFree() && batches.isAnnouncedBy(members.size())
+        ? BatchSupport.State.AVAILABLE
+        : BatchSupport.State.UNAVAILABLE;
+  }
+
+  /** Like {@link #request}, for a message that is void outside the current round. */
+  public void batch(SentRequest request, Now now) {
+    batches.sent(outgoing.nextCount());
+    requests.await(outgoing.nextCount(), request);
+    outgoing.batch(request.subtype(), request.payload(), round, now);
   }
 
   /** The sync round of the current membership. */
@@ -276,12 +295,12 @@ public final class GroupMachine implements Participant {
 
   @Override
   public void multicastFailed(byte[] bytes) {
-    if (epochMessage(bytes).isPresent()) {
+    Optional<EpochMessage> own = epochMessage(bytes);
+    if (own.filter(message -> message.kind() != Kind.BATCH).isPresent()) {
       leave(Mode.LEAVE, "this node could not send a message that confirms changes to /etc/pve");
       return;
     }
-    Message message = Message.parse(bytes);
-    switch (message) {
+    switch (Message.parse(own.map(EpochMessage::payload).orElse(bytes))) {
       case Message.Normal normal -> requests.failed(normal.count());
       case Message.Update update ->
           log(Level.WARN, "this node could not send its /etc/pve files to the other nodes");
@@ -303,6 +322,7 @@ public final class GroupMachine implements Participant {
     turns.forget();
     delayed.forgetLists();
     changes.end();
+    batches.endRound().forEach(requests::unordered);
     if (!members.areAllIn(memberList)) {
       deferred.doubtOwn(group != Group.DCDB);
     }
@@ -336,6 +356,7 @@ public final class GroupMachine implements Participant {
     Optional<byte[]> past = application.past();
     if (past.isPresent()) {
       delayed.list(self, delayed.own());
+      batches.announce(self);
       members.tellPast(self, past.get());
       members.tellState(self, application.state());
       compare(now);
@@ -398,6 +419,20 @@ public final class GroupMachine implements Participant {
           AppendCounts.parse(message.payload()).ifPresent(counts -> delayed.list(sender, counts));
         }
       }
+      case BATCHES -> {
+        if (mode == Mode.START_SYNC) {
+          batches.announce(sender);
+        }
+      }
+      case BATCH -> {
+        if (!changes.areFree()
+            && Message.parse(message.payload()) instanceof Message.Normal change) {
+          if (sender.equals(self)) {
+            batches.arrived(change.count());
+          }
+          receiveNormal(new Queued(sender, change, message.payload()), now);
+        }
+      }
       case OPEN -> hear(sender, new LeaderDecision.Pass(Gate.OPEN, message.payload()), now);
       case CLOSED -> hear(sender, new LeaderDecision.Pass(Gate.CLOSED, message.payload()), now);
       case ORDER -> {
@@ -447,9 +482,11 @@ public final class GroupMachine implements Participant {
     }
     round = start.round();
     members.ask();
+    batches.forgetMembers();
     delayed.forgetLists();
     Optional<byte[]> past = application.past();
     if (past.isPresent()) {
+      outgoing.announceBatches(round, now);
       outgoing.appends(delayed.own(), round, now);
       outgoing.past(past.get(), round, now);
     }

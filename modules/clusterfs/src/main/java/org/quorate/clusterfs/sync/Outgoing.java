@@ -39,6 +39,19 @@ final class Outgoing {
     sent++;
   }
 
+  /** A change that only the members of this round apply. */
+  void batch(int subtype, byte[] payload, RoundId round, Now now) {
+    Message change =
+        new Message.Normal(
+            subtype, group.protocolVersion(), now.wallSeconds(), nextCount(), payload);
+    say(new EpochMessage(Kind.BATCH, now.wallSeconds(), round, change.encode()));
+    sent++;
+  }
+
+  void announceBatches(RoundId round, Now now) {
+    say(new EpochMessage(Kind.BATCHES, now.wallSeconds(), round, Message.NOTHING));
+  }
+
   /** Resends the same bytes. */
   void again(byte[] message) {
     out.accept(new Command.Multicast(group, message));

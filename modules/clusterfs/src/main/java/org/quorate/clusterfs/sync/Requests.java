@@ -45,7 +45,7 @@ final class Requests {
     }
   }
 
-  /** This count was delivered, and its order never became known here. */
+  /** This count can take effect only in the round that has ended, and did not here. */
   void unordered(long count) {
     SentRequest sent = byCount.remove(count);
     if (sent != null) {

@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.tree;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,14 +25,14 @@ public record TreeRules(Tree tree, VmList guests, int writer, long mtime) {
   private static final byte[] EMPTY = new byte[0];
 
   public Change create(String path) {
-    return make(path, EntryType.FILE);
+    return make(path, EntryType.FILE, EMPTY);
   }
 
   public Change mkdir(String path) {
-    return make(path, EntryType.DIRECTORY);
+    return make(path, EntryType.DIRECTORY, EMPTY);
   }
 
-  private Change make(String path, EntryType type) {
+  private Change make(String path, EntryType type, byte[] data) {
     Entry parent = tree.find(Path.parent(path));
     Optional<GuestPath> guest = type == EntryType.FILE ? GuestPath.of(path) : Optional.empty();
     if (parent == null) {
@@ -48,7 +49,7 @@ public record TreeRules(Tree tree, VmList guests, int writer, long mtime) {
       return new Refused(Errno.EEXIST);
     }
     long version = nextVersion();
-    Entry entry = new Entry(version, parent.inode(), version, writer, mtime, type, name, EMPTY);
+    Entry entry = new Entry(version, parent.inode(), version, writer, mtime, type, name, data);
     return put(entry, 0, guest.map(guests::register).orElse(guests), List.of(path));
   }
 
@@ -76,6 +77,28 @@ public record TreeRules(Tree tree, VmList guests, int writer, long mtime) {
         data.length,
         guest.map(guests::register).orElse(guests),
         List.of(path));
+  }
+
+  /**
+   * Creates a file in place of any that is at the path. The result is that of writing a temporary
+   * file and renaming it: a new inode, so that a process with the old file open keeps its content.
+   */
+  Change replace(String path, byte[] data) {
+    Entry old = tree.find(path);
+    if (old != null && old.isDirectory()) {
+      return new Refused(Errno.EISDIR);
+    }
+    if (old == null) {
+      return make(path, EntryType.FILE, data);
+    }
+    Change made =
+        new TreeRules(tree.without(old), guests, writer, mtime).make(path, EntryType.FILE, data);
+    if (!(made instanceof Applied applied)) {
+      return made;
+    }
+    List<RowChange> rows = new ArrayList<>(applied.rows());
+    rows.addFirst(new RowChange.Remove(old.inode()));
+    return new Applied(applied.tree(), applied.guests(), 0, rows, applied.paths());
   }
 
   public Change delete(String path) {

@@ -21,6 +21,9 @@ public sealed interface TreeMessage {
   int UNLOCK_REQUEST = 7;
   int UNLOCK = 8;
 
+  /** Quorate's own subtype, which is sent only inside {@link EpochMessage.Kind#BATCH}. */
+  int BATCH = 0x5100;
+
   /** Bytes at an offset; {@code truncate}: the file ends after them. */
   record Write(String path, long offset, byte[] data, boolean truncate) implements TreeMessage {
     @Override

@@ -36,6 +36,8 @@ final class Words {
       case APPENDS -> "APPENDS " + AppendCounts.parse(message.payload()).orElseThrow().counts();
       case OPEN -> EpochWords.opening(message.payload());
       case CLOSED -> "CLOSED";
+      case BATCHES -> "BATCHES";
+      case BATCH -> "BATCH";
       case ORDER -> OrderWords.order(message.payload());
       case TURN -> "TURN for " + path(message);
       case TURN_OVER -> "TURN_OVER for " + path(message);
@@ -81,6 +83,7 @@ final class Words {
   static String of(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done done -> "done";
+      case Outcome.Partial partial -> partial.errno() + " after " + partial.done();
       case Outcome.Failed failed -> failed.errno().name();
     };
   }

@@ -50,7 +50,8 @@ import org.quorate.clusterfs.daemon.ScriptedMachine;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
-import org.quorate.model.tree.ChangeAuthor;
+import org.quorate.model.batch.BatchResponse;
+import org.quorate.model.batch.ChangeAuthor;
 import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -152,7 +153,8 @@ class ClusterFsSocketTest {
   @BeforeEach
   void listen() throws IOException {
     path = dir.resolve("run/clusterfs.sock");
-    socket = ClusterFsSocket.listen(path, node, records, announcements);
+    socket =
+        ClusterFsSocket.listen(path, node, records, announcements, _ -> BatchResponse.DECLINED);
   }
 
   @AfterEach
@@ -371,7 +373,8 @@ class ClusterFsSocketTest {
   void aSecondDaemonTakesAnAbandonedSocketFileOver() throws IOException {
     socket.close();
     Files.createFile(path);
-    socket = ClusterFsSocket.listen(path, node, records, announcements);
+    socket =
+        ClusterFsSocket.listen(path, node, records, announcements, _ -> BatchResponse.DECLINED);
     assertThat(client().info().quorate()).isTrue();
   }
 

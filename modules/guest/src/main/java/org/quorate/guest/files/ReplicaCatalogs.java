@@ -199,12 +199,8 @@ public final class ReplicaCatalogs {
 
   /** Replaces a file in /etc/pve atomically. */
   static void replace(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling("." + file.getFileName() + "." + random());
     Files.createDirectories(file.resolveSibling(""));
-    try (DurableFile.Staged staged =
-        DurableFile.stageReplicated(file, fresh, text.getBytes(StandardCharsets.UTF_8))) {
-      staged.commit();
-    }
+    DurableFile.writeReplicated(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** The guest ids among the names in a directory that may be absent. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.quorate.model.batch.BatchSocket;
 
 /**
  * Replaces a small file atomically: the content goes to a temporary file, which is then renamed.
@@ -34,7 +35,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>{@code writeUnsynced} is for {@code /run}, and for frequently written state that may be
  *       lost in a power failure.
  *   <li>{@code writeReplicated} is for {@code /etc/pve}, where an acknowledged write is already
- *       durable. It creates no directory.
+ *       durable. It creates no directory, and needs no temporary file if the daemon takes the
+ *       content over its socket.
  * </ul>
  *
  * <p>{@code write} and {@code writeUnsynced} create missing directories and use {@code NAME.tmp},
@@ -188,8 +190,10 @@ public final class DurableFile {
 
   /** Replaces a file in {@code /etc/pve}. */
   public static void writeReplicated(Path file, byte[] content) throws IOException {
-    try (Staged staged = stageReplicated(file, content)) {
-      staged.commit();
+    if (!BatchSocket.LOCAL.replace(file, content)) {
+      try (Staged staged = stageReplicated(file, content)) {
+        staged.commit();
+      }
     }
   }
 
@@ -199,20 +203,16 @@ public final class DurableFile {
    */
   public static void writeReplicated(Path file, byte[] content, Set<PosixFilePermission> mode)
       throws IOException {
-    try (Staged staged = new Staged(file, uniqueTemporary(file), false).fill(content, mode)) {
-      staged.commit();
+    if (!BatchSocket.LOCAL.replace(file, content)) {
+      try (Staged staged = new Staged(file, uniqueTemporary(file), false).fill(content, mode)) {
+        staged.commit();
+      }
     }
   }
 
-  /** The first half of {@link #writeReplicated(Path, byte[])}. */
+  /** Writes the temporary file for a replacement through the mount. */
   public static Staged stageReplicated(Path file, byte[] content) throws IOException {
-    return stageReplicated(file, uniqueTemporary(file), content);
-  }
-
-  /** As {@link #stageReplicated(Path, byte[])}, with a temporary file of the caller's choice. */
-  public static Staged stageReplicated(Path file, Path temporary, byte[] content)
-      throws IOException {
-    return stageUnsynced(file, temporary, content);
+    return stageUnsynced(file, uniqueTemporary(file), content);
   }
 
   /** Flushes a file or directory to disk. */

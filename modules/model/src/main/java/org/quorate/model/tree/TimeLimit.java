@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.quorate.model.batch.ChangeAuthor;
 
 /**
  * Puts a timeout on file accesses. A hung access keeps its thread until the file system returns;
@@ -37,9 +38,7 @@ final class TimeLimit implements AutoCloseable {
    * @throws IOException also when the access took too long; a write may have happened then
    */
   <T> T call(String what, Callable<T> access) throws IOException {
-    if (threads.isShutdown()) {
-      throw new IOException(what + ": the daemon is shutting down");
-    }
+    requireOpen(what);
     if (!free.tryAcquire()) {
       throw new IOException(what + ": " + HANGING_MAX + " earlier requests are still blocked");
     }
@@ -73,6 +72,12 @@ final class TimeLimit implements AutoCloseable {
         case RuntimeException bug -> throw bug;
         case null, default -> throw new IOException(what, failed);
       }
+    }
+  }
+
+  void requireOpen(String what) throws IOException {
+    if (threads.isShutdown()) {
+      throw new IOException(what + ": the daemon is shutting down");
     }
   }
 

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.batch.BatchResult;
+import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.config.FileText;
-import org.quorate.model.io.DurableFile;
 
 /**
  * {@code /etc/pve} as plain files. Paths are relative, such as {@code ha/manager_status}. Every
@@ -45,6 +45,7 @@ public final class Tree implements AutoCloseable {
   private final Path root;
   private final TimeLimit limit;
   private final Path mountPoint;
+  private final ReplicatedFiles changes;
 
   public Tree(Path root, Duration limit) {
     this(root, limit, ETC_PVE);
@@ -54,6 +55,13 @@ public final class Tree implements AutoCloseable {
     this.root = root;
     this.mountPoint = mountPoint;
     this.limit = new TimeLimit(limit);
+    this.changes =
+        new ReplicatedFiles(
+            root,
+            mountPoint,
+            BatchSocket.LOCAL,
+            limit,
+            (what, change) -> this.limit.call(what, change::get));
   }
 
   public Path root() {
@@ -123,17 +131,12 @@ public final class Tree implements AutoCloseable {
    * their bytes.
    */
   public void write(String path, String text) throws IOException {
-    limit.call(
-        "writing " + path,
-        () -> {
-          Path file = root.resolve(path);
-          DurableFile.writeReplicated(file, bytes(path, text));
-          return file;
-        });
+    limit.requireOpen("writing " + path);
+    apply(new Batch().replace(path, bytes(path, text)));
   }
 
   private byte[] bytes(String path, String text) throws IOException {
-    Optional<FileText> before = EDITED.matcher(path).matches() ? present(path) : Optional.empty();
+    Optional<FileText> before = EDITED.matcher(path).matches() ? file(path) : Optional.empty();
     return before
         .map(file -> file.bytes(text))
         .orElseGet(() -> text.getBytes(StandardCharsets.UTF_8));
@@ -141,9 +144,23 @@ public final class Tree implements AutoCloseable {
 
   /** Moves a file onto a path, replacing what is there. */
   public void move(String from, String to) throws IOException {
-    limit.call(
-        "moving " + from,
-        () -> Files.move(root.resolve(from), root.resolve(to), StandardCopyOption.ATOMIC_MOVE));
+    limit.requireOpen("moving " + from);
+    apply(new Batch().move(from, to));
+  }
+
+  /** See {@link ReplicatedFiles#apply}. The time limit applies to each wait for the cluster. */
+  public void apply(Batch batch) throws IOException {
+    changes.apply(batch);
+  }
+
+  /** See {@link ReplicatedFiles#attempt}. */
+  public BatchResult attempt(Batch batch) {
+    return changes.attempt(batch);
+  }
+
+  /** See {@link ReplicatedFiles#attemptEach}. */
+  public List<BatchResult> attemptEach(Batch batch) {
+    return changes.attemptEach(batch);
   }
 
   /** Makes sure there is such a directory, parents included. */

@@ -11,7 +11,7 @@ import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.guest.bulk.BulkScheduler.Input;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.tree.ChangeAuthor;
+import org.quorate.model.batch.ChangeAuthor;
 
 /** Executes the decisions of {@link BulkScheduler}, with one thread for each guest in progress. */
 final class BulkRunner {

@@ -38,7 +38,7 @@ public final class Request {
    */
   static Answer of(Outcome outcome, boolean epochs) {
     return switch (outcome) {
-      case Outcome.Done done -> Answer.DONE;
+      case Outcome.Done _, Outcome.Partial _ -> Answer.DONE;
       case Outcome.Failed failed ->
           switch (failed.errno()) {
             case EIO -> Answer.UNKNOWN;

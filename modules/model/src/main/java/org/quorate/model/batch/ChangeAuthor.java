@@ -1,13 +1,21 @@
-package org.quorate.model.tree;
+package org.quorate.model.batch;
 
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * The user to whom the configuration history attributes the current thread's changes. {@link Tree}
+ * The user to whom the configuration history attributes the current thread's changes. {@code Tree}
  * accesses files in other threads, which must announce the same author.
  */
 public abstract class ChangeAuthor {
   private static final ScopedValue<ChangeAuthor> CURRENT = ScopedValue.newInstance();
+
+  /** The user's ID, such as {@code root@pam}. */
+  protected abstract String user();
+
+  static Optional<String> currentUser() {
+    return CURRENT.isBound() ? Optional.of(CURRENT.get().user()) : Optional.empty();
+  }
 
   /** Announces this author for the calling thread while it does the work. */
   protected abstract <T> T callAnnounced(Callable<T> work) throws Exception;
@@ -23,6 +31,7 @@ public abstract class ChangeAuthor {
       return work;
     }
     ChangeAuthor author = CURRENT.get();
-    return () -> author.callAnnounced(work);
+    return () ->
+        ScopedValue.where(CURRENT, author).<T, Exception>call(() -> author.callAnnounced(work));
   }
 }

@@ -1,0 +1,83 @@
+package org.quorate.clusterfs.machine;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorate.clusterfs.Now;
+import org.quorate.clusterfs.sync.GroupMachine;
+import org.quorate.clusterfs.sync.SentRequest;
+import org.quorate.clusterfs.wire.TreeMessage;
+import org.quorate.model.batch.BatchFormat;
+import org.quorate.model.batch.BatchStep;
+
+/**
+ * This node's pending batches. A batch is one message, which is valid only in the round in which it
+ * was sent, and only if all members of that round support batches. So it waits while a round is
+ * undecided, and waits again if its round ended before it took effect.
+ */
+final class Batches {
+  /** One request. */
+  private static final class Own {
+    final byte[] payload;
+
+    /** Whether its message is in flight; cleared if it must be resent. */
+    boolean sent;
+
+    Own(byte[] payload) {
+      this.payload = payload;
+    }
+  }
+
+  /** By request, oldest first; an entry is removed when its request completes. */
+  private final Map<Long, Own> all = new LinkedHashMap<>();
+
+  void add(long id, List<BatchStep> steps) {
+    all.put(id, new Own(BatchFormat.encode(steps)));
+  }
+
+  /** Sends the waiting batches. */
+  void send(GroupMachine group, Now now) {
+    all.forEach(
+        (id, own) -> {
+          if (!own.sent) {
+            own.sent = true;
+            group.batch(new SentRequest(id, TreeMessage.BATCH, own.payload), now);
+          }
+        });
+  }
+
+  /** The requests that wait to be sent. */
+  List<Long> unsent() {
+    List<Long> ids = new ArrayList<>();
+    all.forEach(
+        (id, own) -> {
+          if (!own.sent) {
+            ids.add(id);
+          }
+        });
+    return ids;
+  }
+
+  void ended(long id) {
+    all.remove(id);
+  }
+
+  /** Filters the batches out of the requests to resend: the new members may not support them. */
+  List<SentRequest> takeBack(List<SentRequest> again) {
+    List<SentRequest> others = new ArrayList<>();
+    for (SentRequest sent : again) {
+      Own own = all.get(sent.id());
+      if (own == null) {
+        others.add(sent);
+      } else {
+        own.sent = false;
+      }
+    }
+    return others;
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+}

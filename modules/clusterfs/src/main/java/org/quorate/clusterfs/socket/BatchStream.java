@@ -1,0 +1,72 @@
+package org.quorate.clusterfs.socket;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.SocketChannel;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.batch.BatchRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection after the request {@code batches}: binary requests, each answered before the next is
+ * read. An incomplete or malformed request has no effect and ends the connection.
+ */
+final class BatchStream implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchStream.class);
+
+  /** Most requests fit, and are read with one system call. */
+  private static final int USUAL_BYTES = 16 << 10;
+
+  private final SocketChannel peer;
+  private final NodeBatches node;
+  private final ByteBuffer usual = ByteBuffer.allocate(USUAL_BYTES);
+
+  BatchStream(SocketChannel peer, NodeBatches node) {
+    this.peer = peer;
+    this.node = node;
+  }
+
+  @Override
+  public void run() {
+    node.prepareThread();
+    try {
+      while (true) {
+        ByteBuffer response = node.apply(next()).encode();
+        while (response.hasRemaining()) {
+          peer.write(response);
+        }
+      }
+    } catch (IOException gone) {
+      LOG.debug("a client disconnected: {}", gone.getMessage());
+    } catch (InvalidInput broken) {
+      LOG.warn("disconnecting a client of the quorate-clusterfs socket: {}", broken.getMessage());
+    }
+  }
+
+  private BatchRequest next() throws IOException {
+    ByteBuffer in = fill(usual.clear(), Integer.BYTES);
+    int length = in.order(ByteOrder.LITTLE_ENDIAN).getInt(0);
+    if (length < 0 || length > BatchRequest.BYTES_MAX) {
+      throw new InvalidInput("its batch exceeds the limit of " + BatchRequest.BYTES_MAX + " bytes");
+    }
+    int end = Integer.BYTES + length;
+    if (end > in.capacity()) {
+      in = ByteBuffer.allocate(end).put(in.flip());
+    }
+    if (fill(in, end).position() > end) {
+      throw new InvalidInput("it sent a batch before the previous one was answered");
+    }
+    return BatchRequest.parse(in.flip().position(Integer.BYTES));
+  }
+
+  private ByteBuffer fill(ByteBuffer in, int bytes) throws IOException {
+    while (in.position() < bytes) {
+      if (peer.read(in) < 0) {
+        throw new IOException("end of stream");
+      }
+    }
+    return in;
+  }
+}

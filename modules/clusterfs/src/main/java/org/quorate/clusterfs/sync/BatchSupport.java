@@ -1,0 +1,55 @@
+package org.quorate.clusterfs.sync;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.quorate.clusterfs.Member;
+
+/** The members that apply batches in the current round, and the batches sent in it. */
+public final class BatchSupport {
+  /** Whether a batch can be sent. */
+  public enum State {
+    /** The round is open, and all its members apply batches. */
+    AVAILABLE,
+    /** A member runs pmxcfs or an earlier release. */
+    UNAVAILABLE,
+    /** The members are still synchronizing. */
+    UNDECIDED
+  }
+
+  /** Those that sent BATCHES in this round; emptied when the states are requested. */
+  private final Set<Member> announced = new HashSet<>();
+
+  /** The counts of this process's batches that have not been delivered yet, oldest first. */
+  private final List<Long> inFlight = new ArrayList<>();
+
+  void announce(Member member) {
+    announced.add(member);
+  }
+
+  void forgetMembers() {
+    announced.clear();
+  }
+
+  boolean isAnnouncedBy(int members) {
+    return announced.size() == members;
+  }
+
+  void sent(long count) {
+    inFlight.add(count);
+  }
+
+  /** This process's batch was delivered. */
+  void arrived(long count) {
+    inFlight.remove(Long.valueOf(count));
+  }
+
+  /** Ends the round, and returns the batches that can no longer be delivered in it. */
+  List<Long> endRound() {
+    List<Long> counts = List.copyOf(inFlight);
+    inFlight.clear();
+    announced.clear();
+    return counts;
+  }
+}

@@ -1,0 +1,125 @@
+package org.quorate.model.batch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.model.InvalidInput;
+
+/**
+ * The bytes of a batch, on the socket and between nodes. Each step is a type byte, its path and its
+ * argument (content, target or nothing). Both fields begin with a little-endian 32-bit length.
+ */
+public final class BatchFormat {
+  /** Bounds the time for which one batch occupies every member's main loop. */
+  public static final int STEPS_MAX = 256;
+
+  /** Half of the largest message that Corosync sends in one piece. */
+  public static final int BYTES_MAX = 512 << 10;
+
+  private static final byte REPLACE = 1;
+  private static final byte MOVE = 2;
+  private static final byte REMOVE = 3;
+  private static final byte DIRECTORIES = 4;
+
+  private BatchFormat() {}
+
+  /** The number of leading steps that fit into one batch; 0 if the first is too large. */
+  public static int fitting(List<BatchStep> steps) {
+    int count = 0;
+    long bytes = 0;
+    while (count < Math.min(steps.size(), STEPS_MAX)) {
+      bytes += size(steps.get(count));
+      if (bytes > BYTES_MAX) {
+        break;
+      }
+      count++;
+    }
+    return count;
+  }
+
+  private static int size(BatchStep step) {
+    return 1 + 2 * Integer.BYTES + step.path().getBytes(UTF_8).length + argument(step).length;
+  }
+
+  private static byte[] argument(BatchStep step) {
+    return switch (step) {
+      case BatchStep.Replace replace -> replace.content();
+      case BatchStep.Move move -> move.to().getBytes(UTF_8);
+      case BatchStep.Remove _, BatchStep.Directories _ -> new byte[0];
+    };
+  }
+
+  public static byte[] encode(List<BatchStep> steps) {
+    int size = 0;
+    for (BatchStep step : steps) {
+      size += size(step);
+    }
+    ByteBuffer out = buffer(size);
+    for (BatchStep step : steps) {
+      out.put(
+          switch (step) {
+            case BatchStep.Replace _ -> REPLACE;
+            case BatchStep.Move _ -> MOVE;
+            case BatchStep.Remove _ -> REMOVE;
+            case BatchStep.Directories _ -> DIRECTORIES;
+          });
+      put(out, step.path().getBytes(UTF_8));
+      put(out, argument(step));
+    }
+    return out.array();
+  }
+
+  /**
+   * @throws InvalidInput if the bytes are malformed or exceed a limit
+   */
+  public static List<BatchStep> parse(byte[] bytes) {
+    if (bytes.length > BYTES_MAX) {
+      throw new InvalidInput("a batch of changes exceeds the limit of " + BYTES_MAX + " bytes");
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    List<BatchStep> steps = new ArrayList<>();
+    while (in.hasRemaining()) {
+      if (steps.size() == STEPS_MAX) {
+        throw new InvalidInput("a batch exceeds the limit of " + STEPS_MAX + " changes");
+      }
+      byte type = in.get();
+      String path = new String(field(in), UTF_8);
+      byte[] argument = field(in);
+      steps.add(
+          switch (type) {
+            case REPLACE -> new BatchStep.Replace(path, argument);
+            case MOVE -> new BatchStep.Move(path, new String(argument, UTF_8));
+            case REMOVE -> new BatchStep.Remove(path);
+            case DIRECTORIES -> new BatchStep.Directories(path);
+            default -> throw new InvalidInput("a batch has a change of unknown type " + type);
+          });
+    }
+    return steps;
+  }
+
+  static ByteBuffer buffer(int size) {
+    return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  static void put(ByteBuffer out, byte[] field) {
+    out.putInt(field.length).put(field);
+  }
+
+  static byte[] field(ByteBuffer in) {
+    try {
+      int length = in.getInt();
+      if (length < 0 || length > in.remaining()) {
+        throw new BufferUnderflowException();
+      }
+      byte[] field = new byte[length];
+      in.get(field);
+      return field;
+    } catch (BufferUnderflowException cut) {
+      throw new InvalidInput("a batch of changes is truncated");
+    }
+  }
+}

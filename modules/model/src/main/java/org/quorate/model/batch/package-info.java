@@ -1,0 +1,9 @@
+/**
+ * Sends several changes of {@code /etc/pve} to {@code quorate-clusterfs} at once, so that they wait
+ * for a majority once (docs/internals/design/0006). Callers use {@link
+ * org.quorate.model.tree.Batch}.
+ */
+@NullMarked
+package org.quorate.model.batch;
+
+import org.jspecify.annotations.NullMarked;

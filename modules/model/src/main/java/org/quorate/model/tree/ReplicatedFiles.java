@@ -1,0 +1,177 @@
+package org.quorate.model.tree;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.quorate.model.batch.BatchFormat;
+import org.quorate.model.batch.BatchResult;
+import org.quorate.model.batch.BatchSocket;
+import org.quorate.model.batch.BatchStep;
+import org.quorate.model.io.DurableFile;
+
+/**
+ * Applies a {@link Batch}: over the socket of {@code quorate-clusterfs} if that takes it, and
+ * otherwise change by change on plain files.
+ */
+public final class ReplicatedFiles {
+  /** Runs one change on plain files, and throws if it gave up waiting for it. */
+  interface Waiting {
+    BatchResult call(String what, Supplier<BatchResult> change) throws IOException;
+  }
+
+  private final Path root;
+  private final Path mountPoint;
+  private final BatchSocket socket;
+  private final Duration limit;
+  private final Waiting waiting;
+
+  ReplicatedFiles(Path root, Path mountPoint, BatchSocket socket, Duration limit, Waiting waiting) {
+    this.root = root;
+    this.mountPoint = mountPoint;
+    this.socket = socket;
+    this.limit = limit;
+    this.waiting = waiting;
+  }
+
+  /**
+   * For callers that wait as long as a write to the mount would; {@link Tree} has a time limit.
+   *
+   * @param root normally {@code /etc/pve}
+   */
+  public static ReplicatedFiles at(Path root) {
+    return at(root, BatchSocket.LOCAL);
+  }
+
+  /** As {@link #at(Path)}, for a daemon with another mount point and socket. */
+  public static ReplicatedFiles at(Path root, BatchSocket socket) {
+    return new ReplicatedFiles(
+        root, Tree.ETC_PVE, socket, BatchSocket.PATIENCE, (_, change) -> change.get());
+  }
+
+  /** Makes the changes, and throws the first failure; that change may have taken effect. */
+  public void apply(Batch batch) throws IOException {
+    attempt(batch).require();
+  }
+
+  /** Makes the changes up to the first that fails. */
+  public BatchResult attempt(Batch batch) {
+    return attempt(batch.steps());
+  }
+
+  /**
+   * Makes independent changes: one that is refused does not stop the rest. After an unknown outcome
+   * or a timeout nothing more is tried.
+   *
+   * @return for each change, its result as a batch of one
+   */
+  public List<BatchResult> attemptEach(Batch batch) {
+    List<BatchStep> steps = batch.steps();
+    List<BatchResult> results = new ArrayList<>();
+    while (results.size() < steps.size()) {
+      List<BatchStep> rest = steps.subList(results.size(), steps.size());
+      BatchResult result = attempt(rest);
+      Optional<IOException> failure = result.failure();
+      boolean goesOn = result.unknown() == 0 && failure.filter(this::isRefusal).isPresent();
+      for (int i = 0; i < (goesOn ? result.done() + 1 : rest.size()); i++) {
+        results.add(
+            switch (result.outcome(i)) {
+              case DONE -> BatchResult.allDone(1);
+              case UNKNOWN -> new BatchResult(0, 1, failure);
+              case NOT_DONE -> new BatchResult(0, 0, failure);
+            });
+      }
+    }
+    return results;
+  }
+
+  /** Whether the file system responded, so that trying the next change costs no further timeout. */
+  private boolean isRefusal(IOException failure) {
+    return failure instanceof FileSystemException;
+  }
+
+  private BatchResult attempt(List<BatchStep> steps) {
+    int done = 0;
+    while (done < steps.size()) {
+      int fitting = BatchFormat.fitting(steps.subList(done, steps.size()));
+      List<BatchStep> part = steps.subList(done, done + Math.max(1, fitting));
+      Optional<BatchResult> sent = fitting == 0 ? Optional.empty() : socket.send(root, part, limit);
+      BatchResult result = sent.orElseGet(() -> oneByOne(part)).after(done);
+      if (result.failure().isPresent()) {
+        return result;
+      }
+      done = result.done();
+    }
+    return BatchResult.allDone(done);
+  }
+
+  private BatchResult oneByOne(List<BatchStep> steps) {
+    for (int i = 0; i < steps.size(); i++) {
+      BatchStep step = steps.get(i);
+      BatchResult result;
+      try {
+        result = waiting.call(verb(step) + step.path(), () -> plain(step));
+      } catch (IOException late) {
+        result = BatchResult.unknown(1, late);
+      }
+      if (result.failure().isPresent()) {
+        return result.after(i);
+      }
+    }
+    return BatchResult.allDone(steps.size());
+  }
+
+  private static String verb(BatchStep step) {
+    return switch (step) {
+      case BatchStep.Replace _ -> "writing ";
+      case BatchStep.Move _ -> "moving ";
+      case BatchStep.Remove _ -> "removing ";
+      case BatchStep.Directories _ -> "creating ";
+    };
+  }
+
+  private BatchResult plain(BatchStep step) {
+    Path file = root.resolve(step.path());
+    try {
+      switch (step) {
+        case BatchStep.Replace replace -> {
+          try (DurableFile.Staged staged = DurableFile.stageReplicated(file, replace.content())) {
+            staged.commit();
+          }
+        }
+        case BatchStep.Move move ->
+            Files.move(file, root.resolve(move.to()), StandardCopyOption.ATOMIC_MOVE);
+        case BatchStep.Remove _ -> {
+          if (!Files.deleteIfExists(file)) {
+            Mount.confirmAbsent(mountPoint, root);
+          }
+        }
+        case BatchStep.Directories _ -> {
+          if (!Files.isDirectory(file)) {
+            Mount.confirmAbsent(mountPoint, root);
+            Files.createDirectories(file);
+          }
+        }
+      }
+      return BatchResult.allDone(1);
+    } catch (NoSuchFileException
+        | FileAlreadyExistsException
+        | AccessDeniedException
+        | DirectoryNotEmptyException
+        | Mount.Missing refused) {
+      return BatchResult.refused(refused);
+    } catch (IOException failed) {
+      return BatchResult.unknown(1, failed);
+    }
+  }
+}
