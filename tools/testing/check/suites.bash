@@ -203,12 +203,16 @@ fresh_seed() { echo "${seed:-$((SRANDOM * 1000))}"; }
 simulate() { # simulator
   stage "20,000 runs of the $1 simulator from seed $seed" ./quorate simulate "$1" --seeds 20000 --from "$seed"
 }
+simulate_large() { # simulator, runs
+  stage "$2 runs of the $1 simulator with 32 nodes" ./quorate simulate "$1" --nodes 32 --seeds "$2" --from "$seed"
+}
 
 suite_seeds() {
   local -r seed=$(fresh_seed)
   prepare unit
   stage "properties and random tests with seed $seed" seeded_tests
   simulate ha
+  simulate_large ha 40
   simulate update
   echo "To replay: ./check --suite seeds --seed $seed"
 }
@@ -217,5 +221,6 @@ suite_seeds_clusterfs() {
   local -r seed=$(fresh_seed)
   prepare
   simulate clusterfs
+  simulate_large clusterfs 20
   echo "To replay: ./check --suite seeds-clusterfs --seed $seed"
 }

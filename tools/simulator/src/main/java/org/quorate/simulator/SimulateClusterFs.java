@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  ./quorate simulate clusterfs --seeds 2000",
       "  ./quorate simulate clusterfs --seeds 100000 --from 1000000",
+      "  ./quorate simulate clusterfs --seeds 20 --nodes 32",
       "  ./quorate simulate clusterfs --seed 46 --trace"
     },
     mixinStandardHelpOptions = true)
@@ -33,9 +34,10 @@ final class SimulateClusterFs implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Mixin Seeds seeds = new Seeds();
+  @Mixin NodeCount nodes = new NodeCount();
 
   /** The statistics specific to these runs. */
-  private static final class Runs implements Seeds.Kind<Run.Report> {
+  private final class Runs implements Seeds.Kind<Run.Report> {
     private long steps;
     private long messages;
     private long acknowledged;
@@ -55,19 +57,19 @@ final class SimulateClusterFs implements Callable<Integer> {
           report.checks(),
           report.faults(),
           report.settledMs(),
-          report.replay());
+          nodes.addedTo(report.replay()));
     }
 
     @Override
     public Run.Report run(long seed) {
-      return Run.of(seed);
+      return Run.of(seed, nodes.value(), Run.Terms.usual());
     }
 
     /** These runs have only a full trace. */
     @Override
     public Run.Report told(long seed, boolean everything, Consumer<String> line) {
       Run.Terms usual = Run.Terms.usual();
-      return Run.of(seed, everything ? usual.traced(line) : usual);
+      return Run.of(seed, nodes.value(), everything ? usual.traced(line) : usual);
     }
 
     @Override

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
       "  ./quorate simulate ha --seeds 5000",
       "  ./quorate simulate ha --seeds 100000 --from 1000000",
       "  ./quorate simulate ha --seeds 200 --from -200",
+      "  ./quorate simulate ha --seeds 20 --nodes 32",
       "  ./quorate simulate ha --seed 46 --trace"
     },
     mixinStandardHelpOptions = true)
@@ -35,9 +36,10 @@ final class SimulateHa implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Mixin Seeds seeds = new Seeds();
+  @Mixin NodeCount nodes = new NodeCount();
 
   /** The statistics specific to these runs. */
-  private static final class Runs implements Seeds.Kind<Run.Report> {
+  private final class Runs implements Seeds.Kind<Run.Report> {
     private long events;
     private long recoveries;
 
@@ -54,23 +56,23 @@ final class SimulateHa implements Callable<Integer> {
           report.checks(),
           report.faults(),
           report.settledMs(),
-          report.replay());
+          nodes.addedTo(report.replay()));
     }
 
     @Override
     public Run.Report run(long seed) {
-      return Run.of(seed);
+      return Run.of(seed, nodes.value(), Run.Terms.usual());
     }
 
     @Override
     public Run.Report told(long seed, boolean everything, Consumer<String> line) {
       Run.Terms usual = Run.Terms.usual();
-      return Run.of(seed, everything ? usual.traced(line) : usual.told(line));
+      return Run.of(seed, nodes.value(), everything ? usual.traced(line) : usual.told(line));
     }
 
     @Override
     public List<String> story(long seed) {
-      return Run.story(seed);
+      return Run.story(seed, nodes.value());
     }
 
     @Override

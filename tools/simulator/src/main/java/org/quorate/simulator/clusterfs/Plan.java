@@ -65,6 +65,11 @@ public record Plan(
           case 7, 8 -> 5;
           default -> random.nextInt(6, 8);
         };
+    return random(random, hosts);
+  }
+
+  /** The same for a given number of hosts. */
+  static Plan random(SplittableRandom random, int hosts) {
     boolean witness = hosts == 2 ? random.nextInt(10) < 7 : random.nextInt(10) < 2;
     boolean longRun = random.nextInt(100) < LONG_PERCENT;
     int troubleMs = longRun ? LONG_MS : SHORT_MS;

@@ -3,6 +3,7 @@ package org.quorate.simulator.clusterfs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -137,7 +138,16 @@ public final class Run {
 
   /** Runs a seed. */
   public static Report of(long seed, Terms terms) {
-    return of(seed, Plan.random(new SplittableRandom(seed)), terms);
+    return of(seed, OptionalInt.empty(), terms);
+  }
+
+  /** Runs a seed on that many hosts; without a number, the seed draws one. */
+  public static Report of(long seed, OptionalInt hosts, Terms terms) {
+    SplittableRandom random = new SplittableRandom(seed);
+    return of(
+        seed,
+        hosts.isPresent() ? Plan.random(random, hosts.getAsInt()) : Plan.random(random),
+        terms);
   }
 
   /** Runs a given plan; the seed drives the world's randomness. */

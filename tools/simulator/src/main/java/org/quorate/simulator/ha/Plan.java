@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -134,6 +135,17 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
     return random(new SplittableRandom(seed), seed < 0);
   }
 
+  /** The same on that many nodes, with one or two guests for each, so that most faults hit one. */
+  static Plan of(long seed, OptionalInt nodes) {
+    if (nodes.isEmpty()) {
+      return of(seed);
+    }
+    SplittableRandom random = new SplittableRandom(seed);
+    int guests = random.nextInt(nodes.getAsInt(), Math.min(2 * nodes.getAsInt(), Long.SIZE - 1));
+    long containers = seed < 0 ? random.nextLong(1, 1L << guests) : 0;
+    return new Draw(random, nodes.getAsInt(), guests, containers).plan();
+  }
+
   private static Plan random(SplittableRandom random, boolean containers) {
     int nodes = random.nextInt(10) < 7 ? 3 : random.nextInt(4, 6);
     int guests = random.nextInt(2, 6);
@@ -143,7 +155,7 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
   /**
    * @param containers has a bit for each guest that is one
    */
-  private record Draw(SplittableRandom random, int nodes, int guests, int containers) {
+  private record Draw(SplittableRandom random, int nodes, int guests, long containers) {
     Plan plan() {
       Map<ServiceId, ServiceConfig> services = new TreeMap<>();
       for (int i = 0; i < guests; i++) {

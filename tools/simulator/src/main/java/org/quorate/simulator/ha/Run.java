@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -180,7 +181,12 @@ public final class Run {
 
   /** Runs a seed. */
   public static Report of(long seed, Terms terms) {
-    Plan plan = Plan.of(seed);
+    return of(seed, OptionalInt.empty(), terms);
+  }
+
+  /** Runs a seed on that many nodes; without a number, the seed draws one. */
+  public static Report of(long seed, OptionalInt nodes, Terms terms) {
+    Plan plan = Plan.of(seed, nodes);
     return of(seed, plan, plan.lies() ? terms.withALyingDevice() : terms);
   }
 
@@ -191,9 +197,15 @@ public final class Run {
 
   /** A readable account of the seed's run: its cluster, and the end of its event log. */
   public static List<String> story(long seed) {
+    return story(seed, OptionalInt.empty());
+  }
+
+  /** The same for a run on that many nodes. */
+  public static List<String> story(long seed, OptionalInt nodes) {
     Deque<String> lines = new ArrayDeque<>();
     of(
         seed,
+        nodes,
         Terms.usual()
             .told(
                 line -> {
@@ -203,7 +215,7 @@ public final class Run {
                   }
                 }));
     List<String> story = new ArrayList<>();
-    story.add(Plan.of(seed).shape().toString());
+    story.add(Plan.of(seed, nodes).shape().toString());
     story.addAll(lines);
     return story;
   }

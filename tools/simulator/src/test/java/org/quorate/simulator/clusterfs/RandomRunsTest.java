@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -64,5 +65,15 @@ class RandomRunsTest {
   @Test
   void anAppendOfAnIsolatedNodeOverwritesNoAcknowledgedLine() {
     assertThat(Run.of(2_151_616_965_808L).violation()).isEmpty();
+  }
+
+  /** A short run with power cuts, a partition and a paused daemon. */
+  @Test
+  void thirtyTwoHosts() {
+    Run.Report report = Run.of(2, OptionalInt.of(32), Run.Terms.usual());
+
+    assertThat(report.violation()).as("%s --nodes 32", report.replay()).isEmpty();
+    assertThat(report.faults()).containsKeys("PowerCut", "Partition", "PausedProcess");
+    assertThat(report.acknowledged()).isPositive();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -73,5 +74,15 @@ class RandomRunsTest {
                 report.violation().orElse(""),
                 String.join("\n", Run.story(report.seed())),
                 report.replay()));
+  }
+
+  @Test
+  void thirtyTwoNodes() {
+    long seed = Seeds.ofRun();
+
+    Run.Report report = Run.of(seed, OptionalInt.of(32), Run.Terms.usual());
+
+    assertThat(report.violation()).as("%s --nodes 32", report.replay()).isEmpty();
+    assertThat(report.checks().get("OneManager")).isPositive();
   }
 }
