@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Command.Level;
@@ -174,8 +173,7 @@ final class TreeGroup implements Application {
   @Override
   public Round round(
       RoundId round, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now) {
-    SortedMap<Member, Index> indexes = new TreeMap<>();
-    states.forEach((member, state) -> indexes.put(member, Index.parse(state)));
+    SortedMap<Member, Index> indexes = Index.parseAll(states);
     Election election = Election.of(indexes, pasts, epochs.rules().byEpoch());
     Index leading = election.index();
     leader = Optional.of(leading);
@@ -187,7 +185,8 @@ final class TreeGroup implements Application {
     }
     List<byte[]> missing = List.of();
     if (election.leader().equals(self)) {
-      List<Index> others = indexes.values().stream().filter(i -> !i.equals(leading)).toList();
+      List<Index> others =
+          indexes.values().stream().filter(i -> !i.equals(leading)).distinct().toList();
       missing = new Encoded<>(TreeSync.missing(tree, leading, others), UpdateEntry::encode);
     }
     return new Round(election.synced(), Optional.of(election.leader()), missing, gated);

@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.sync;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -89,7 +90,15 @@ final class Members {
 
   /** Records a member's state; returns false for a non-member or a duplicate. */
   boolean tellState(Member member, byte[] state) {
-    return present.contains(member) && states.putIfAbsent(member, state) == null;
+    return present.contains(member) && states.putIfAbsent(member, shared(state)) == null;
+  }
+
+  /** A state lists every file, and most members send the same one: only one copy is kept. */
+  private byte[] shared(byte[] state) {
+    return states.values().stream()
+        .filter(known -> Arrays.equals(known, state))
+        .findFirst()
+        .orElse(state);
   }
 
   boolean haveAllTold() {

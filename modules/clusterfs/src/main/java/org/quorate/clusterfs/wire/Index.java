@@ -1,7 +1,11 @@
 package org.quorate.clusterfs.wire;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.quorate.clusterfs.Digest;
 import org.quorate.model.InvalidInput;
 
@@ -29,6 +33,26 @@ public record Index(
       out.u64(entry.inode()).bytes(entry.digest().toBytes());
     }
     return out.done();
+  }
+
+  /**
+   * Reads the STATE payloads of a round. Equal payloads give one instance, so the work and the
+   * memory grow with the number of different trees, not with the number of members.
+   *
+   * @throws InvalidInput as {@link #parse} does
+   */
+  public static <K> SortedMap<K, Index> parseAll(SortedMap<K, byte[]> payloads) {
+    SortedMap<K, Index> indexes = new TreeMap<>(payloads.comparator());
+    payloads.forEach(
+        (sender, payload) ->
+            indexes.put(
+                sender,
+                indexes.entrySet().stream()
+                    .filter(known -> Arrays.equals(payloads.get(known.getKey()), payload))
+                    .map(Map.Entry::getValue)
+                    .findFirst()
+                    .orElseGet(() -> parse(payload))));
+    return indexes;
   }
 
   /**

@@ -32,10 +32,18 @@ public final class CompressedJson {
 
   /** Empty if the value is damaged or has another format. */
   public static <T> Optional<T> read(byte[] value, Class<T> type) {
+    try {
+      return inflated(value).map(json -> JsonMapper.shared().readValue(json, type));
+    } catch (JacksonException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** The JSON text; empty if the value is damaged or has another format. */
+  public static Optional<byte[]> inflated(byte[] value) {
     try (GZIPInputStream gzip = new GZIPInputStream(new ByteArrayInputStream(value))) {
-      return Optional.ofNullable(
-          JsonMapper.shared().readValue(INFLATED.readBytes(gzip, "a status value"), type));
-    } catch (IOException | JacksonException unreadable) {
+      return Optional.of(INFLATED.readBytes(gzip, "a status value"));
+    } catch (IOException unreadable) {
       return Optional.empty();
     }
   }
