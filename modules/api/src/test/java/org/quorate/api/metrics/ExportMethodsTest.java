@@ -1,10 +1,13 @@
 package org.quorate.api.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,5 +100,22 @@ class ExportMethodsTest {
     assertThat(export(Map.of("start-time", Long.toString(NOW)))).isEqualTo(List.of());
     assertThat(export(Map.of("history", "1")))
         .isEqualTo(List.of(point("qemu/100", "cpu", NOW, "gauge", 0.25f), "what node2 said"));
+  }
+
+  @Test
+  void aHistoryThatWouldExhaustTheHeapIsRefusedBeforeANodeIsAsked() throws IOException {
+    List<Map<String, Object>> guests = Collections.nCopies(300, Map.of("status", "running"));
+    try (MetricStore history = MetricStore.open(directory, Set::of, CLOCK)) {
+      RemoteMetrics peers = new RemoteMetrics(() -> List.of(new NodeName("node2")), NODES);
+      MetricExport export =
+          new MetricExport(new NodeName("node1"), history, _ -> guests, peers, CLOCK);
+
+      assertThatThrownBy(() -> export.points(new MetricExport.Query(true, false, Set.of(), 0)))
+          .hasMessageContaining(
+              "cannot export 60 minutes of metric history: one response holds 27");
+      assertThat(export.points(new MetricExport.Query(true, false, Set.of(), NOW - 27 * 60)))
+          .containsExactly("what node2 said");
+      assertThat(export.points(new MetricExport.Query(true, true, Set.of(), 0))).isEmpty();
+    }
   }
 }

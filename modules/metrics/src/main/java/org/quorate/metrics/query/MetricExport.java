@@ -11,13 +11,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.quorate.metrics.rrd.MetricKind;
+import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 
 /** The current or recent metrics of the cluster as single data points, for monitoring systems. */
 public final class MetricExport {
   /** The timeout for a node's response; its metrics are omitted after that. */
   private static final long PATIENCE_SECONDS = 10;
+
+  /**
+   * The history in one response, which is built in memory; this much takes about 150 MiB. A data
+   * point of another node counts twice, because that node's response is parsed first.
+   */
+  private static final long POINTS_MAX = 400_000;
 
   /** Counters, which only increase until they are reset; all other metrics are gauges. */
   private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");
@@ -56,7 +65,11 @@ public final class MetricExport {
    */
   public record Query(boolean history, boolean localOnly, Set<String> nodes, long start) {}
 
-  /** The data points; those of a node that does not answer are missing. */
+  /**
+   * The data points; those of a node that does not answer are missing.
+   *
+   * @throws Refused if the history has too many for one response
+   */
   public List<Object> points(Query query) throws IOException {
     Set<String> named = query.nodes();
     List<NodeName> asked =
@@ -73,6 +86,7 @@ public final class MetricExport {
       }
       return points;
     }
+    refuseTooMany(asked, start);
     List<CompletableFuture<Collection<?>>> remote =
         asked.stream().filter(node -> !node.equals(me)).map(node -> ask(node, start)).toList();
     if (asked.contains(me)) {
@@ -90,6 +104,23 @@ public final class MetricExport {
     }
     remote.forEach(answer -> points.addAll(answer.join()));
     return points;
+  }
+
+  private void refuseTooMany(List<NodeName> asked, long start) {
+    long perMinute = 0;
+    for (NodeName node : asked) {
+      long sampled =
+          rows.apply(node).stream().filter(row -> !"stopped".equals(row.get("status"))).count();
+      perMinute += sampled * MetricKind.GUEST.metrics().size() * (node.equals(me) ? 1 : 2);
+    }
+    long minutes =
+        Math.clamp(
+            Math.ceilDiv(clock.instant().getEpochSecond() - start, 60), 0, Timeframe.HOUR.rows());
+    if (perMinute * minutes > POINTS_MAX) {
+      throw new Refused(
+          "cannot export %d minutes of metric history: one response holds %d for these nodes. Request a later start-time, or fewer nodes with node-list or local-only"
+              .formatted(minutes, POINTS_MAX / perMinute));
+    }
   }
 
   private static String id(Map<String, Object> row) {
