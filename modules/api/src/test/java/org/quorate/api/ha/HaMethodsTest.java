@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
@@ -401,5 +403,21 @@ class HaMethodsTest extends HaStory {
     call(Verb.DELETE, RESOURCES + "/vm:101", Map.of());
     assertThat(row(call(Verb.GET, RULES + "/web", Map.of())))
         .containsEntry("resources", "vm:100,vm:999");
+  }
+
+  @Test
+  void noResourceIsAddedThatTheMasterCouldNotRecord() throws IOException {
+    write("ha/resources.cfg", resources(11_000));
+    refused(Verb.POST, RESOURCES, Map.of("sid", "vm:100"), "its status file has no room for more");
+
+    write("ha/resources.cfg", resources(10_000));
+    call(Verb.POST, RESOURCES, Map.of("sid", "vm:100"));
+    assertThat((List<?>) call(Verb.GET, RESOURCES, Map.of())).hasSize(10_001);
+  }
+
+  private static String resources(int count) {
+    return IntStream.range(1_000, 1_000 + count)
+        .mapToObj(id -> "vm: " + id + "\n\n")
+        .collect(Collectors.joining());
   }
 }

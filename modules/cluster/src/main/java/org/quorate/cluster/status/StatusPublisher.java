@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.status.CompressedJson;
@@ -32,7 +33,10 @@ public final class StatusPublisher {
   /** Changes come in bursts; one message covers all of them. */
   private static final Duration SETTLE = Duration.ofMillis(50);
 
-  /** Within the cluster status store's limit of 32 KiB. */
+  /** The cluster status store's limit. */
+  private static final int VALUE_BYTES_MAX = 32 << 10;
+
+  /** Beyond this, details are left out. */
   private static final int MAX_BYTES = 30_000;
 
   private static final List<Set<String>> LESS =
@@ -138,27 +142,32 @@ public final class StatusPublisher {
     return out;
   }
 
-  /** Empty if the states fit uncompressed, or do not fit at all. */
+  /** Empty if the states fit uncompressed. */
   private static byte[] manyGuests(Map<VmId, Map<String, Object>> guests) {
     Map<String, Map<String, Object>> running = byId(guests, false);
-    if (JSON.writeValueAsBytes(running).length <= MAX_BYTES) {
-      return new byte[0];
-    }
-    byte[] compressed = CompressedJson.bytes(running);
-    return compressed.length <= MAX_BYTES ? compressed : new byte[0];
+    return JSON.writeValueAsBytes(running).length <= MAX_BYTES
+        ? new byte[0]
+        : fitted(running, CompressedJson::bytes);
   }
 
   private static byte[] guests(Map<VmId, Map<String, Object>> guests, boolean stopped) {
-    Map<String, Map<String, Object>> out = byId(guests, stopped);
-    byte[] json = JSON.writeValueAsBytes(out);
-    // The more guests there are, the less detail is published for each.
+    return fitted(byId(guests, stopped), JSON::writeValueAsBytes);
+  }
+
+  /**
+   * The more guests there are, the less detail is published for each. A list is never cut, because
+   * a guest that it lacks counts as stopped: it is empty if not even the least detail fits.
+   */
+  private static byte[] fitted(
+      Map<String, Map<String, Object>> states, Function<Object, byte[]> encoding) {
+    byte[] value = encoding.apply(states);
     for (Set<String> told : LESS) {
-      if (json.length > MAX_BYTES) {
-        out.replaceAll((id, state) -> only(told, state));
-        json = JSON.writeValueAsBytes(out);
+      if (value.length > MAX_BYTES) {
+        states.replaceAll((id, state) -> only(told, state));
+        value = encoding.apply(states);
       }
     }
-    return json;
+    return value.length <= VALUE_BYTES_MAX ? value : new byte[0];
   }
 
   private static Map<String, Object> only(Set<String> told, Map<String, Object> state) {

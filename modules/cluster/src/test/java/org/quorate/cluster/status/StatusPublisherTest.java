@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.model.VmId;
 
 class StatusPublisherTest {
   @Test
@@ -31,5 +36,33 @@ class StatusPublisherTest {
             PublishedStatus.WAITING,
             PublishedStatus.CONTAINERS);
     assertThat(values.values()).allSatisfy(value -> assertThat(value).isEmpty());
+  }
+
+  private static Map<String, byte[]> running(int guests) throws InterruptedException {
+    Random random = new Random(guests);
+    Map<VmId, Map<String, Object>> states = new HashMap<>();
+    for (int id = 1000; id < 1000 + guests; id++) {
+      Map<String, Object> state = new HashMap<>(Map.of("status", "running"));
+      for (String key : List.of("mem", "uptime", "netin", "netout", "diskread", "diskwrite")) {
+        state.put(key, random.nextLong(1L << 40));
+      }
+      states.put(new VmId(id), state);
+    }
+    return StatusPublisher.guestValues(() -> states);
+  }
+
+  @Test
+  void moreGuestsGetLessDetailAndNoListIsCut() throws InterruptedException {
+    for (int guests : List.of(300, 1_000, 5_000)) {
+      Map<String, byte[]> values = running(guests);
+
+      assertThat(values.values())
+          .allSatisfy(value -> assertThat(value.length).isLessThan(32 << 10));
+      Map<?, ?> all =
+          CompressedJson.read(values.get(PublishedStatus.MANY_GUESTS), Map.class).orElseThrow();
+      assertThat(all).hasSize(guests);
+      assertThat(all.toString().contains("netin")).isEqualTo(guests == 300);
+      assertThat(values.get(PublishedStatus.GUESTS).length > 0).isEqualTo(guests <= 1_000);
+    }
   }
 }

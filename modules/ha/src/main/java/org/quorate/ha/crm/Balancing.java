@@ -18,6 +18,9 @@ final class Balancing {
   }
 
   void consider() {
+    if (!round.scheduling.settings().autoRebalance()) {
+      return; // narrowing the rules for all services is most of a large cluster's round
+    }
     Rebalancing.Step step =
         Rebalancing.step(
             round.rebalanceRounds,

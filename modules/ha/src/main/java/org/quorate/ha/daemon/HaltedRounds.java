@@ -59,8 +59,7 @@ final class HaltedRounds implements Rounds.Round {
     Set<String> shown =
         mine.isEmpty()
             ? Set.of()
-            : cluster
-                .published(self, PublishedGuests.KEY)
+            : PublishedGuests.of(self, cluster::published)
                 .map(PublishedGuests::halted)
                 .orElse(Set.of());
     Set<ServiceId> halted = new TreeSet<>();

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
@@ -31,9 +32,6 @@ public final class NodeLoads {
    * fraction of all cores.
    */
   public static final String NODE = "quorate-node";
-
-  /** Published by quorate-api: {@code {"100":{"status":"running","cpu":0.1,"mem":…}}}. */
-  static final String GUESTS = "quorate-guests";
 
   private static final String CONFIG = ".conf";
 
@@ -71,9 +69,8 @@ public final class NodeLoads {
     Map<String, ObjectNode> told = new HashMap<>();
     for (NodeName node : online) {
       published.by(node, NODE).flatMap(NodeLoads::load).ifPresent(load -> measured.put(node, load));
-      published
-          .by(node, GUESTS)
-          .flatMap(value -> object(value, GUESTS))
+      PublishedGuests.of(node, published)
+          .flatMap(value -> object(value, PublishedStatus.GUESTS))
           .ifPresent(
               guests ->
                   guests

@@ -2,11 +2,15 @@ package org.quorate.ha.files;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.quorate.ha.status.StartReport;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -23,8 +27,14 @@ public final class StartReportJson {
   /** The status value's name. */
   public static final String KEY = "quorate-ha-starts";
 
-  /** A status value holds 32 KiB; the rest is for the names of about 1000 services. */
+  /** A status value holds 32 KiB; most of it is for the names of the services. */
   private static final int REASONS_MAX_BYTES = 8_192;
+
+  /** The room for the names; those that do not fit are left out. */
+  private static final int NAMES_MAX_BYTES = 22_000;
+
+  /** The quotation marks and the comma around a name. */
+  private static final int NAME_OVERHEAD_BYTES = 3;
 
   private static final String SEE_LOG = "see 'journalctl -u quorate-ha' on that node";
 
@@ -72,15 +82,44 @@ public final class StartReportJson {
     return services;
   }
 
+  /**
+   * The part of a report that fits into a status value. A storage outage can block more guests than
+   * that. Those that wait on this node come first, because only it reports them. An omitted
+   * obstacle is still found by the check before a start; an omitted offer is made when others are
+   * taken up.
+   */
+  private static StartReport fitted(StartReport report) {
+    Set<ServiceId> names = new LinkedHashSet<>(new TreeSet<>(report.waiting()));
+    names.addAll(new TreeSet<>(report.ready()));
+    names.addAll(new TreeSet<>(report.obstacles().keySet()));
+    Set<ServiceId> kept = new HashSet<>();
+    int bytes = 0;
+    for (ServiceId sid : names) {
+      int mentions = report.waiting().contains(sid) ? 2 : 1;
+      bytes += mentions * (sid.toString().length() + NAME_OVERHEAD_BYTES);
+      if (bytes <= NAMES_MAX_BYTES) {
+        kept.add(sid);
+      }
+    }
+    Map<ServiceId, String> obstacles = new HashMap<>(report.obstacles());
+    obstacles.keySet().retainAll(kept);
+    return new StartReport(
+        obstacles,
+        report.waiting().stream().filter(kept::contains).collect(Collectors.toSet()),
+        report.ready().stream().filter(kept::contains).collect(Collectors.toSet()),
+        report.withoutLock());
+  }
+
   /** The text to publish. */
-  public static String text(StartReport report) {
+  public static String text(StartReport whole) {
+    StartReport report = fitted(whole);
     ObjectNode json = Json.object();
     ObjectNode obstacles = json.putObject("obstacles");
     int bytes = 0;
     for (Map.Entry<ServiceId, String> one : new TreeMap<>(report.obstacles()).entrySet()) {
       String why = one.getValue();
       if (!obstacles.has(why)) {
-        bytes += why.getBytes(StandardCharsets.UTF_8).length;
+        bytes += Json.object().put(why, "").toString().getBytes(StandardCharsets.UTF_8).length;
         why = bytes <= REASONS_MAX_BYTES ? why : SEE_LOG;
       }
       obstacles.withArrayProperty(why).add(one.getKey().toString());

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
@@ -30,6 +31,7 @@ import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -121,6 +123,9 @@ final class ForecastCluster {
 
   /** When the nodes failed, which corresponds to the situation's current time; empty until then. */
   private OptionalLong lossMs = OptionalLong.empty();
+
+  /** A copy of {@link #services}; null from each change until the next round. */
+  private @Nullable Map<ServiceId, ServiceConfig> servicesRead;
 
   /** When each guest last came up. */
   private final Map<ServiceId, Long> startedMs = new HashMap<>();
@@ -273,12 +278,26 @@ final class ForecastCluster {
     }
   }
 
+  /** Changes the configuration of a service, if it has one. */
+  void change(ServiceId sid, UnaryOperator<ServiceConfig> change) {
+    services.computeIfPresent(sid, (same, config) -> change.apply(config));
+    servicesRead = null;
+  }
+
+  /** The services as a round reads them: all rounds between two changes share one copy. */
+  Map<ServiceId, ServiceConfig> readServices() {
+    if (servicesRead == null) {
+      servicesRead = Values.sorted(services);
+    }
+    return servicesRead;
+  }
+
   /** The manager recovers a guest on that node. */
   void recover(ServiceId sid, NodeName to) {
     if (placement.replicas().replica(sid, to).isPresent()) {
       failovers.put(sid, replica(sid, to));
     }
-    services.computeIfPresent(sid, (same, config) -> config.withHome(to));
+    change(sid, config -> config.withHome(to));
     placement = placement.with(placement.replicas().afterFailover(sid, to));
   }
 
@@ -356,7 +375,7 @@ final class ForecastCluster {
               "its target node has failed");
         }
         boolean ran = there(action.node()).remove(sid);
-        services.computeIfPresent(sid, (same, config) -> config.withHome(target));
+        change(sid, config -> config.withHome(target));
         placement = placement.with(placement.replicas().afterMigration(sid, target));
         if (ran && move.live()) {
           there(target).add(sid);
@@ -546,6 +565,7 @@ final class ForecastCluster {
             placement.sites(),
             placement.storages(),
             placement.starts());
+    servicesRead = null;
     services.replaceAll(
         (sid, config) -> {
           String group = config.group();

@@ -132,7 +132,7 @@ final class ForecastDaemons {
             world.nodes(),
             world.status,
             world.lrms,
-            world.services,
+            world.readServices(),
             false,
             world.provenOff,
             world.placement,
@@ -157,7 +157,7 @@ final class ForecastDaemons {
             true,
             true,
             world.status,
-            world.services,
+            world.readServices(),
             world.there(node),
             List.copyOf(finished),
             null,
@@ -193,8 +193,7 @@ final class ForecastDaemons {
       case CrmCommand.ReleaseManagerLock ignored -> world.release(LockName.MANAGER, node);
       case CrmCommand.MoveConfig move -> world.recover(move.service(), move.to());
       case CrmCommand.RequestState request ->
-          world.services.computeIfPresent(
-              request.service(), (same, config) -> config.withRequested(request.state()));
+          world.change(request.service(), config -> config.withRequested(request.state()));
       case CrmCommand.MigrateGroups groups -> world.migrateGroups(groups.rules(), groups.staying());
       case CrmCommand.OpenWatchdog ignored -> {}
       case CrmCommand.FeedWatchdog ignored -> {}

@@ -62,6 +62,11 @@ final class Jobs {
   /** Stops that failed during the daemon's shutdown. */
   int shutdownErrors;
 
+  /** The uids in {@link #uidsOf}; both are replaced when a job ends under another status. */
+  private final Set<String> uids = new HashSet<>();
+
+  private @Nullable Map<ServiceId, ServiceRecord> uidsOf;
+
   Jobs(LrmMemory memory, LrmReading reading, Answers answers, List<LrmCommand> commands) {
     this.reading = reading;
     this.answers = answers;
@@ -390,9 +395,22 @@ final class Jobs {
     if (reported != ExitCode.TRY_AGAIN) {
       results.put(job.uid(), new JobResult(job.service(), job.command(), reported));
     }
-    Set<String> current = new HashSet<>();
-    seen.services().values().forEach(service -> current.add(service.uid()));
-    results.keySet().retainAll(current);
+    dropOutdated(job.uid(), seen);
+  }
+
+  /**
+   * Keeps the results whose uid is in the status. The uids are collected once, because each running
+   * guest ends a job in every round.
+   */
+  private void dropOutdated(String added, ManagerStatus seen) {
+    if (!seen.services().equals(uidsOf)) {
+      uids.clear();
+      seen.services().values().forEach(service -> uids.add(service.uid()));
+      uidsOf = seen.services();
+      results.keySet().retainAll(uids);
+    } else if (!uids.contains(added)) {
+      results.remove(added);
+    }
   }
 
   /**

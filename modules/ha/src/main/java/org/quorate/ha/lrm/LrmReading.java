@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -61,7 +62,7 @@ public record LrmReading(
   public static final int WITHIN_THE_ROUND = 0;
 
   public LrmReading {
-    services = services == null ? null : Map.copyOf(services);
+    services = services == null ? null : Values.sorted(services);
     runningGuests = Set.copyOf(runningGuests);
     finished = List.copyOf(finished);
     waiting = Set.copyOf(waiting);

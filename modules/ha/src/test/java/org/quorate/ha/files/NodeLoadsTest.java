@@ -14,6 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
@@ -122,5 +124,22 @@ class NodeLoadsTest {
     var node = Json.object();
     node.put("maxcpu", number).put("maxmem", number).put("cpu", text);
     NodeLoads.load(node).ifPresent(load -> assertThat(load.maxCpus()).isPositive());
+  }
+
+  @Test
+  void aNodeWithManyGuestsPublishesTheirUsageCompressed() throws IOException {
+    Map<String, byte[]> values =
+        Map.of(
+            PublishedStatus.GUESTS,
+            "{\"100\":{\"status\":\"running\"}}".getBytes(StandardCharsets.UTF_8),
+            PublishedStatus.MANY_GUESTS,
+            CompressedJson.bytes(Map.of("100", Map.of("status", "running", "cpu", 0.5, "mem", 7))));
+    NodeLoads many =
+        new NodeLoads(
+            new HaFiles(new Tree(directory, Duration.ofSeconds(5))),
+            (_, key) -> Optional.ofNullable(values.get(key)));
+
+    assertThat(many.read(SchedulerMode.DYNAMIC, List.of(NODE1)).taken())
+        .containsOnly(Map.entry(VM, new Demand(2, 7)));
   }
 }

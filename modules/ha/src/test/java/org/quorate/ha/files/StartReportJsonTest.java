@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -61,5 +62,25 @@ class StartReportJsonTest {
     }
     assertThat(parse("{\"waiting\":[{}]}")).isEmpty();
     assertThat(parse("[]")).isEmpty();
+  }
+
+  @Test
+  void anOutageOfThousandsOfGuestsKeepsThoseThatWaitHere() {
+    Map<ServiceId, String> obstacles = new HashMap<>();
+    Set<ServiceId> waiting = new HashSet<>();
+    for (int id = 1000; id < 6000; id++) {
+      ServiceId sid = ServiceId.parse("vm:" + id);
+      obstacles.put(sid, "storage \"nas%d\" is offline".formatted(id));
+      if (id % 16 == 0) {
+        waiting.add(sid);
+      }
+    }
+
+    String text = StartReportJson.text(new StartReport(obstacles, waiting, Set.of(), false));
+
+    assertThat(text.length()).isLessThan(STATUS_VALUE_MAX);
+    StartReport read = parse(text).orElseThrow();
+    assertThat(read.waiting()).isEqualTo(waiting);
+    assertThat(read.obstacles().keySet()).containsAll(waiting).hasSizeGreaterThan(1000);
   }
 }

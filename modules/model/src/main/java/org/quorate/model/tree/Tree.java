@@ -95,11 +95,13 @@ public final class Tree implements AutoCloseable {
    * further read for end of file.
    */
   private static byte[] bytes(String path, SeekableByteChannel file) throws IOException {
-    ByteBuffer usual = ByteBuffer.allocate(USUAL_MAX);
-    if (file.read(usual) < USUAL_MAX) {
-      return Arrays.copyOf(usual.array(), usual.position());
+    for (int size : new int[] {USUAL_MAX, REQUEST_MAX}) {
+      ByteBuffer smaller = ByteBuffer.allocate(size);
+      if (file.read(smaller) < size) {
+        return Arrays.copyOf(smaller.array(), smaller.position());
+      }
+      file.position(0);
     }
-    file.position(0);
     ByteBuffer buffer = ByteBuffer.allocate(FILE_MAX + 1);
     while (file.read(buffer) >= REQUEST_MAX) {
       if (!buffer.hasRemaining()) {

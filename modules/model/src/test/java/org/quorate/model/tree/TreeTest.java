@@ -59,4 +59,14 @@ class TreeTest {
       assertThat(tree.read("ha/resources.cfg")).isEmpty();
     }
   }
+
+  @Test
+  void filesAroundTheSizesOfTheBuffersAreReadWhole() throws IOException {
+    try (Tree tree = new Tree(root, Tree.LIMIT)) {
+      for (int size : new int[] {8 << 10, (128 << 10) - 1, 128 << 10, 1 << 20}) {
+        Files.writeString(root.resolve("large"), "x".repeat(size));
+        assertThat(tree.read("large").orElseThrow().length()).isEqualTo(size);
+      }
+    }
+  }
 }

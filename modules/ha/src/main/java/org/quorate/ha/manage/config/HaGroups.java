@@ -33,16 +33,17 @@ public final class HaGroups {
   public List<Map<String, Object>> list() throws IOException {
     SectionConfig config = resources.groupsConfig();
     List<Map<String, Object>> rows = new ArrayList<>();
-    config.sections().forEach(section -> rows.add(row(section, config)));
+    String digest = TextDigest.of(config.text());
+    config.sections().forEach(section -> rows.add(row(section, digest)));
     return rows;
   }
 
   public Map<String, Object> one(String id) throws IOException {
     SectionConfig config = resources.groupsConfig();
-    return row(find(config, id), config);
+    return row(find(config, id), TextDigest.of(config.text()));
   }
 
-  private static Map<String, Object> row(Section section, SectionConfig config) {
+  private static Map<String, Object> row(Section section, String digest) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("group", section.id());
     row.put("type", section.type());
@@ -53,7 +54,7 @@ public final class HaGroups {
                 row.put(
                     key,
                     FLAGS.contains(key) ? (section.flag(key, false) ? 1 : 0) : (Object) value));
-    row.put("digest", TextDigest.of(config.text()));
+    row.put("digest", digest);
     return row;
   }
 

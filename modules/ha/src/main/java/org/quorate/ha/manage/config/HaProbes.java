@@ -3,6 +3,7 @@ package org.quorate.ha.manage.config;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,24 +35,33 @@ public final class HaProbes {
    */
   public List<Map<String, Object>> list(UnaryOperator<String> mask) throws IOException {
     ProbesFile file = resources.files().probes();
-    Map<ServiceId, ProbeResults.Observation> seen = ProbeResults.seen(cluster);
+    Map<String, ProbeResults.Observation> seen = seen();
+    String digest = TextDigest.of(file.text());
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Section section : file.sections()) {
-      rows.add(row(mask, section, file, seen));
+      rows.add(row(mask, section, file, digest, seen));
     }
     return rows;
   }
 
   public Map<String, Object> one(UnaryOperator<String> mask, ServiceId sid) throws IOException {
     ProbesFile file = resources.files().probes();
-    return row(mask, find(file, sid), file, ProbeResults.seen(cluster));
+    return row(mask, find(file, sid), file, TextDigest.of(file.text()), seen());
+  }
+
+  /** By the ID of the service's section. */
+  private Map<String, ProbeResults.Observation> seen() {
+    Map<String, ProbeResults.Observation> seen = new HashMap<>();
+    ProbeResults.seen(cluster).forEach((sid, result) -> seen.put(sid.toString(), result));
+    return seen;
   }
 
   private static Map<String, Object> row(
       UnaryOperator<String> mask,
       Section section,
       ProbesFile file,
-      Map<ServiceId, ProbeResults.Observation> seen) {
+      String digest,
+      Map<String, ProbeResults.Observation> seen) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("sid", section.id());
     row.put("type", section.type());
@@ -62,13 +72,12 @@ public final class HaProbes {
                 row.put(
                     key, value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value)));
     file.problem(section.id()).ifPresent(problem -> row.put("problem", problem));
-    for (Map.Entry<ServiceId, ProbeResults.Observation> entry : seen.entrySet()) {
-      if (entry.getKey().toString().equals(section.id())) {
-        row.put("node", entry.getValue().node().value());
-        row.put("health", entry.getValue().guest().sentence(Instant.now().getEpochSecond()));
-      }
+    ProbeResults.Observation result = seen.get(section.id());
+    if (result != null) {
+      row.put("node", result.node().value());
+      row.put("health", result.guest().sentence(Instant.now().getEpochSecond()));
     }
-    row.put("digest", TextDigest.of(file.text()));
+    row.put("digest", digest);
     return row;
   }
 

@@ -114,10 +114,11 @@ public final class HaResources {
 
   public List<Map<String, Object>> list(Optional<String> type) throws IOException {
     SectionConfig config = files.resourcesConfig();
+    String digest = TextDigest.of(config.text());
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Section section : config.sections()) {
       if (type.isEmpty() || type.get().equals(section.type())) {
-        rows.add(row(section, TextDigest.of(config.text())));
+        rows.add(row(section, digest));
       }
     }
     return rows;
@@ -156,6 +157,7 @@ public final class HaResources {
           SectionConfig config = before.resources();
           config.section(sid.name()).ifPresent(there -> refuseTaken(sid, there));
           refuseUnsupported(sid);
+          ServiceLimit.refuseAnother(sid, config, members());
           if (!files.homes().containsKey(sid)) {
             throw new Refused("guest '" + sid + "' does not exist in this cluster");
           }

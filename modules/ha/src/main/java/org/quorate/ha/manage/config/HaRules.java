@@ -51,6 +51,7 @@ public final class HaRules {
     RulesFile file = resources.rules();
     Optional<ServiceId> about = resource.map(ServiceId::parse);
     Map<String, String> problems = problems(file);
+    String digest = TextDigest.of(file.text());
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Section section : file.sections()) {
       boolean isAbout =
@@ -59,7 +60,7 @@ public final class HaRules {
                   .filter(rule -> rule.resources().contains(about.get()))
                   .isPresent();
       if (isAbout && (type.isEmpty() || type.get().equals(section.type()))) {
-        rows.add(row(section, problems, file));
+        rows.add(row(section, problems, digest));
       }
     }
     return rows;
@@ -67,7 +68,7 @@ public final class HaRules {
 
   public Map<String, Object> one(String id) throws IOException {
     RulesFile file = resources.rules();
-    return row(find(file, id), problems(file), file);
+    return row(find(file, id), problems(file), TextDigest.of(file.text()));
   }
 
   /** Why rules have no effect, by rule. */
@@ -83,7 +84,7 @@ public final class HaRules {
   }
 
   private static Map<String, Object> row(
-      Section section, Map<String, String> problems, RulesFile file) {
+      Section section, Map<String, String> problems, String digest) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("rule", section.id());
     row.put("type", section.type());
@@ -103,7 +104,7 @@ public final class HaRules {
     if (problem != null) {
       row.put("problem", problem);
     }
-    row.put("digest", TextDigest.of(file.text()));
+    row.put("digest", digest);
     return row;
   }
 

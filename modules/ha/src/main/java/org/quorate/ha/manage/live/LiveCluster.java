@@ -29,6 +29,9 @@ public final class LiveCluster implements SituationFiles.Live {
   private final PublishedStatus published;
   private final Map<NodeName, Optional<Function<VmId, GuestState>>> states = new HashMap<>();
 
+  /** Whether each node's states include its containers; read once, like the states. */
+  private final Map<NodeName, Boolean> containers = new HashMap<>();
+
   public LiveCluster(ClusterView view) {
     this.view = view;
     this.cluster = view.info();
@@ -70,11 +73,15 @@ public final class LiveCluster implements SituationFiles.Live {
 
   /** What the node last published of the guest; empty when it published nothing. */
   public Optional<GuestState> state(ServiceId sid, NodeName node) {
-    return GuestType.VM.matches(sid) || published.reports(node, GuestType.CONTAINER)
+    return GuestType.VM.matches(sid) || reportsContainers(node)
         ? states
             .computeIfAbsent(node, published::stateLookup)
             .map(lookup -> lookup.apply(VmId.parse(sid.name())))
         : Optional.empty();
+  }
+
+  private boolean reportsContainers(NodeName node) {
+    return containers.computeIfAbsent(node, _ -> published.reports(node, GuestType.CONTAINER));
   }
 
   /** Empty if the node is offline, or has published nothing. */
