@@ -43,6 +43,18 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>metrics</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>health</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>api</artifactId>
     </dependency>
     <dependency>

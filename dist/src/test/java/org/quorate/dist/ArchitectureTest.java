@@ -109,6 +109,9 @@ class ArchitectureTest {
                   "storage",
                   "guest",
                   "cluster",
+                  "operations",
+                  "metrics",
+                  "health",
                   "api",
                   "lab")));
 

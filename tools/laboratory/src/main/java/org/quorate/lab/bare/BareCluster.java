@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.Waiting;
@@ -19,6 +20,10 @@ import org.quorate.lab.report.LabFailure;
 public final class BareCluster implements AutoCloseable {
   private static final Duration NODE_LIMIT = Duration.ofSeconds(10);
   private static final Duration HEALTHY_LIMIT = Duration.ofSeconds(60);
+
+  /** The nodes share the machine's processors, so a large cluster gets more time. */
+  private static final Duration HEALTHY_LIMIT_PER_NODE = Duration.ofSeconds(10);
+
   private static final String SCRIPT = "node.sh";
 
   private final BarePlan plan;
@@ -117,10 +122,21 @@ public final class BareCluster implements AutoCloseable {
     awaitHealthy();
   }
 
+  /** Returns when all nodes are members of one Corosync ring. */
+  public void awaitRing() {
+    new Waiting("all nodes to form a ring", plan.directory().toString(), healthyLimit())
+        .until(() -> nodes.getLast().hasRingOf(plan.size()));
+  }
+
   /** Returns when every node reports quorum with all nodes online. */
   public void awaitHealthy() {
-    new Waiting("all nodes to be online", plan.directory().toString(), HEALTHY_LIMIT)
+    new Waiting("all nodes to be online", plan.directory().toString(), healthyLimit())
         .until(() -> nodes.stream().allMatch(node -> node.sees(plan.size())));
+  }
+
+  private Duration healthyLimit() {
+    return Collections.max(
+        List.of(HEALTHY_LIMIT, HEALTHY_LIMIT_PER_NODE.multipliedBy(plan.size())));
   }
 
   /** Kills every process, and removes all namespaces, mounts and the directory. */

@@ -3,12 +3,19 @@ package org.quorate.lab.bare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.report.LabFailure;
@@ -217,6 +224,44 @@ public final class BareNode {
       return members.contains("\"quorate\": 1") && there == online && open;
     } catch (IOException | UncheckedIOException down) {
       return false;
+    }
+  }
+
+  /** Whether the node's Corosync has that many members. */
+  boolean hasRingOf(int members) {
+    return Command.of(inside(List.of("corosync-quorumtool", "-s")))
+        .run()
+        .out()
+        .lines()
+        .anyMatch(line -> line.matches("Nodes: +" + members));
+  }
+
+  /** A digest of the names and contents of all replicated files, read through the mount. */
+  public String treeDigest() {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest(pve(), digest);
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (IOException | NoSuchAlgorithmException failed) {
+      throw new LabFailure("Cannot read /etc/pve of " + name() + ": " + failed, failed);
+    }
+  }
+
+  /** Links and the files whose names begin with a dot describe the node, and differ. */
+  private static void digest(Path directory, MessageDigest digest) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      for (Path entry : entries.sorted().toList()) {
+        String name = String.valueOf(entry.getFileName());
+        BasicFileAttributes attributes =
+            Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        digest.update((name + "/").getBytes(StandardCharsets.UTF_8));
+        if (attributes.isDirectory()) {
+          digest(entry, digest);
+        } else if (attributes.isRegularFile() && !name.startsWith(".")) {
+          digest.update(Files.readAllBytes(entry));
+        }
+        digest.update((byte) 0);
+      }
     }
   }
 

@@ -12,8 +12,11 @@ import org.quorate.lab.report.LabFailure;
  * @param disk where each node's database is stored
  */
 public record BarePlan(Path directory, Path product, int size, Disk disk) {
-  /** Node numbers have one digit. */
-  public static final int NODES_MAX = 9;
+  /**
+   * All namespaces share the kernel's neighbour table, which by default drops entries beyond 512;
+   * 16 nodes with two links need 480.
+   */
+  public static final int NODES_MAX = 16;
 
   /** Each node has this many Corosync links. */
   public static final int LINKS = 2;

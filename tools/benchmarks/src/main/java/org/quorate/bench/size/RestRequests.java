@@ -1,0 +1,51 @@
+package org.quorate.bench.size;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import javax.net.ssl.HttpsURLConnection;
+import org.quorate.model.tls.UnverifiedTls;
+
+/**
+ * Runs inside a node: sends a GET request for each path in its arguments, twice, and prints the
+ * times and the size of the response. Its standard input is an API token.
+ */
+public final class RestRequests {
+  private RestRequests() {}
+
+  @SuppressWarnings("SystemOut") // the parent process reads this
+  public static void main(String[] paths) throws IOException {
+    String token = new String(System.in.readAllBytes(), StandardCharsets.US_ASCII);
+    for (String path : paths) {
+      long began = System.nanoTime();
+      get(path, token);
+      long between = System.nanoTime();
+      long bytes = get(path, token);
+      System.out.println(
+          row(path.replace("/api2/json", ""), between - began, System.nanoTime() - between, bytes));
+    }
+  }
+
+  static String row(String request, long firstNanos, long secondNanos, long bytes) {
+    return String.format(
+        Locale.ROOT,
+        "  %-54s %6.2f s %6.2f s %,8d KiB",
+        request,
+        firstNanos / 1e9,
+        secondNanos / 1e9,
+        Math.ceilDiv(bytes, 1024));
+  }
+
+  private static long get(String path, String token) throws IOException {
+    HttpsURLConnection connection =
+        (HttpsURLConnection) URI.create("https://127.0.0.1:8006" + path).toURL().openConnection();
+    connection.setSSLSocketFactory(UnverifiedTls.context().getSocketFactory());
+    connection.setRequestProperty("Authorization", "PVEAPIToken=" + token);
+    try (InputStream body = connection.getInputStream()) {
+      return body.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+}

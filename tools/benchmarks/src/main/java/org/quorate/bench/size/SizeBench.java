@@ -1,0 +1,55 @@
+package org.quorate.bench.size;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Set;
+import org.quorate.bench.clusterfs.Machine;
+import org.quorate.lab.bare.BareCluster;
+import org.quorate.lab.bare.BareNode;
+import org.quorate.lab.bare.BarePlan;
+
+/** {@code ./bench size}. Both parts run on one cluster of bare nodes. */
+public final class SizeBench {
+  static final int NODES = 16;
+  static final int GUESTS = 5_000;
+
+  /** The parts that can be measured separately. */
+  public enum Part {
+    nodes,
+    memory
+  }
+
+  private final Path product;
+  private final PrintStream out;
+
+  /**
+   * @param product the installation whose daemons are measured
+   */
+  public SizeBench(Path product, PrintStream out) {
+    this.product = product;
+    this.out = out;
+  }
+
+  /** Measures and prints. */
+  public void run(Set<Part> parts) throws IOException, InterruptedException {
+    out.println(Machine.here().before(Machine.load()));
+    Inventory inventory = new Inventory(NODES, GUESTS);
+    BarePlan plan = new BarePlan(BareCluster.newDirectory(), product, NODES, BarePlan.Disk.REAL);
+    try (BareCluster cluster = BareCluster.make(plan)) {
+      Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+      for (BareNode node : cluster.nodes()) {
+        inventory.store(node.databaseDirectory());
+      }
+      ManyNodes nodes = new ManyNodes(cluster, out);
+      nodes.start();
+      if (parts.contains(Part.nodes)) {
+        nodes.measure();
+      }
+      if (parts.contains(Part.memory)) {
+        new ManyGuests(cluster, inventory, product, out).measure();
+      }
+    }
+    out.println(Machine.after(Machine.load()));
+  }
+}
