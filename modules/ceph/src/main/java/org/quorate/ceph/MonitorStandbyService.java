@@ -1,11 +1,6 @@
 package org.quorate.ceph;
 
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.ceph.MonitorStandby.Observation;
+import org.quorate.model.ceph.AdminSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -24,7 +20,6 @@ public final class MonitorStandbyService {
   public static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(MonitorStandbyService.class);
-  private static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /** Whether this node has Corosync quorum; throws while that is unknown. */
   @FunctionalInterface
@@ -82,41 +77,11 @@ public final class MonitorStandbyService {
   }
 
   private Optional<Observation> seen(String id) {
-    Path socket = place.root().resolve("run/ceph/ceph-mon." + id + ".asok");
+    AdminSocket socket = AdminSocket.ofMonitor(place.root(), id);
     try {
-      return MonitorStandby.read(JsonMapper.shared().readTree(ask(socket)));
+      return MonitorStandby.read(JsonMapper.shared().readTree(socket.ask("mon_status")));
     } catch (IOException | JacksonException away) {
       return Optional.empty(); // it is starting, or was stopped externally
     }
-  }
-
-  /**
-   * Ceph's admin socket takes a NUL-terminated command and prefixes the response with its length.
-   */
-  private static String ask(Path socket) throws IOException {
-    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      channel.connect(UnixDomainSocketAddress.of(socket));
-      ByteBuffer question =
-          ByteBuffer.wrap(
-              "{\"prefix\":\"mon_status\",\"format\":\"json\"}\0".getBytes(StandardCharsets.UTF_8));
-      while (question.hasRemaining()) {
-        channel.write(question);
-      }
-      int length = read(channel, Integer.BYTES).getInt();
-      if (length < 0 || length > MAX_ANSWER_BYTES) {
-        throw new IOException("'" + socket + "' did not respond");
-      }
-      return StandardCharsets.UTF_8.decode(read(channel, length)).toString();
-    }
-  }
-
-  private static ByteBuffer read(SocketChannel channel, int length) throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocate(length);
-    while (buffer.hasRemaining()) {
-      if (channel.read(buffer) < 0) {
-        throw new IOException("the Ceph monitor closed its socket");
-      }
-    }
-    return buffer.flip();
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** How the host's kernel reaches a container's volume, or one of its snapshots. */
 public sealed interface MountSource {
@@ -31,12 +32,30 @@ public sealed interface MountSource {
     Path map(boolean writable) throws IOException;
 
     /**
-     * Blocklists the owner of the exclusive lock and removes the lock, if the owner is on that
-     * host. Only for a host that is proven to be unable to write.
+     * An exclusive lock, which a client takes when it writes.
      *
-     * @param host its IP address as Ceph prints it
+     * @param locker the name of its owner, which no other client ever has
+     * @param host the owner's IP address as Ceph prints it
+     */
+    record Lock(String id, String locker, String host) {}
+
+    /** The exclusive lock, if a client holds it. An administrator's advisory locks are omitted. */
+    List<Lock> locks() throws IOException;
+
+    /** Blocklists the owner and removes its lock. Only for an owner that is proven gone. */
+    void breakLock(Lock lock) throws IOException;
+
+    /**
+     * Breaks the lock if its owner is on that host, which must be proven to be unable to write.
+     *
      * @return whether there was such a lock
      */
-    boolean breakLockOf(String host) throws IOException;
+    default boolean breakLockOf(String host) throws IOException {
+      List<Lock> stale = locks().stream().filter(lock -> lock.host().equals(host)).toList();
+      for (Lock lock : stale) {
+        breakLock(lock);
+      }
+      return !stale.isEmpty();
+    }
   }
 }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
       ClusterFsCommand.class,
       HaCommand.class,
       FailoverCommand.class,
+      CephCommand.class,
       ApiCommand.class,
       MicroCommand.class,
       MigrateCommand.class,
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
       "  ./bench clusterfs --json result.json   also write the results as JSON",
       "  ./bench ha                             the HA manager's rounds, about 2 minutes",
       "  ./bench failover                       from power cut to restart, about 3 minutes",
+      "  ./bench ceph                           the same on Ceph, about 6 minutes",
       "  ./bench migrate                        live migration compared with libvirt,"
           + " about 5 minutes",
       "  ./bench api                            REST API requests, about 2 minutes",

@@ -6,18 +6,22 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.quorate.lab.ceph.LabCeph;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.process.Command;
 import org.quorate.lab.supervisor.SupervisorClient;
 import org.quorate.testing.Suite;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The commands of docs/start/three-nodes.md build a Ceph cluster on the lab's nodes. Each scenario
@@ -35,6 +39,7 @@ class CephOnThreeNodesTest {
   private static final LabNode NODE3 = LAB.node("node3");
   private static final HeartbeatGuest GUEST = LAB.guest();
   private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
+  private static final LabCeph CEPH = new LabCeph(LAB.plan, LAB.paths, LAB.progress);
   private static final LabFaults FAULTS = new LabFaults(LAB);
   private static final String FENCE_DEVICES = "/etc/pve/ha/fence.cfg";
 
@@ -134,7 +139,7 @@ class CephOnThreeNodesTest {
     LAB.waitFor("the node's return", NODE1, () -> !status(NODE1).contains(" lost ("));
     LAB.run(NODE1, "ha-manager", "remove", "vm:100");
     LAB.waitFor("the guest without HA", NODE1, () -> !status(NODE1).contains("vm:100"));
-    awaitHealthyCeph();
+    CEPH.awaitHealthy(); // and the node's clients are no longer blocklisted
   }
 
   /** The beginning of the guest's disk, read by another node. */
@@ -170,6 +175,38 @@ class CephOnThreeNodesTest {
     awaitHealthyCeph();
   }
 
+  /** Whether Ceph was told that the node's OSD is dead, since that OSD last started. */
+  private static boolean isDeclaredDead(LabNode node) {
+    JsonNode map = CEPH.ask(NODE1, "osd", "dump");
+    int osd = LAB.plan.nodes().indexOf(node);
+    return map.get("osd_xinfo").get(osd).get("dead_epoch").asLong()
+        > map.get("osds").get(osd).get("up_from").asLong();
+  }
+
+  @Test
+  void aLostNodeWithoutHaGuestsIsLeftToCephButNoClientWaitsForItsMonitor() throws IOException {
+    placeGuestOn(NODE1);
+    // Ceph's clients close their connections after 30 s. This one would stay open for ever.
+    String idle = "exec 3<>/dev/tcp/%s/3300; cat <&3".formatted(NODE3.address(Network.STORAGE));
+    CompletableFuture<Command.Finished> client =
+        CompletableFuture.supplyAsync(
+            LAB.shell.command(NODE2, "bash", "-c", idle).within(LIMIT)::run,
+            Thread::startVirtualThread);
+    LAB.waitFor(
+        "a connection to the monitor",
+        NODE2,
+        () -> LAB.run(NODE2, "ss", "--tcp", "--processes").contains("\"cat\""));
+    FAULTS.cutPower(NODE3);
+    assertThat(client.join().err()).contains("connection abort");
+    LAB.waitFor("the lost OSD", NODE1, () -> ceph(NODE1, "osd", "stat").contains("2 up"));
+    long before = record().counter();
+    LAB.waitFor("the guest's next records", NODE1, () -> RECORD.later(NODE1, before));
+    assertThat(isDeclaredDead(NODE3)).isFalse();
+    assertThat(ceph(NODE1, "osd", "blocklist", "ls")).doesNotContain(":0/0");
+    FAULTS.rejoin(NODE3);
+    awaitHealthyCeph();
+  }
+
   @Test
   void itStartsElsewhereWhenItsNodeIsLost() throws IOException {
     placeGuestOn(NODE2);
@@ -183,6 +220,11 @@ class CephOnThreeNodesTest {
     LAB.waitFor("its new boot's record", NODE1, () -> RECORD.anotherBoot(NODE1, boot));
     assertThat(record().violations()).isZero();
     awaitDatagramsOf(record().boot());
+    assertThat(isDeclaredDead(NODE2)).isTrue();
+    assertThat(ceph(NODE1, "log", "last", "1000", "debug", "audit")).contains("quorum enter");
+    LabNode host = GUEST.host().orElseThrow();
+    assertThat(LAB.run(host, "grep", "-r", "former instance", "/var/log/pve/tasks"))
+        .contains("removing the lock");
     FAULTS.rejoin(NODE2);
     restore();
   }
@@ -207,6 +249,8 @@ class CephOnThreeNodesTest {
     assertThat(status(NODE1)).contains("ledger " + host.name() + " lost", "proven off by storage");
     assertThat(ceph(NODE1, "osd", "blocklist", "ls")).contains(":0/0");
     LAB.waitFor("its new boot's record", NODE1, () -> RECORD.anotherBoot(NODE1, boot));
+    assertThat(ceph(NODE1, "osd", "stat")).as("its OSD still serves").contains("3 up");
+    assertThat(isDeclaredDead(host)).isFalse();
     LAB.cuts.heal(Optional.empty());
     LAB.waitFor(
         "Ceph taking the node again",

@@ -3,9 +3,7 @@ package org.quorate.fencing.storage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,9 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Ceph's blocklist (ceph(8), "osd blocklist"): OSDs refuse clients from a listed address. The whole
@@ -27,12 +23,6 @@ public final class CephBlocklist implements StorageFence {
   /** Longer than any node stays offline; the entry is removed when the node returns. */
   private static final String FOR_SECONDS = Integer.toString(365 * 86_400);
 
-  /**
-   * A short entry: OSDs drop the clients when they see it, and the host is accepted again when it
-   * returns.
-   */
-  private static final String FOR_A_MOMENT = "10";
-
   /** Each sample costs a program start, and a fence agent's time is limited. */
   private static final int SAMPLES = 2;
 
@@ -40,8 +30,7 @@ public final class CephBlocklist implements StorageFence {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:v[12]:)?(\\[[0-9a-fA-F:.]+]|[0-9]+(?:\\.[0-9]+){3}):[0-9]+/[0-9]+");
 
-  private final StoragePrograms programs;
-  private final List<String> login;
+  private final CephCommands ceph;
 
   /** The addresses blocklisted for each node; required for the read-back. */
   private final Map<String, Set<String>> refused = new ConcurrentHashMap<>();
@@ -50,40 +39,12 @@ public final class CephBlocklist implements StorageFence {
    * @param etcPve where ceph.conf is, with the administrator's key in {@code priv}
    */
   public CephBlocklist(String etcPve, StoragePrograms programs) {
-    this.programs = programs;
-    this.login =
-        List.of(
-            "--conf",
-            etcPve + "/ceph.conf",
-            "--name",
-            "client.admin",
-            "--keyring",
-            etcPve + "/priv/ceph.client.admin.keyring");
-  }
-
-  private String run(String program, String... words) throws IOException {
-    List<String> argv = new ArrayList<>(List.of(program));
-    argv.addAll(login);
-    argv.addAll(List.of(words));
-    try {
-      return programs.run(argv);
-    } catch (StoragePrograms.Failed failed) {
-      throw new IOException("'" + program + "' failed: see 'ceph -s'", failed);
-    }
-  }
-
-  private JsonNode json(String program, String... words) throws IOException {
-    String answer = run(program, words);
-    try {
-      return JsonMapper.shared().readTree(answer);
-    } catch (JacksonException malformed) {
-      throw new IOException(program + " returned invalid JSON", malformed);
-    }
+    this.ceph = new CephCommands(etcPve, programs);
   }
 
   @Override
   public void refuse(String node, Set<String> volumes) throws IOException {
-    Map<String, Set<String>> hosts = addresses(json("ceph", "osd", "metadata", "--format", "json"));
+    Map<String, Set<String>> hosts = addresses(ceph.json("ceph", "osd", "metadata"));
     Set<String> addresses = hosts.getOrDefault(node, Set.of());
     if (addresses.isEmpty()) {
       throw new IOException("no OSD or monitor reports the address of " + node);
@@ -92,7 +53,7 @@ public final class CephBlocklist implements StorageFence {
     // known one.
     for (String volume : volumes.stream().sorted().limit(SAMPLES).toList()) {
       Set<String> users = new TreeSet<>();
-      for (JsonNode lock : json("rbd", "lock", "ls", volume, "--format", "json")) {
+      for (JsonNode lock : ceph.json("rbd", "lock", "ls", volume)) {
         collect(lock.path("address").asString(""), users);
       }
       hosts.values().forEach(users::removeAll);
@@ -105,32 +66,9 @@ public final class CephBlocklist implements StorageFence {
       }
     }
     for (String address : addresses) {
-      run("ceph", "osd", "blocklist", "add", address + ":0/0", FOR_SECONDS);
+      ceph.run("ceph", "osd", "blocklist", "add", address + ":0/0", FOR_SECONDS);
     }
     refused.put(node, Set.copyOf(addresses));
-  }
-
-  /**
-   * Without this, Ceph would wait 20 s for the host's OSDs, wait as long again in case they still
-   * serve reads, and keep its guests' images locked for 30 s, which delays guest starts.
-   */
-  @Override
-  public void release(String node) throws IOException {
-    JsonNode osds = json("ceph", "osd", "metadata", "--format", "json");
-    for (String address : addresses(osds).getOrDefault(node, Set.of())) {
-      run("ceph", "osd", "blocklist", "add", address + ":0/0", FOR_A_MOMENT);
-    }
-    List<String> lost = new ArrayList<>();
-    for (JsonNode osd : osds) {
-      if (osd.path("hostname").asString("").equals(node)) {
-        lost.add(osd.path("id").asString());
-      }
-    }
-    if (!lost.isEmpty()) {
-      lost.addAll(0, List.of("osd", "down"));
-      lost.add("--definitely-dead");
-      run("ceph", lost.toArray(String[]::new));
-    }
   }
 
   /**
@@ -140,7 +78,7 @@ public final class CephBlocklist implements StorageFence {
   private Map<String, Set<String>> addresses(JsonNode osds) throws IOException {
     Map<String, Set<String>> hosts = new HashMap<>();
     collect(osds, "front_addr", hosts);
-    collect(json("ceph", "mon", "metadata", "--format", "json"), "addrs", hosts);
+    collect(ceph.json("ceph", "mon", "metadata"), "addrs", hosts);
     return hosts;
   }
 
@@ -168,7 +106,7 @@ public final class CephBlocklist implements StorageFence {
   private Set<String> blocked() throws IOException {
     Set<String> blocked = new TreeSet<>();
     // 'osd blocklist ls' of Ceph 16 prints two values for JSON.
-    JsonNode map = json("ceph", "osd", "dump", "--format", "json");
+    JsonNode map = ceph.json("ceph", "osd", "dump");
     for (String client : map.path("blocklist").propertyNames()) {
       if (client.endsWith(":0/0")) {
         blocked.add(client.substring(0, client.length() - ":0/0".length()));
@@ -189,7 +127,7 @@ public final class CephBlocklist implements StorageFence {
   @Override
   public void readmitThisHost() throws IOException {
     for (String address : ownBlocked()) {
-      run("ceph", "osd", "blocklist", "rm", address + ":0/0");
+      ceph.run("ceph", "osd", "blocklist", "rm", address + ":0/0");
     }
   }
 

@@ -24,14 +24,6 @@ public interface StorageFence {
    */
   void refuse(String node, Set<String> volumes) throws IOException;
 
-  /**
-   * Releases the resources that a powered-off node left open, without waiting for the storage's own
-   * timeouts.
-   *
-   * @param node the host's name
-   */
-  default void release(String node) throws IOException {}
-
   /** Whether the storage itself reports the node as fenced. */
   boolean refuses(String node) throws IOException;
 

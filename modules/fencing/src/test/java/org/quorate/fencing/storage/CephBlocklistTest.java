@@ -27,10 +27,6 @@ class CephBlocklistTest {
       listed.add(argv.get(10));
       return "";
     }
-    if (line.startsWith("osd down ")) {
-      changed.add(line);
-      return "";
-    }
     if (line.startsWith("osd blocklist rm ")) {
       changed.add(line);
       listed.remove(argv.get(10));
@@ -65,16 +61,6 @@ class CephBlocklistTest {
     assertThat(ceph.refuses("node2")).isTrue();
     listed.clear();
     assertThat(ceph.refuses("node2")).as("somebody took it off").isFalse();
-  }
-
-  @Test
-  void whatALostNodeLeftOpenIsFreeAtOnce() throws IOException {
-    ceph.release("node2");
-    assertThat(changed)
-        .containsExactly("osd blocklist add 10.70.2.2:0/0 10", "osd down 1 --definitely-dead");
-    changed.clear();
-    ceph.release("node9");
-    assertThat(changed).isEmpty();
   }
 
   @Test

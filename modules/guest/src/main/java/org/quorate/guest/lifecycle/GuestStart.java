@@ -46,6 +46,7 @@ import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.SharedDiskCheck;
+import org.quorate.guest.volume.StaleImageLocks;
 import org.quorate.guest.volume.VolumeFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -228,6 +229,9 @@ public final class GuestStart {
     }
     if (!hookRan) {
       preStart(vmid, current, progress);
+    }
+    if (recovered) {
+      StaleImageLocks.remove(storages, vmid, current, progress);
     }
     QemuProcess process =
         started(vmid, prepared.run(), prepared.launch(), hardware, recovered, permitted, progress);

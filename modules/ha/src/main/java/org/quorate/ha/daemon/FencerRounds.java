@@ -67,9 +67,6 @@ final class FencerRounds implements Rounds.Round {
   private final Map<NodeName, Map<ServiceId, Set<StorageAgent.Disk>>> disks =
       new ConcurrentHashMap<>();
 
-  /** Lost nodes of a cluster with guests on Ceph; an entry is removed when the node rejoins. */
-  private final Set<NodeName> inCeph = ConcurrentHashMap.newKeySet();
-
   private final Links links = new Links();
 
   /** Has its own connection to Corosync, because the fencer's thread uses it. */
@@ -91,22 +88,19 @@ final class FencerRounds implements Rounds.Round {
     Set<NodeName> linked = info.map(now -> departures.among(now.nodes())).orElse(Set.of());
     Map<NodeName, Map<LockName, String>> locks = info.map(this::locks).orElse(Map.of());
     FenceStates devices = states();
-    Duration next =
-        node.fencer()
-            .round(
-                new Fencer.Reading(
-                    info,
-                    crm.status(),
-                    crm.unwanted(),
-                    locks,
-                    leasesCount.getAsBoolean(),
-                    Map.copyOf(told),
-                    linked,
-                    withStorages(devices.config(), locks),
-                    devices,
-                    sites));
-    node.fencer().release(inCeph);
-    return next;
+    return node.fencer()
+        .round(
+            new Fencer.Reading(
+                info,
+                crm.status(),
+                crm.unwanted(),
+                locks,
+                leasesCount.getAsBoolean(),
+                Map.copyOf(told),
+                linked,
+                withStorages(devices.config(), locks),
+                devices,
+                sites));
   }
 
   FenceStates states() {
@@ -196,7 +190,6 @@ final class FencerRounds implements Rounds.Round {
       if (other.member()) {
         told.remove(other.name());
         disks.remove(other.name());
-        inCeph.remove(other.name());
       } else {
         missing = true;
         readLoss(other.name(), reach);
@@ -263,9 +256,6 @@ final class FencerRounds implements Rounds.Round {
   private Map<ServiceId, Set<StorageAgent.Disk>> disks(NodeName lost) throws IOException {
     GuardedDisks guarded = new GuardedDisks(node.files());
     Map<ServiceId, Set<StorageAgent.Disk>> found = new TreeMap<>();
-    if (guarded.ceph()) {
-      inCeph.add(lost);
-    }
     if (guarded.any()) {
       for (Map.Entry<ServiceId, NodeName> home : node.files().homes().entrySet()) {
         ServiceRecord service = crm.status().services().get(home.getKey());

@@ -66,6 +66,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final ShutdownPeers peers;
   private final Rounds announcement;
   private final Rounds lostHolds;
+  private final Rounds cephRounds;
 
   /** Set once, if the daemon accepts requests for watchdog drills. */
   private volatile @Nullable Rounds drills;
@@ -111,7 +112,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 files,
                 HaNode::now,
                 this::wakeFencer,
-                this::wakeCrm),
+                this::proofChanged),
             watchdog,
             new OwnLedger(self, files, cluster, guard::stopAll, agents, HaNode::monotonicMs),
             HaNode::monotonicMs);
@@ -143,7 +144,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 () -> lrm.lastRound().map(last -> last.reading().runningGuests()).orElse(Set.of()),
                 remedies,
                 this::wakeLrm));
-    this.startRounds = new Rounds("starts", settings.period(), lrm.starts());
+    this.startRounds = lrm.starts().rounds();
     this.agentLease = lease("lrm-lease", Holder.LRM, LockName.agent(self), this::wakeLrm);
     this.managerLease = lease("crm-lease", Holder.CRM, LockName.MANAGER, this::wakeCrm);
     this.fencer = new FencerRounds(node, crm, lrm::leasesCount, this::wakeFencer);
@@ -167,6 +168,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.announcement = new Rounds("running", settings.period(), peers::announceRunning);
     this.lostHolds =
         new Rounds("held", settings.period(), new HeldStateRecovery(node, settings.period()));
+    this.cephRounds = new Rounds("ceph", settings.period(), new CephRounds(node, settings));
     this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
     this.storagePreparations =
         new Rounds("storage-fences", settings.period(), fencer::prepareStorages);
@@ -230,6 +232,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         deviceChecks,
         powerOns,
         lossReads,
+        cephRounds,
         storagePreparations,
         fenceReadiness,
         fencerRounds,
@@ -259,6 +262,11 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   private void wakeFencer() {
     fencerRounds.wake();
+  }
+
+  private void proofChanged() {
+    wakeCrm();
+    cephRounds.wake();
   }
 
   private void wakeChecks() {
@@ -295,6 +303,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     wakeFencer();
     wakeCrm();
     wakeLrm();
+    cephRounds.wake();
   }
 
   @Override
@@ -304,6 +313,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
     if (LedgerFile.isPath(path)) {
       lossReads.wake();
+      cephRounds.wake();
     }
     if (path.isEmpty() || path.equals(ProbesFile.PATH)) {
       health.reread();

@@ -125,7 +125,7 @@ final class LrmRounds implements Rounds.Round {
     this.lock = new ArmedLock(node, once);
     guard.ordersBy(jobs::cancelStarts);
     this.orders = new StartOrders(node, readiness, wake);
-    this.starts = new StartRounds(node, guests, this::lastRound, wake);
+    this.starts = new StartRounds(node, guests, this::lastRound, wake, settings.period());
     this.lockedGuests =
         new LockedGuests(node.files(), node.self(), settings.run().resolve("ha-locks"));
   }

@@ -37,6 +37,14 @@ final class StartRounds implements Rounds.Round {
   /** The check interval while a guest is down. */
   private static final Duration URGENT = Duration.ofSeconds(2);
 
+  /**
+   * The check interval just after a start was deferred: a storage that was served by a failed node
+   * is back within seconds, and a check only joins the query that still waits for it.
+   */
+  private static final Duration EAGER = Duration.ofMillis(250);
+
+  private static final long EAGER_FOR_MS = 20_000;
+
   /** Status values are lost when the cluster file system daemon restarts. */
   private static final long SHOWN_AGAIN_MS = 30_000;
 
@@ -46,6 +54,10 @@ final class StartRounds implements Rounds.Round {
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
   private final Runnable wakeLrm;
   private final WaitReasons reasons = new WaitReasons();
+  private final Rounds rounds;
+
+  /** Until when {@link #EAGER} applies; advanced by each deferred start. */
+  private volatile long eagerUntilMs = Long.MIN_VALUE;
 
   /** The last published report; null = nothing yet. */
   private @Nullable StartReport shown;
@@ -54,12 +66,22 @@ final class StartRounds implements Rounds.Round {
   private long shownMs;
 
   StartRounds(
-      Node node, Guests guests, Supplier<Optional<LrmRounds.LastRound>> lrm, Runnable wakeLrm) {
+      Node node,
+      Guests guests,
+      Supplier<Optional<LrmRounds.LastRound>> lrm,
+      Runnable wakeLrm,
+      Duration period) {
     this.node = node;
     this.guests = guests;
     this.watch = new StartWatch(node.self());
     this.lrm = lrm;
     this.wakeLrm = wakeLrm;
+    this.rounds = new Rounds("starts", period, this);
+  }
+
+  /** The thread of these rounds, which the caller starts. */
+  Rounds rounds() {
+    return rounds;
   }
 
   /** Guests whose start is not attempted. */
@@ -69,6 +91,15 @@ final class StartRounds implements Rounds.Round {
 
   /** Checks now whether something keeps the guest from starting here. From any thread. */
   boolean isBlocked(ServiceId sid) {
+    boolean blocked = check(sid);
+    if (blocked) {
+      eagerUntilMs = node.monotonicMs().getAsLong() + EAGER_FOR_MS;
+      rounds.wake();
+    }
+    return blocked;
+  }
+
+  private boolean check(ServiceId sid) {
     try {
       Optional<String> obstacle = guests.obstacle(sid);
       if (watch.checked(sid, obstacle)) {
@@ -103,12 +134,15 @@ final class StartRounds implements Rounds.Round {
     Set<ServiceId> blocked = watch.blocked();
     show(watch.report(memory, reports)); // a check may take seconds
     for (ServiceId sid : due) {
-      if (!isBlocked(sid) && blocked.contains(sid)) {
+      if (!check(sid) && blocked.contains(sid)) {
         wakeLrm.run();
       }
     }
     show(watch.report(lrm.get().orElse(last.get()).memory(), reports));
-    return due.isEmpty() ? PERIOD : URGENT;
+    if (due.isEmpty()) {
+      return PERIOD;
+    }
+    return node.monotonicMs().getAsLong() < eagerUntilMs ? EAGER : URGENT;
   }
 
   private void show(StartReport report) {

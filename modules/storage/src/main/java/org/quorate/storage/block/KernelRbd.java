@@ -40,18 +40,20 @@ record KernelRbd(RbdPool pool, String location, String image, Optional<String> s
   }
 
   @Override
-  public boolean breakLockOf(String host) throws IOException {
-    boolean broken = false;
+  public List<Lock> locks() throws IOException {
+    List<Lock> locks = new ArrayList<>();
     for (JsonNode lock : pool.json(List.of("lock", "ls"), "--image", image)) {
       String id = lock.path("id").asString("");
-      // Locks without "auto" are advisory locks of an administrator.
-      if (id.startsWith("auto ")
-          && RbdMappings.host(lock.path("address").asString("")).equals(host)) {
-        String locker = lock.path("locker").asString("");
-        pool.rbd(List.of("lock", "rm", image, id, locker));
-        broken = true;
+      if (id.startsWith("auto ")) {
+        String host = RbdMappings.host(lock.path("address").asString(""));
+        locks.add(new Lock(id, lock.path("locker").asString(""), host));
       }
     }
-    return broken;
+    return locks;
+  }
+
+  @Override
+  public void breakLock(Lock lock) throws IOException {
+    pool.rbd(List.of("lock", "rm", image, lock.id(), lock.locker()));
   }
 }

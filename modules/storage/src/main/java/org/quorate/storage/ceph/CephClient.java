@@ -7,8 +7,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.FileText;
@@ -29,6 +31,14 @@ public record CephClient(Path config, String user) {
 
   /** By default Ceph waits five minutes for unresponsive monitors. */
   private static final String PATIENCE_S = "15";
+
+  /**
+   * A client whose request waits for a dead OSD asks for a newer OSD map only after 10 to 15 s, and
+   * until then does not learn that another OSD has taken over. With these it asks after 1 to 2 s.
+   * Neither makes a request fail or marks an OSD down: a slow OSD only gets a ping.
+   */
+  private static final List<String> SECONDS_UNTIL_MAP_REQUEST =
+      List.of("objecter_timeout", "objecter_tick_interval");
 
   /** The parent directory of these files, with one subdirectory per storage. */
   public static final Path DIRECTORY = Path.of("/run/quorate/ceph");
@@ -66,10 +76,24 @@ public record CephClient(Path config, String user) {
     if (config.get(section, "client_mount_timeout").isEmpty()) {
       config = config.with(section, "client_mount_timeout", PATIENCE_S);
     }
+    if (monitors.isEmpty() && own.isEmpty()) {
+      config = noticingDeadOsds(config, section);
+    }
     // Ceph derives the cluster name, which other settings may refer to, from the file name.
     Path file = directory.resolve(storage.id().value()).resolve(CLUSTER);
     write(file, config.text());
     return new CephClient(file, user);
+  }
+
+  /** A value that the administrator has put into ceph.conf stays. */
+  private static CephConfig noticingDeadOsds(CephConfig config, String section) {
+    CephConfig changed = config;
+    for (String key : SECONDS_UNTIL_MAP_REQUEST) {
+      if (Stream.of("global", "client", section).allMatch(in -> config.get(in, key).isEmpty())) {
+        changed = changed.with(section, key, "1");
+      }
+    }
+    return changed;
   }
 
   private static InvalidInput nowhere(StorageDefinition storage) {

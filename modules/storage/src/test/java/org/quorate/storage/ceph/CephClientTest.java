@@ -48,6 +48,17 @@ class CephClientTest {
   }
 
   @Test
+  void onlyClientsOfTheNodesOwnClusterAskSoonerForMapsAndTheAdministratorsValueStays()
+      throws Exception {
+    Files.writeString(dir.resolve("pve/ceph.conf"), "[client]\nobjecter timeout = 7\n");
+    assertThat(told("").get("client.admin", "objecter_tick_interval")).contains("1");
+    assertThat(told("").get("client.admin", "objecter_timeout")).isEmpty();
+    assertThat(told("\tmonhost 10.0.3.1\n").text()).doesNotContain("objecter");
+    Files.writeString(keys.resolve("vms.conf"), "[global]\nmon_host = 10.0.3.1\n");
+    assertThat(told("").text()).doesNotContain("objecter");
+  }
+
+  @Test
   void aSecretFileIsAKeyToo() throws Exception {
     Path secret = Files.writeString(keys.resolve("vms.secret"), "key\n");
     CephConfig told = told("\tmonhost 10.0.3.1\n");

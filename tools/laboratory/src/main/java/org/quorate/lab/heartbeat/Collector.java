@@ -52,7 +52,7 @@ public final class Collector {
   private synchronized void take(Beat beat, long nowMs) {
     boots.compute(
         beat.guest() + " " + beat.boot(),
-        (key, before) -> before == null ? BootBeats.first(beat, nowMs) : before.next(nowMs));
+        (key, before) -> before == null ? BootBeats.first(beat, nowMs) : before.next(beat, nowMs));
     if (boots.size() > BOOTS_MAX) {
       boots.remove(boots.keySet().iterator().next());
     }

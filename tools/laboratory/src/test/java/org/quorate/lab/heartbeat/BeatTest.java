@@ -21,7 +21,9 @@ class BeatTest {
   @Test
   void theLongestSilenceIsKept() {
     Beat beat = new Beat("heartbeat", "0badcafe", 0, 0);
-    BootBeats beats = BootBeats.first(beat, 1000).next(1010).next(1510).next(1520);
-    assertThat(beats).isEqualTo(new BootBeats("heartbeat", "0badcafe", 1000, 1520, 4, 500));
+    Beat wrote = new Beat("heartbeat", "0badcafe", 2, 7);
+    BootBeats beats =
+        BootBeats.first(beat, 1000).next(beat, 1010).next(wrote, 1510).next(wrote, 1520);
+    assertThat(beats).isEqualTo(new BootBeats("heartbeat", "0badcafe", 1000, 1520, 4, 500, 1510));
   }
 }

@@ -9,7 +9,6 @@ import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.FenceAction;
-import org.quorate.model.NodeName;
 
 /** Runs fence agents; see {@link AgentRunner} for the contract. */
 @FunctionalInterface
@@ -26,13 +25,6 @@ public interface Agents {
   default Set<String> refusing() {
     return Set.of();
   }
-
-  /**
-   * Releases, in the background, the storage resources that a powered-off node left open.
-   *
-   * @param storage the storage fencing method: {@link StorageAgent#CEPH}
-   */
-  default void release(NodeName node, String storage) {}
 
   /** Whether one of these storages has fenced this host. */
   default boolean refusesThisHost(Set<String> storages) throws IOException {
@@ -65,11 +57,6 @@ public interface Agents {
       @Override
       public void prepare() throws IOException {
         storage.prepare();
-      }
-
-      @Override
-      public void release(NodeName node, String name) {
-        storage.release(node, name);
       }
 
       @Override

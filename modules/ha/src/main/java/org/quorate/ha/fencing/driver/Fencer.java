@@ -28,7 +28,6 @@ import org.quorate.fencing.ledger.LedgerCommand;
 import org.quorate.fencing.ledger.LedgerInput;
 import org.quorate.fencing.ledger.LedgerMachine;
 import org.quorate.fencing.ledger.LinkReachability;
-import org.quorate.fencing.ledger.Proof;
 import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.FencingDuty;
@@ -134,7 +133,6 @@ public final class Fencer implements AutoCloseable {
   private final LedgerMachine machine;
   private final Agents agents;
   private final DeviceQueue queue;
-  private final CephLockRelease releases;
   private final LedgerWriter writer;
   private final Supplier<Timestamp> clock;
   private final Runnable wake;
@@ -167,7 +165,7 @@ public final class Fencer implements AutoCloseable {
   private volatile Reading read = Reading.NOTHING;
 
   /** The last fencing duty decision; its memory is the input of the next one. */
-  private FencingDuty.Decision duty = FencingDuty.Decision.initial();
+  private volatile FencingDuty.Decision duty = FencingDuty.Decision.initial();
 
   /** Nodes proven off, for other threads. Replaced at the end of a round if the set changed. */
   private volatile Set<NodeName> provenOff = Set.of();
@@ -190,7 +188,6 @@ public final class Fencer implements AutoCloseable {
     this.machine = new LedgerMachine(self, policy);
     this.agents = agents;
     this.queue = queue;
-    this.releases = new CephLockRelease(agents);
     this.writer = new LedgerWriter(files, self);
     this.clock = clock;
     this.wake = wake;
@@ -223,19 +220,9 @@ public final class Fencer implements AutoCloseable {
     agents.prepare();
   }
 
-  /**
-   * Releases the Ceph resources left open by nodes that this node powered off; call after each
-   * round.
-   *
-   * @param inCeph lost nodes that may have open Ceph resources
-   */
-  public void release(Set<NodeName> inCeph) {
-    Set<NodeName> off =
-        ledgers.values().stream()
-            .filter(one -> one.provenOff().filter(p -> p.proof() == Proof.FENCE_AGENT).isPresent())
-            .map(Ledger::node)
-            .collect(Collectors.toUnmodifiableSet());
-    releases.look(off, inCeph);
+  /** Lost nodes that this node must power off. May be called at any time. */
+  public Set<NodeName> switchingOff() {
+    return duty.toSwitchOff();
   }
 
   /** Records that this node acquired the expired agent lock of a lost node. */

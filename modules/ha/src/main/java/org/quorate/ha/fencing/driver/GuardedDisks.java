@@ -117,11 +117,6 @@ public final class GuardedDisks {
     };
   }
 
-  /** Whether there are images in the nodes' own Ceph. */
-  public boolean ceph() {
-    return ceph;
-  }
-
   /** Whether there is such a storage at all. */
   public boolean any() {
     return !storages.isEmpty();

@@ -18,8 +18,6 @@ import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.storage.StorageFence;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Fences a lost node at the storage, as a fence agent does by cutting its power. */
 public final class StorageAgent {
@@ -36,7 +34,6 @@ public final class StorageAgent {
   private static final int LAST = Integer.MAX_VALUE;
 
   private static final String NODE = "node";
-  private static final Logger LOG = LoggerFactory.getLogger(StorageAgent.class);
 
   /**
    * A disk that a guest writes to.
@@ -113,26 +110,6 @@ public final class StorageAgent {
       detail = String.valueOf(failed.getMessage());
     }
     return new AgentResult(said, detail, Duration.ofNanos(System.nanoTime() - began));
-  }
-
-  /** See {@link StorageFence#release}; runs asynchronously. */
-  void release(NodeName node, String name) {
-    var unused =
-        Thread.ofVirtual()
-            .name("release " + name)
-            .start(
-                () -> {
-                  try {
-                    fence(name).release(node.value());
-                    LOG.info("{}: its locks in {} were released", node, name);
-                  } catch (IOException | RuntimeException failed) {
-                    LOG.warn(
-                        "{}: cannot release its locks in {}; they expire after the storage's own timeout: {}",
-                        node,
-                        name,
-                        failed.getMessage());
-                  }
-                });
   }
 
   private StorageFence fence(String name) throws IOException {

@@ -1,0 +1,104 @@
+package org.quorate.fencing.ceph;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.quorate.fencing.storage.CephCommands;
+import org.quorate.model.NodeName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells Ceph that a host has lost its power. Ceph then stops waiting for the read leases of the
+ * host's OSDs, so this must never be said of a host that runs: it could serve stale data.
+ */
+final class DeadHosts {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadHosts.class);
+
+  /** OSDs drop the host's clients when they see the entry; it expires before the host is back. */
+  private static final String BLOCKLIST_S = "10";
+
+  /** A metadata server that takes over sees the entry only after it has replayed its journal. */
+  private static final String BLOCKLIST_WITH_CEPHFS_S = "30";
+
+  private final CephCommands ceph;
+  private final Monitors monitors;
+  private final HostProbe probe;
+
+  /** What was looked up about lost nodes; an entry is removed when its node returns. */
+  private final Map<NodeName, HostDaemons> known = new HashMap<>();
+
+  DeadHosts(CephCommands ceph, Monitors monitors, HostProbe probe) {
+    this.ceph = ceph;
+    this.monitors = monitors;
+    this.probe = probe;
+  }
+
+  void retain(Set<NodeName> lost) {
+    known.keySet().retainAll(lost);
+  }
+
+  /** Looks the node's daemons up, once for each loss; this changes nothing. */
+  HostDaemons lookUp(NodeName node) throws IOException {
+    HostDaemons daemons = known.get(node);
+    if (daemons == null) {
+      daemons =
+          HostDaemons.of(
+              node,
+              ceph.json("ceph", "node", "ls"),
+              ceph.json("ceph", "osd", "dump"),
+              monitors.quorum());
+      known.put(node, daemons);
+    }
+    return daemons;
+  }
+
+  /**
+   * Declares the node's daemons dead and drops its clients. It may be repeated.
+   *
+   * @param off whether the proof of the power-off still holds; asked before each command
+   */
+  void declare(NodeName node, BooleanSupplier off) throws IOException {
+    HostDaemons daemons = lookUp(node);
+    if (daemons.endpoints().isEmpty()) {
+      return; // nothing shows that a host of this name in Ceph is the one that is off
+    }
+    Set<String> alive = probe.answering(daemons.endpoints());
+    if (!alive.isEmpty()) {
+      LOG.warn("{} was powered off, but {} answers: Ceph's own timeouts apply", node, alive);
+      return;
+    }
+    for (List<String> command : commands(daemons)) {
+      if (!off.getAsBoolean()) {
+        return;
+      }
+      var unused = ceph.run("ceph", command.toArray(String[]::new));
+      LOG.info("{} is powered off: ceph {}", node, String.join(" ", command));
+    }
+  }
+
+  /**
+   * Monitors commit one OSD map a second. The OSDs come first, so that the blocklist shares the
+   * second map, which peering needs anyway.
+   */
+  private static List<List<String>> commands(HostDaemons daemons) {
+    List<List<String>> commands = new ArrayList<>();
+    if (!daemons.osds().isEmpty()) {
+      List<String> down = new ArrayList<>(List.of("osd", "down"));
+      down.addAll(daemons.osds());
+      down.add("--definitely-dead");
+      commands.add(down);
+    }
+    String seconds = daemons.fileSystems() ? BLOCKLIST_WITH_CEPHFS_S : BLOCKLIST_S;
+    for (Endpoint endpoint : daemons.endpoints()) {
+      commands.add(List.of("osd", "blocklist", "add", endpoint.host() + ":0/0", seconds));
+    }
+    daemons.metadataServers().forEach(id -> commands.add(List.of("mds", "fail", id)));
+    daemons.managers().forEach(id -> commands.add(List.of("mgr", "fail", id)));
+    return commands;
+  }
+}

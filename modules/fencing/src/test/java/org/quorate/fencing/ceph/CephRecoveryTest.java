@@ -1,0 +1,230 @@
+package org.quorate.fencing.ceph;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.NodeName;
+
+class CephRecoveryTest implements CephRecovery.Losses {
+  private static final NodeName NODE2 = new NodeName("node2");
+  private static final String DISCONNECT =
+      "ss --kill --tcp --numeric dst 10.0.0.2:3300 or dst 10.0.0.2:6789";
+  private static final List<String> DECLARATION =
+      List.of(
+          "osd down 1 4 --definitely-dead", "osd blocklist add 10.0.0.2:0/0 10", "mgr fail node2");
+
+  @TempDir Path etcPve;
+
+  private final Set<NodeName> lost = new HashSet<>();
+  private final Set<NodeName> fencing = new HashSet<>();
+  private final Set<NodeName> off = new HashSet<>();
+  private long nowMs;
+  private FakeCeph ceph;
+  private CephRecovery recovery;
+
+  @Override
+  public Set<NodeName> lost() {
+    return lost;
+  }
+
+  @Override
+  public boolean isFencing(NodeName node) {
+    return fencing.contains(node);
+  }
+
+  @Override
+  public boolean isPoweredOff(NodeName node) {
+    return off.contains(node);
+  }
+
+  @BeforeEach
+  void aHealthyCluster() throws IOException {
+    ceph = new FakeCeph(etcPve);
+    recovery = new CephRecovery(ceph.commands, ceph, ceph, () -> nowMs);
+  }
+
+  /** A few rounds, so that what is repeated shows; returns the last pause. */
+  private Duration rounds() throws IOException {
+    Duration pause = Duration.ZERO;
+    for (int i = 0; i < 3; i++) {
+      nowMs += pause.toMillis();
+      pause = recovery.round(this);
+    }
+    return pause;
+  }
+
+  private void node2FallsSilent() {
+    lost.add(NODE2);
+    ceph.silentHosts.add("10.0.0.2");
+  }
+
+  private void theMonitorsHaveExcludedNode2() throws IOException {
+    node2FallsSilent();
+    ceph.ranks = "0,2";
+    rounds();
+    ceph.done.clear();
+  }
+
+  @Test
+  void aSilentMonitorCausesOneElectionAndItsClientsLeaveItOnlyAfterwards() throws IOException {
+    node2FallsSilent();
+    assertThat(rounds()).isEqualTo(CephRecovery.ELECTING);
+    assertThat(ceph.done).containsExactly("election");
+    ceph.ranks = "0,2";
+    assertThat(rounds()).isEqualTo(CephRecovery.WATCHING);
+    assertThat(ceph.done).containsExactly("election", DISCONNECT);
+  }
+
+  @Test
+  void aMonitorThatVotesIsLeftAloneEvenIfThisHostCannotReachIt() throws IOException {
+    node2FallsSilent();
+    rounds();
+    ceph.ranks = "0,1,2";
+    assertThat(rounds()).isEqualTo(CephRecovery.WATCHING);
+    assertThat(ceph.done).containsExactly("election");
+  }
+
+  @Test
+  void anElectionThatAnotherNodeCalledIsNotRestarted() throws IOException {
+    node2FallsSilent();
+    ceph.ranks = "";
+    rounds();
+    assertThat(ceph.done).isEmpty();
+  }
+
+  @Test
+  void aHostWithoutAMonitorWaitsForTheOthersElection() throws IOException {
+    ceph.localMonitor = false;
+    node2FallsSilent();
+    rounds();
+    assertThat(ceph.done).isEmpty();
+    ceph.ranks = "0,2";
+    rounds();
+    assertThat(ceph.done).containsExactly(DISCONNECT);
+  }
+
+  @Test
+  void aNodeThatOnlyLeftCorosyncChangesNothingUntilItsHostFallsSilent() throws IOException {
+    lost.add(NODE2);
+    rounds();
+    assertThat(ceph.done).isEmpty();
+    node2FallsSilent();
+    rounds();
+    assertThat(ceph.done).containsExactly("election");
+  }
+
+  @Test
+  void withoutProofOfAPowerOffNoDaemonIsDeclaredDeadAndTheWatchEnds() throws IOException {
+    fencing.add(NODE2);
+    theMonitorsHaveExcludedNode2();
+    nowMs += CephRecovery.WATCH.toMillis();
+    assertThat(rounds()).isEqualTo(CephRecovery.IDLE);
+    assertThat(ceph.done).isEmpty();
+  }
+
+  @Test
+  void afterTheProofTheFirstProgramMarksTheOsdsDead() throws IOException {
+    fencing.add(NODE2);
+    theMonitorsHaveExcludedNode2();
+    ceph.asked.clear();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.asked).isEmpty();
+    assertThat(ceph.done).isEqualTo(DECLARATION);
+  }
+
+  @Test
+  void aProofDuringTheElectionIsUsedAfterIt() throws IOException {
+    node2FallsSilent();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done).containsExactly("election");
+    ceph.ranks = "0,2";
+    rounds();
+    assertThat(ceph.done).containsSequence(DECLARATION).hasSize(2 + DECLARATION.size());
+  }
+
+  @Test
+  void anOperatorsLateProofCountsToo() throws IOException {
+    theMonitorsHaveExcludedNode2();
+    nowMs += Duration.ofHours(1).toMillis();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done).isEqualTo(DECLARATION);
+  }
+
+  @Test
+  void aHostThatAnswersIsNotDeadWhateverTheProofSays() throws IOException {
+    lost.add(NODE2);
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done).isEmpty();
+  }
+
+  @Test
+  void nothingMoreIsSaidOnceTheProofIsVoid() throws IOException {
+    theMonitorsHaveExcludedNode2();
+    off.add(NODE2);
+    ceph.afterCommand = command -> off.clear();
+    rounds();
+    assertThat(ceph.done).containsExactly(DECLARATION.getFirst());
+  }
+
+  @Test
+  void aFailureIsRetriedAndEachLossIsDeclaredOnce() throws IOException {
+    theMonitorsHaveExcludedNode2();
+    off.add(NODE2);
+    ceph.responds = false;
+    assertThatThrownBy(this::rounds).hasMessageContaining("timed out");
+    ceph.responds = true;
+    rounds();
+    assertThat(ceph.done).isEqualTo(DECLARATION);
+    lost.clear();
+    off.clear();
+    rounds();
+    theMonitorsHaveExcludedNode2();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done).isEqualTo(DECLARATION);
+  }
+
+  @Test
+  void withCephFsTheMetadataServerFailsOverWhileTheClientsAreBlocklisted() throws IOException {
+    ceph.metadataServers = ",\"mds\":{\"node1\":[\"a\"],\"node2.example.org\":[\"b\"]}";
+    theMonitorsHaveExcludedNode2();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done)
+        .containsSequence("osd blocklist add 10.0.0.2:0/0 30", "mds fail b")
+        .doesNotContain("mds fail a");
+  }
+
+  @Test
+  void aNodeWithoutCephDaemonsIsNoBusinessOfCephs() throws IOException {
+    NodeName compute = new NodeName("node4");
+    lost.add(compute);
+    off.add(compute);
+    rounds();
+    assertThat(ceph.done).isEmpty();
+  }
+
+  @Test
+  void aClusterThatOnlyUsesAnExternalCephDoesNothing() throws IOException {
+    Files.delete(etcPve.resolve("priv/ceph.client.admin.keyring"));
+    node2FallsSilent();
+    off.add(NODE2);
+    assertThat(rounds()).isEqualTo(CephRecovery.IDLE);
+    assertThat(ceph.done).isEmpty();
+    assertThat(ceph.asked).isEmpty();
+  }
+}

@@ -1,0 +1,77 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.storage.MountSource;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the RBD locks that a recovered VM's former instance left. QEMU removes such a lock too,
+ * but only when the holder's watch has expired, which may be 30 s after the VM's first write.
+ */
+public final class StaleImageLocks {
+  private static final Logger LOG = LoggerFactory.getLogger(StaleImageLocks.class);
+
+  private StaleImageLocks() {}
+
+  /**
+   * Lists the locks, and removes them while the VM boots. A removal names the holder that was
+   * listed, so it cannot hit the new instance however late it comes. A failure only costs time.
+   *
+   * <p>Call before QEMU starts, and only if the former instance is proven gone.
+   */
+  public static void remove(Storages storages, VmId vmid, VmConfig config, Progress progress)
+      throws InterruptedException {
+    for (VolumeId volume : exclusive(vmid, config)) {
+      try {
+        if (isOwnCeph(storages.definition(volume.storage()))
+            && storages.mountSource(volume, Optional.empty())
+                instanceof MountSource.RbdImage image) {
+          for (MountSource.RbdImage.Lock lock : image.locks()) {
+            progress.line("removing the lock of the VM's former instance on '" + volume + "'");
+            Thread.startVirtualThread(() -> remove(image, lock));
+          }
+        }
+      } catch (IOException | InvalidInput unknown) {
+        progress.line("cannot list the locks of '" + volume + "': " + unknown.getMessage());
+      }
+    }
+  }
+
+  private static void remove(MountSource.RbdImage image, MountSource.RbdImage.Lock lock) {
+    try {
+      image.breakLock(lock);
+    } catch (IOException failed) { // as when QEMU was faster
+      LOG.info("the stale lock of '{}' was not removed: {}", image.name(), failed.getMessage());
+    }
+  }
+
+  /** The disks that only this VM writes to; another guest may hold the lock of any other. */
+  static List<VolumeId> exclusive(VmId vmid, VmConfig config) {
+    List<VolumeId> volumes = new ArrayList<>();
+    for (Drive drive : Drive.in(config.values())) {
+      if (!drive.cdrom() && !drive.properties().flag("shared", false)) {
+        drive
+            .volume()
+            .filter(volume -> volume.owner().equals(Optional.of(vmid)))
+            .ifPresent(volumes::add);
+      }
+    }
+    return volumes;
+  }
+
+  private static boolean isOwnCeph(StorageDefinition storage) {
+    return storage.type().equals("rbd") && storage.option("monhost").isEmpty();
+  }
+}
