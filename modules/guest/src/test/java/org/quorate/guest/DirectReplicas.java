@@ -12,7 +12,13 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.model.VmId;
 
 /** Calls the replication target directly, without a network. */
-public record DirectReplicas(Guests there) implements ReplicaHost {
+public class DirectReplicas implements ReplicaHost {
+  private final Guests there;
+
+  public DirectReplicas(Guests there) {
+    this.there = there;
+  }
+
   private interface Work<T> {
     T run() throws IOException, InterruptedException;
   }
@@ -34,6 +40,12 @@ public record DirectReplicas(Guests there) implements ReplicaHost {
   @Override
   public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
     return surely(() -> there.replication().open(arrival, network));
+  }
+
+  @Override
+  public Optional<Mirrors.Peer> openMirrors(SyncRequest arrival, Optional<String> network)
+      throws IOException {
+    return Optional.of(surely(() -> there.replication().openMirrors(arrival, network)));
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +62,7 @@ public abstract class TwoNodes {
   public final Set<NodeName> offline = new HashSet<>();
   public boolean quorate = true;
   public final AtomicReference<TargetNode> way = new AtomicReference<>();
+  public volatile Function<Guests, ReplicaHost> replicaWay = DirectReplicas::new;
   public final List<String> log = new ArrayList<>();
 
   public final Progress progress =
@@ -139,7 +141,7 @@ public abstract class TwoNodes {
 
           @Override
           public ReplicaHost replicas(NodeName of) {
-            return new DirectReplicas(guests(of));
+            return replicaWay.apply(guests(of));
           }
         });
   }

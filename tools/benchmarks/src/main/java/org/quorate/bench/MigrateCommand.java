@@ -1,6 +1,7 @@
 package org.quorate.bench;
 
 import org.quorate.bench.migrate.MigrateBench;
+import org.quorate.bench.migrate.ReplicatedBench;
 import org.quorate.lab.plan.LabPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,8 +32,19 @@ final class MigrateCommand extends BenchCommand {
       description = "Use only the first N guests; the small idle guest is first.")
   int guests;
 
+  @Option(
+      names = "--replicated",
+      description =
+          "Instead, measure the downtime with a replicated disk and with a local one, compared"
+              + " with shared storage.")
+  boolean replicated;
+
   @Override
   public Integer call() throws Exception {
+    if (replicated) {
+      new ReplicatedBench(LabPaths.fromProperties().home(), Math.max(1, rounds), out).run();
+      return 0;
+    }
     new MigrateBench(LabPaths.fromProperties().home(), Math.max(1, rounds), guests, out).run();
     return 0;
   }

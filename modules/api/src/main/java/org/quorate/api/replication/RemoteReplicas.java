@@ -98,7 +98,26 @@ public final class RemoteReplicas implements ReplicaHost {
 
   @Override
   public Mirrors.Peer open(SyncRequest arrival, Optional<String> network) throws IOException {
-    Map<?, ?> answer = call(Verb.POST, arrival.guest(), parameters(arrival, network));
+    return peer(call(Verb.POST, arrival.guest(), parameters(arrival, network)));
+  }
+
+  @Override
+  public Optional<Mirrors.Peer> openMirrors(SyncRequest arrival, Optional<String> network)
+      throws IOException {
+    Map<String, String> parameters = parameters(arrival, network);
+    parameters.put(ReplicaHostMethods.MIRRORS, "1");
+    try {
+      return Optional.of(peer(call(Verb.POST, arrival.guest(), parameters)));
+    } catch (Refused no) {
+      if (no.getCause() instanceof ApiException refusal
+          && refusal.errors().containsKey(ReplicaHostMethods.MIRRORS)) {
+        return Optional.empty();
+      }
+      throw no;
+    }
+  }
+
+  private Mirrors.Peer peer(Map<?, ?> answer) throws IOException {
     if (answer.get("address") instanceof String address
         && answer.get("port") instanceof Number port) {
       return new Mirrors.Peer(address, port.intValue(), node.value());
@@ -148,7 +167,7 @@ public final class RemoteReplicas implements ReplicaHost {
                     + "' does not support "
                     + feature
                     + ": upgrade that node");
-        default -> throw new Refused(failed.sentence());
+        default -> throw new Refused(failed.sentence(), failed);
       }
     }
     return answer instanceof Map<?, ?> map ? map : Map.of();

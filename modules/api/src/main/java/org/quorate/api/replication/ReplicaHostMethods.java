@@ -32,6 +32,9 @@ import org.quorate.model.NodeName;
 public final class ReplicaHostMethods implements MethodSet {
   static final String REPLICA = "/nodes/{node}/qemu/{vmid}/quorate/replica";
 
+  /** A parameter that nodes of earlier releases do not know. */
+  static final String MIRRORS = "mirrors";
+
   private final Replication replication;
 
   public ReplicaHostMethods(Replication replication) {
@@ -51,7 +54,11 @@ public final class ReplicaHostMethods implements MethodSet {
             Verb.POST,
             REPLICA,
             "Allocate the volumes for a point-in-time copy of a VM's disks; used between nodes.",
-            syncing(),
+            syncing()
+                .optional(
+                    MIRRORS,
+                    Type.BOOLEAN,
+                    "Whether a live migration mirrors the disks into the replica"),
             this::open),
         method(
             Verb.POST,
@@ -114,7 +121,10 @@ public final class ReplicaHostMethods implements MethodSet {
   }
 
   private Object open(Call call) throws IOException, InterruptedException {
-    Mirrors.Peer here = replication.open(arrival(call), call.optional("network"));
+    Mirrors.Peer here =
+        call.flag(MIRRORS, false)
+            ? replication.openMirrors(arrival(call), call.optional("network"))
+            : replication.open(arrival(call), call.optional("network"));
     return Map.of("address", here.address(), "port", here.port());
   }
 

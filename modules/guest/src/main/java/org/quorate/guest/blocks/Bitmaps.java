@@ -60,6 +60,21 @@ public final class Bitmaps {
         Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY));
   }
 
+  /** Adds a bitmap that also marks what another one of the node marks, in one atomic step. */
+  public void addCopy(String node, String name, String original, boolean persistent)
+      throws IOException, InterruptedException {
+    Map<String, Object> add =
+        Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY);
+    Map<String, Object> merge = Map.of("node", node, "target", name, "bitmaps", List.of(original));
+    blocks.execute(
+        "transaction",
+        Map.of(
+            "actions",
+            List.of(
+                Map.of("type", "block-dirty-bitmap-add", "data", add),
+                Map.of("type", "block-dirty-bitmap-merge", "data", merge))));
+  }
+
   /** Merges another bitmap, from any node of the same size. */
   public void merge(String node, String name, String from, String other)
       throws IOException, InterruptedException {

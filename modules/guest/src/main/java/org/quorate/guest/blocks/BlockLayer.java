@@ -352,8 +352,8 @@ public final class BlockLayer {
   }
 
   /**
-   * Ends a mirror that is ready without switching to its target, which then equals the source. Call
-   * while nothing writes to the source.
+   * Ends a mirror that is ready without switching to its target, which then has every write that
+   * was complete before this call.
    *
    * @throws IOException when the target does not take the last writes
    */

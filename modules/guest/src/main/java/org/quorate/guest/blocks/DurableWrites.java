@@ -193,23 +193,44 @@ public final class DurableWrites implements AutoCloseable {
    */
   public static void flush(BlockLayer blocks, String node)
       throws IOException, InterruptedException {
-    String name = flushName(node);
     try {
-      blocks.add(Map.of("driver", "null-co", "node-name", name, "size", blocks.size(node)));
-      blocks.run(
-          name + "-job",
-          "blockdev-mirror",
-          Map.of("device", name, "target", node, "sync", "none"),
-          done -> {});
+      prepareFlush(blocks, node);
+      blocks.run(flushJob(node), "blockdev-mirror", flushArguments(node), done -> {});
     } finally {
       Uninterruptible.run(() -> release(blocks, node));
     }
   }
 
+  /** The part of {@link #flush} that may precede the node's last write. */
+  static void prepareFlush(BlockLayer blocks, String node)
+      throws IOException, InterruptedException {
+    blocks.add(
+        Map.of("driver", "null-co", "node-name", flushName(node), "size", blocks.size(node)));
+  }
+
+  /** The mirror job that is ready when the node has been flushed. */
+  static Map<String, Object> flushArguments(String node) {
+    return Map.of(
+        "job-id",
+        flushJob(node),
+        "device",
+        flushName(node),
+        "target",
+        node,
+        "sync",
+        "none",
+        "auto-dismiss",
+        false);
+  }
+
+  static String flushJob(String node) {
+    return flushName(node) + "-job";
+  }
+
   /** Ends a {@link #flush} of that node, also one that a killed daemon left. */
   public static void release(BlockLayer blocks, String node)
       throws IOException, InterruptedException {
-    blocks.cancel(flushName(node) + "-job");
+    blocks.cancel(flushJob(node));
     blocks.remove(flushName(node));
   }
 

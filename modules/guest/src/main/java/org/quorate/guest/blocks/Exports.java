@@ -1,6 +1,7 @@
 package org.quorate.guest.blocks;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import org.quorate.guest.qmp.QmpException;
 
@@ -41,6 +42,12 @@ public final class Exports {
     }
   }
 
+  /** Listens on a Unix socket, without TLS. */
+  public void listen(Path socket) throws IOException, InterruptedException {
+    Map<String, Object> place = Map.of("type", "unix", "data", Map.of("path", socket.toString()));
+    blocks.execute("nbd-server-start", Map.of("addr", place));
+  }
+
   /** Exports a node under its own name. */
   public void add(String node) throws IOException, InterruptedException {
     add(node, node);
@@ -48,9 +55,25 @@ public final class Exports {
 
   /** Exports a node under another name. */
   public void add(String name, String node) throws IOException, InterruptedException {
+    add(name, node, false);
+  }
+
+  /** As {@link #add(String, String)}; a write is answered only when it is durable. */
+  public void addWriteThrough(String name, String node) throws IOException, InterruptedException {
+    add(name, node, true);
+  }
+
+  private void add(String name, String node, boolean writeThrough)
+      throws IOException, InterruptedException {
     blocks.execute(
         "block-export-add",
-        Map.of("type", "nbd", "id", name, "node-name", node, "name", name, "writable", true));
+        Map.of(
+            "type", "nbd",
+            "id", name,
+            "node-name", node,
+            "name", name,
+            "writable", true,
+            "writethrough", writeThrough));
   }
 
   /** Ends all exports; their nodes stay open. */

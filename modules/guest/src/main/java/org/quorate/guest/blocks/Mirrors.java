@@ -1,7 +1,8 @@
 package org.quorate.guest.blocks;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -16,9 +17,10 @@ public final class Mirrors {
   /** QEMU's credentials for these connections, on both sides. */
   public static final String TLS = "disks-tls";
 
-  private static final String JOB = "leave-";
   private static final String NODE = "leaving-";
-  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  /** Marks a drive's writes between the end of one mirror and the start of the next. */
+  private static final String GAP = "leave-gap";
 
   private final BlockLayer blocks;
 
@@ -39,8 +41,18 @@ public final class Mirrors {
     }
   }
 
+  /** The id of a drive's mirror job. */
+  static String job(String drive) {
+    return "leave-" + drive;
+  }
+
+  /** The node to which a drive's mirror writes. */
+  static String node(String drive) {
+    return NODE + drive;
+  }
+
   /**
-   * Copies a disk and keeps the copy in sync.
+   * Copies a whole disk and keeps the copy in sync; end it with {@link #finish}.
    *
    * @param bytesPerSecond the bandwidth limit; 0 for none
    * @param there whether the peer still responds; otherwise the copy fails
@@ -48,94 +60,112 @@ public final class Mirrors {
   public void start(
       String drive, Peer peer, long bytesPerSecond, BooleanSupplier there, IntConsumer percent)
       throws IOException, InterruptedException {
-    RemoteDisk.requireListening(peer);
-    RemoteDisk copy = new RemoteDisk(blocks, NODE + drive);
-    copy.open(peer, drive);
+    RemoteDisk copy = connect(drive, peer, drive);
     String own = BlockLayer.own(drive, blocks.nodes());
-    String target =
-        peer.zeroed().contains(drive)
-            ? new ZeroFilter(blocks, JOB + drive).insert(NODE + drive)
-            : NODE + drive;
-    blocks.run(
-        JOB + drive,
-        "blockdev-mirror",
-        Map.of("device", own, "target", target, "sync", "full", "speed", bytesPerSecond),
-        now -> {
-          if (there.getAsBoolean()) {
-            percent.accept(now);
-          } else {
-            copy.cut();
-          }
-        });
+    ZeroFilter zeros = new ZeroFilter(blocks, job(drive));
+    String target = peer.zeroed().contains(drive) ? zeros.insert(copy.node()) : copy.node();
+    try (RemoteDisk.Guard guard = copy.cutUnless(there)) {
+      blocks.run(
+          job(drive),
+          "blockdev-mirror",
+          Map.of("device", own, "target", target, "sync", "full", "speed", bytesPerSecond),
+          percent);
+      if (zeros.isLeft()) { // removing it takes too long for the downtime
+        Bitmaps bitmaps = new Bitmaps(blocks);
+        bitmaps.add(own, GAP, false);
+        blocks.finishMirror(job(drive));
+        zeros.finish(copy.node());
+        zeros.remove();
+        DurableWrites.flush(blocks, copy.node());
+        new IncrementalMirror(blocks, drive).start(GAP, peer, drive, bytesPerSecond, there);
+        bitmaps.remove(own, GAP);
+      }
+    }
+    DurableWrites.prepareFlush(blocks, copy.node());
   }
 
   /**
-   * Finishes the mirrors of a paused guest. Both sides are then in sync, and the peer has confirmed
+   * As {@link #start}, for a copy that lacks only the blocks that a bitmap of the drive marks; end
+   * it with {@link #end}.
+   *
+   * @param export the copy's name on the peer
+   */
+  public void startFrom(
+      String drive,
+      String bitmap,
+      Peer peer,
+      String export,
+      long bytesPerSecond,
+      BooleanSupplier there)
+      throws IOException, InterruptedException {
+    try (RemoteDisk.Guard guard = connect(drive, peer, export).cutUnless(there)) {
+      new IncrementalMirror(blocks, drive).start(bitmap, peer, export, bytesPerSecond, there);
+    }
+  }
+
+  private RemoteDisk connect(String drive, Peer peer, String export)
+      throws IOException, InterruptedException {
+    RemoteDisk.requireListening(peer);
+    RemoteDisk copy = new RemoteDisk(blocks, node(drive));
+    copy.open(peer, export);
+    return copy;
+  }
+
+  /**
+   * Ends the mirrors of a paused guest. Both sides are then in sync, and the peer has confirmed
    * that its writes are durable.
    *
    * @return false if the peer stopped responding first
    */
-  public boolean finish(BooleanSupplier there) throws IOException, InterruptedException {
-    for (String job : blocks.jobs()) {
-      if (job.startsWith(JOB)) {
-        // Without force, so that in-flight writes complete first.
-        blocks.execute("block-job-cancel", Map.of("device", job, "force", false));
-        while (!blocks.isOver(job)) {
-          if (!there.getAsBoolean()) {
-            new RemoteDisk(blocks, NODE + job.substring(JOB.length())).cut();
-            return false;
-          }
-          Thread.sleep(PAUSE);
-        }
-        blocks.dismiss(job);
-        confirm(job.substring(JOB.length()), there);
+  public boolean finish(Collection<String> drives, BooleanSupplier there)
+      throws IOException, InterruptedException {
+    return end(drives, drives, there);
+  }
+
+  /** As {@link #finish}, for a peer that confirms the durability of its writes separately. */
+  public boolean end(Collection<String> drives, BooleanSupplier there)
+      throws IOException, InterruptedException {
+    return end(drives, List.of(), there);
+  }
+
+  private boolean end(Collection<String> drives, Collection<String> flushed, BooleanSupplier there)
+      throws IOException, InterruptedException {
+    if (drives.isEmpty()) {
+      return true;
+    }
+    try (MirrorCompletion completion = new MirrorCompletion(blocks, there)) {
+      if (completion.end(drives) && completion.flush(flushed)) {
+        return true;
       }
     }
-    return true;
-  }
-
-  /** A mirror flushes its target only once, when it becomes ready. */
-  private void confirm(String drive, BooleanSupplier there)
-      throws IOException, InterruptedException {
-    String node = NODE + drive;
-    Thread watchdog = Thread.ofVirtual().start(() -> cutWhenSilent(node, there));
-    try {
-      new ZeroFilter(blocks, JOB + drive).finish(node);
-      DurableWrites.flush(blocks, node);
-    } catch (IOException failed) {
-      throw new IOException(
-          "cannot flush " + drive + " on the target node: " + failed.getMessage(), failed);
-    } finally {
-      watchdog.interrupt();
-    }
-  }
-
-  private void cutWhenSilent(String node, BooleanSupplier there) {
-    try {
-      do {
-        Thread.sleep(PAUSE);
-      } while (there.getAsBoolean());
-      new RemoteDisk(blocks, node).cut();
-    } catch (InterruptedException confirmed) {
-      // Nothing waits for the other side any more.
-    }
+    drives.forEach(drive -> new RemoteDisk(blocks, node(drive)).cut());
+    return false;
   }
 
   /** Cancels all mirrors in any state; the guest's own disks are unchanged. */
   public void release() throws IOException, InterruptedException {
     Set<String> nodes = blocks.nodes();
-    for (String node : nodes) {
-      if (node.startsWith(NODE)) {
-        new RemoteDisk(blocks, node).cut();
-        blocks.cancel(JOB + node.substring(NODE.length()));
-        try {
-          new ZeroFilter(blocks, JOB + node.substring(NODE.length())).remove();
-          DurableWrites.release(blocks, node);
-          blocks.remove(node);
-        } catch (QmpException inUse) {
-          throw new IOException(
-              "QEMU block node '" + node + "' is still in use: " + inUse.getMessage(), inUse);
+    List<String> drives =
+        nodes.stream()
+            .filter(node -> node.startsWith(NODE))
+            .map(node -> node.substring(NODE.length()))
+            .toList();
+    for (String drive : drives) {
+      new RemoteDisk(blocks, node(drive)).cut();
+      try {
+        new IncrementalMirror(blocks, drive).release();
+        blocks.cancel(job(drive));
+        new ZeroFilter(blocks, job(drive)).remove();
+        DurableWrites.release(blocks, node(drive));
+        Bitmaps bitmaps = new Bitmaps(blocks);
+        String own = BlockLayer.own(drive, nodes);
+        if (bitmaps.of(own, true).contains(GAP)) {
+          bitmaps.remove(own, GAP);
         }
+        blocks.remove(node(drive));
+      } catch (QmpException inUse) {
+        throw new IOException(
+            "QEMU block node '" + node(drive) + "' is still in use: " + inUse.getMessage(), inUse);
       }
     }
   }

@@ -3,6 +3,7 @@ package org.quorate.guest.blocks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ record RemoteDisk(BlockLayer blocks, String node) {
   private static final int OPEN_SECONDS = 10;
 
   private static final int GREETING_MAX = 1024;
+  private static final Duration WATCH_EVERY = Duration.ofMillis(100);
 
   /** Detects an unreachable port before a connection attempt blocks the guest. */
   static void requireListening(Mirrors.Peer peer) throws IOException {
@@ -98,6 +100,28 @@ record RemoteDisk(BlockLayer blocks, String node) {
             cut();
           }
         });
+  }
+
+  /** A watch of the peer, which closing ends. */
+  interface Guard extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** Cuts the connection when the peer no longer responds, which fails the jobs that use it. */
+  Guard cutUnless(BooleanSupplier there) {
+    Runnable watch =
+        () -> {
+          try {
+            do {
+              Thread.sleep(WATCH_EVERY);
+            } while (there.getAsBoolean());
+            cut();
+          } catch (InterruptedException closed) {
+            // Nothing waits for the peer any more.
+          }
+        };
+    return Thread.ofVirtual().name("watch-" + node).start(watch)::interrupt;
   }
 
   /** An unresponsive connection would block QEMU. */

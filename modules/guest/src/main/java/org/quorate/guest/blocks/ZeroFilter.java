@@ -95,7 +95,7 @@ public final class ZeroFilter {
 
   /**
    * Takes the filter off the target, if there is one, and zeroes the clusters that kept old data.
-   * Call when the mirror has ended in sync, while the guest is paused.
+   * Call when the mirror has ended in sync.
    */
   public void finish(String target) throws IOException, InterruptedException {
     if (!blocks.nodes().contains(node)) {

@@ -29,6 +29,15 @@ public final class ReplicationWiring {
             runtime.journal,
             runtime.locks,
             new ContainerMounts(ContainerPaths.of(runtime.settings), runtime.storages));
+    VmDisks.Factory vmDisksFactory =
+        new VmDisks.Factory(
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            runtime.replicas,
+            runtime.processes,
+            runtime.guestFreeze,
+            volumes.pointInTimeDisksFactory);
     replicaSourceFactory =
         new ReplicaSource.Factory(
             runtime.settings,
@@ -36,18 +45,11 @@ public final class ReplicationWiring {
             runtime.storages,
             runtime.replicas,
             runtime.lockWaiters,
-            new VmDisks.Factory(
-                runtime.settings,
-                runtime.store,
-                runtime.storages,
-                runtime.replicas,
-                runtime.processes,
-                runtime.guestFreeze,
-                volumes.pointInTimeDisksFactory),
+            vmDisksFactory,
             new ContainerSync.Factory(runtime.cluster, syncViews));
     replicaHandOverFactory =
         new ReplicaHandOver.Factory(
-            runtime.settings, guests, runtime.replicas, replicaSourceFactory);
+            runtime.settings, guests, runtime.replicas, replicaSourceFactory, vmDisksFactory);
     incompleteFailover = new IncompleteFailover(runtime.settings, runtime.store, runtime.cleanup);
     replicaCleanup =
         new ReplicaCleanup(

@@ -7,6 +7,7 @@
  *
  * Kernel command line: hb.name=NAME hb.ip=ADDRESS/PREFIX hb.udp=ADDRESS:PORT (all optional);
  * hb.memory=N writes N MB a second to 32 MiB of its memory; hb.pause=N waits N ms more after each record and datagram.
+ * hb.disk=N writes N MB a second to the 128 MiB of its disk that follow the first 8.
  * Disk, sectors of 512 bytes: 0 the newest record; 1 the last foreign record seen and, in its field errors, how many;
  * 2 how often the guest booted; 2048 + (n % 8192) a ring of records. Layout of a record: struct record, little endian.
  */
@@ -44,6 +45,9 @@ enum {
   EVENT_DEVICES = 8,
   RING_START = 2048,
   RING_SECTORS = 8192,
+  LOAD_START = 8 << 20,
+  LOAD_BYTES = 128 << 20,
+  LOAD_BLOCK = 256 << 10,
   MEMORY_BYTES = 32 << 20
 };
 
@@ -186,11 +190,11 @@ static void *write_memory(void *unused) {
   return 0;
 }
 
-static int open_disk(void) {
+static int open_disk(int flags) {
   static const char *const candidates[] = {"/dev/vda", "/dev/sda"};
   for (int attempt = 0; attempt < DISK_WAIT_TRIES; attempt++) {
     for (size_t i = 0; i < sizeof candidates / sizeof *candidates; i++) {
-      int fd = open(candidates[i], O_RDWR | O_DIRECT | O_SYNC);
+      int fd = open(candidates[i], O_RDWR | O_DIRECT | flags);
       if (fd >= 0) return fd;
     }
     usleep(DISK_WAIT_US);
@@ -249,7 +253,7 @@ static int write_record(int fd, struct record *r, uint64_t start_ns) {
 
 static void *write_disk(void *unused) {
   (void)unused;
-  int fd = open_disk();
+  int fd = open_disk(O_SYNC);
   if (fd < 0) {
     say("hb: no disk\n");
     return 0;
@@ -273,6 +277,25 @@ static void *write_disk(void *unused) {
     if (us > latency_max_us) latency_max_us = us;
     if (us < DISK_PERIOD_US) usleep((useconds_t)(DISK_PERIOD_US - us));
     if (pause_us) usleep(pause_us);
+  }
+  close(fd);
+  return 0;
+}
+
+static void *load_disk(void *unused) {
+  (void)unused;
+  char text[16];
+  int rate = argument("hb.disk", text, sizeof text) ? atoi(text) : 0;
+  int fd = rate > 0 ? open_disk(0) : -1;
+  void *block = 0;
+  if (fd < 0 || posix_memalign(&block, 4096, LOAD_BLOCK)) return 0;
+  uint64_t next_ns = clock_ns(CLOCK_MONOTONIC);
+  for (uint64_t n = 0; !stopping; n++) {
+    memset(block, (int)(n % 255) + 1, LOAD_BLOCK);
+    if (pwrite(fd, block, LOAD_BLOCK, LOAD_START + (off_t)(n * LOAD_BLOCK % LOAD_BYTES)) != LOAD_BLOCK) errors++;
+    next_ns += LOAD_BLOCK * 1000u / (unsigned)rate;
+    int64_t left_ns = (int64_t)(next_ns - clock_ns(CLOCK_MONOTONIC));
+    if (left_ns > 0) usleep((useconds_t)(left_ns / 1000));
   }
   close(fd);
   return 0;
@@ -377,7 +400,7 @@ int main(void) {
   if (argument("hb.pause", pause_ms, sizeof pause_ms)) pause_us = (useconds_t)atoi(pause_ms) * 1000;
   choose_boot_id();
   set_up_network();
-  void *(*const threads[])(void *) = {write_disk, send_datagrams, watch_power_button, write_memory};
+  void *(*const threads[])(void *) = {write_disk, load_disk, send_datagrams, watch_power_button, write_memory};
   for (size_t i = 0; i < sizeof threads / sizeof *threads; i++) {
     pthread_t thread;
     pthread_create(&thread, 0, threads[i], 0);

@@ -185,7 +185,7 @@ public final class IncomingQemu {
             .find(vmid)
             .orElseThrow(() -> new IOException("the QEMU process of VM " + vmid + " exited"));
     ReceivingQemu qemu = new ReceivingQemu(qmp);
-    replicas.takeOver(vmid); // its writes are tracked from the first one
+    replicas.promote(vmid); // its writes are tracked from the first one
     migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
     qemu.closeDisks();
     try {

@@ -226,6 +226,12 @@ public final class MigrationSource {
           "the cluster has no quorum (see 'pvecm status'): the VM stays on this node");
     }
     try {
+      disks.awaitConfirmed(cluster::quorate);
+    } catch (IOException incomplete) {
+      return new StageResult(
+          StageOutcome.NOT_DONE, "cannot complete the disk mirrors: " + incomplete.getMessage());
+    }
+    try {
       contact.requireFresh();
     } catch (Refused | IOException silent) {
       return new StageResult(
@@ -234,7 +240,6 @@ public final class MigrationSource {
     }
     try {
       askToRun();
-      disks.note(migration);
       store.handOver(vmid, there);
       progress.line("moved the VM configuration to node '" + there + "'");
       return StageResult.of(StageOutcome.DONE);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.config.Drive;
@@ -53,6 +54,9 @@ public final class OutgoingDisks {
 
   /** Set once, when the stream was continued. */
   private boolean finished;
+
+  /** Set once, when the last blocks have been sent. */
+  private @Nullable DiskConfirmation confirmation;
 
   private OutgoingDisks(
       Factory factory,
@@ -126,29 +130,43 @@ public final class OutgoingDisks {
   }
 
   /**
-   * Sends the last blocks while the guest is paused, and continues the stream.
+   * Sends the last blocks while the guest is paused, and continues the stream. What is left to do
+   * before the commit happens while the last memory is sent.
    *
    * @return false if the target stopped responding first
    */
-  boolean finish(BooleanSupplier alive) throws IOException, InterruptedException {
+  boolean finish(Migration migration, BooleanSupplier alive)
+      throws IOException, InterruptedException {
     if (finished) { // QEMU needs a moment to continue, and reports that it is waiting until then
       return true;
     }
-    if (needsMirrors() && !new Mirrors(blocks).finish(alive)) {
+    if (!new Mirrors(blocks).finish(mirrored, alive)
+        || (replicated && !replica.finishLive(alive))) {
       return false;
     }
-    if (replicated) {
-      replica.finish(alive, true);
-    }
+    confirmation = new DiskConfirmation(vmid, alive, () -> confirm(migration));
     blocks.execute("migrate-continue", Map.of("state", "pre-switchover"));
     finished = true;
     return true;
   }
 
-  /** Records that the copies are complete, right before the handover. */
-  void note(Migration migration) throws IOException {
+  private void confirm(Migration migration) throws IOException, InterruptedException {
+    replica.confirm();
     if (!leaving.isEmpty()) {
       sourceDiskCleanup.note(migration, there, store.require(vmid), leaving);
+    }
+  }
+
+  /**
+   * Waits until the copies are durable and recorded as complete; call before the handover.
+   *
+   * @throws IOException if they are not, and the guest has to stay
+   */
+  void awaitConfirmed(BooleanSupplier quorate) throws IOException {
+    if (confirmation != null) {
+      confirmation.await(quorate);
+    } else if (replicated || !leaving.isEmpty()) {
+      throw new IOException("the disks of VM " + vmid + " have not been copied completely");
     }
   }
 
@@ -166,6 +184,9 @@ public final class OutgoingDisks {
 
   /** Cancels the copies, because the guest stays. */
   void release() throws InterruptedException {
+    if (confirmation != null) {
+      confirmation.cancel();
+    }
     try {
       sourceDiskCleanup.keep(vmid);
       if (processes.find(vmid).isPresent()) {

@@ -177,9 +177,11 @@ final class OutgoingMemory {
   /** The guest is paused: sends the last disk blocks, then continues the switchover. */
   private StageResult finishDisks() throws InterruptedException {
     try {
-      return disks.finish(() -> !contact.isSilent(true))
-          ? StageResult.of(StageOutcome.GOING_ON)
-          : new StageResult(StageOutcome.SILENT, "node '" + there + "' became unreachable");
+      if (!disks.finish(migration, () -> !contact.isSilent(true))) {
+        return new StageResult(StageOutcome.SILENT, "node '" + there + "' became unreachable");
+      }
+      standsStill.run();
+      return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException failed) {
       return failed("cannot complete the disk mirrors: ", failed, StageOutcome.SILENT);
     }

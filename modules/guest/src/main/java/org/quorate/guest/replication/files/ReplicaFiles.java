@@ -32,7 +32,8 @@ import org.quorate.storage.node.Storages;
 /**
  * Replicas on file-based storages. Incoming data is stored beside the disk under a hidden name:
  * either as a full image, or as a qcow2 overlay on the replica with only the changes. A container's
- * changes are a {@link BlockLog}.
+ * changes are a {@link BlockLog}. A live migration writes into the replica, with an {@link
+ * UndoImage}.
  */
 final class ReplicaFiles implements ReplicaStore {
   private static final String WHOLE = ".arriving";
@@ -101,14 +102,29 @@ final class ReplicaFiles implements ReplicaStore {
     }
     boolean onTop = Files.exists(changes);
     Image image = onTop ? overlay(disk.volume()) : new Image(whole.toString(), disk.format());
+    return destination(onTop ? changes : whole, image);
+  }
+
+  private static Destination destination(Path file, Image image) {
     Map<String, Object> options = image.options(false);
     options.put("discard", "unmap");
     options.put("file.discard", "unmap");
-    return new Destination(onTop ? changes : whole, BlockOptions.nested(options), false);
+    return new Destination(file, BlockOptions.nested(options), false);
   }
 
   @Override
-  public Transfer receive(ReplicaDisk disk) throws IOException {
+  public InPlace makeInPlace(ReplicaDisk disk) throws IOException, InterruptedException {
+    VolumeId volume = disk.volume();
+    UndoImage undo = new UndoImage(storages, volume);
+    drop(disk);
+    create(disk, changes(volume));
+    undo.adopt(changes(volume));
+    return new InPlace(
+        destination(storages.path(volume), storages.image(volume)), Optional.of(undo.file()));
+  }
+
+  @Override
+  public Transfer receive(ReplicaDisk disk) throws IOException, InterruptedException {
     drop(disk);
     return disk.basis() == SyncBase.REPLICA
         ? BlockTransfer.receiver(storages.path(disk.volume()), disk.bytes(), blocks(disk.volume()))
@@ -145,6 +161,7 @@ final class ReplicaFiles implements ReplicaStore {
   /** Neither file is there when this was done before and interrupted later. */
   @Override
   public void apply(VmId guest, ReplicaDisk disk) throws IOException, InterruptedException {
+    new UndoImage(storages, disk.volume()).delete();
     if (Files.exists(changes(disk.volume()))) {
       merge(guest, disk.volume());
     } else if (Files.exists(blocks(disk.volume()).file())) {
@@ -221,7 +238,8 @@ final class ReplicaFiles implements ReplicaStore {
   }
 
   @Override
-  public void drop(ReplicaDisk disk) throws IOException {
+  public void drop(ReplicaDisk disk) throws IOException, InterruptedException {
+    new UndoImage(storages, disk.volume()).rollBack(() -> {});
     Files.deleteIfExists(whole(disk.volume()));
     Files.deleteIfExists(changes(disk.volume()));
     Files.deleteIfExists(blocks(disk.volume()).file());

@@ -5,6 +5,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,9 @@ import org.quorate.model.io.ReadLimit;
  * arriving 89abcdef01234567 1766520900 WRITING
  * next local:100/vm-100-disk-0.qcow2 QCOW2 34359738368 REPLICA
  * </pre>
+ *
+ * <p>A record is renamed to {@code VMID.promoted} when a live migration resumes the guest on the
+ * replica. It then describes no replica any more, only the cleanup that is left.
  */
 public final class ReplicaRecords {
   private static final int MAX_BYTES = 1 << 20;
@@ -68,7 +72,10 @@ public final class ReplicaRecords {
 
   /** Reads the record. A missing or unusable file gives an empty one, which causes a full sync. */
   public ReplicaInventory read(VmId guest) throws IOException {
-    Path file = file(guest);
+    return read(file(guest));
+  }
+
+  private static ReplicaInventory read(Path file) throws IOException {
     try {
       return Files.size(file) > MAX_BYTES
           ? ReplicaInventory.NONE
@@ -132,8 +139,44 @@ public final class ReplicaRecords {
     return point.id() + " " + point.seconds();
   }
 
+  private Path promoted(VmId guest) {
+    return directory.resolve(guest + ".promoted");
+  }
+
+  /** Durably declares that the guest may write to its replica. */
+  public void promote(VmId guest) throws IOException {
+    rename(file(guest), promoted(guest));
+  }
+
+  /** Undoes {@link #promote}, for a caller that then takes the volumes over or frees them. */
+  public void demote(VmId guest) throws IOException {
+    rename(promoted(guest), file(guest));
+  }
+
+  private void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.sync(directory);
+  }
+
+  public boolean isPromoted(VmId guest) {
+    return Files.exists(promoted(guest));
+  }
+
+  /** As {@link #read}, after {@link #promote}. */
+  public ReplicaInventory readPromoted(VmId guest) throws IOException {
+    return read(promoted(guest));
+  }
+
+  public void removePromoted(VmId guest) throws IOException {
+    remove(promoted(guest));
+  }
+
   public void remove(VmId guest) throws IOException {
-    if (Files.deleteIfExists(file(guest))) {
+    remove(file(guest));
+  }
+
+  private void remove(Path file) throws IOException {
+    if (Files.deleteIfExists(file)) {
       DurableFile.sync(directory); // a record that came back would call a live disk a replica
     }
   }

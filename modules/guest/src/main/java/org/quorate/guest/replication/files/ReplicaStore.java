@@ -3,6 +3,7 @@ package org.quorate.guest.replication.files;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
@@ -28,6 +29,19 @@ public interface ReplicaStore {
    * @throws InvalidInput if this node cannot store the disk
    */
   Destination make(ReplicaDisk disk) throws IOException, InterruptedException;
+
+  /**
+   * A replica that receives a disk's changes directly.
+   *
+   * @param undo a qcow2 image that must get each block before it is overwritten; empty if a
+   *     snapshot preserves the last recovery point
+   */
+  record InPlace(Destination replica, Optional<Path> undo) {}
+
+  /** As {@link #make}, for changes that leave nothing to merge in {@link #apply}. */
+  default InPlace makeInPlace(ReplicaDisk disk) throws IOException, InterruptedException {
+    return new InPlace(make(disk), Optional.empty());
+  }
 
   /** As {@link #make}, for a container's volume. */
   Transfer receive(ReplicaDisk disk) throws IOException, InterruptedException;

@@ -10,6 +10,7 @@ import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
@@ -51,6 +52,25 @@ public final class Replicas {
     requireSupport(disk);
     storages.requireImages(disk.volume().storage());
     return of(disk).make(disk);
+  }
+
+  /** As {@link ReplicaStore#makeInPlace}. */
+  public ReplicaStore.InPlace makeInPlace(ReplicaDisk disk)
+      throws IOException, InterruptedException {
+    requireSupport(disk);
+    storages.requireImages(disk.volume().storage());
+    return of(disk).makeInPlace(disk);
+  }
+
+  /** Whether the replica's file has writes of a live migration that can be rolled back. */
+  public boolean hasUndoImage(ReplicaDisk disk) throws IOException {
+    return of(disk) instanceof ReplicaFiles && new UndoImage(storages, disk.volume()).exists();
+  }
+
+  /** As {@link UndoImage#rollBack}, for a disk that {@link #hasUndoImage}. */
+  public void rollBack(ReplicaDisk disk, Uninterruptible.Action restored)
+      throws IOException, InterruptedException {
+    new UndoImage(storages, disk.volume()).rollBack(restored);
   }
 
   /** As {@link ReplicaStore#receive}. */
@@ -195,6 +215,13 @@ public final class Replicas {
   public void requireRoom(List<ReplicaDisk> arrived) throws IOException, InterruptedException {
     for (ReplicaDisk disk : sent(arrived)) {
       of(disk).requireRoom(disk);
+    }
+  }
+
+  /** As {@link #mark}, only if the storage itself tracks changes; the volume may be in use. */
+  public void markOnStorage(ReplicaDisk disk, String bitmap) throws IOException {
+    if (of(disk) instanceof ReplicaVolumes) {
+      mark(disk, bitmap);
     }
   }
 

@@ -11,33 +11,25 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
-import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.replication.Replica;
-import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
-import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
-import org.quorate.guest.replication.files.ReplicaReceiver;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.files.StoppedDiskTracker;
-import org.quorate.guest.replication.files.SyncReceiver;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.stream.StreamEndpoint;
-import org.quorate.guest.stream.StreamServer;
 import org.quorate.guest.stream.StreamTls;
-import org.quorate.guest.stream.Transfer;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.GuestType;
@@ -75,10 +67,9 @@ public final class LocalReplicas {
   private final Storages storages;
   private final ReplicaTakeover takeover;
   private final ReplicaIntegrity integrity;
+  private final IncomingSyncs syncs;
+  private final ReplicaPromotion promotion;
   private final CleanupNotes notes;
-
-  /** The receivers that sources are currently writing to. */
-  private final Map<VmId, SyncReceiver> open = new ConcurrentHashMap<>();
 
   /** The guests whose latest recovery point is being applied to the replica. */
   private final Set<VmId> completing = ConcurrentHashMap.newKeySet();
@@ -106,6 +97,10 @@ public final class LocalReplicas {
             new ContainerVolumes(
                 storages, new ContainerMounts(ContainerPaths.of(settings), storages)));
     this.integrity = new ReplicaIntegrity(settings, vms, storages, files, still);
+    this.syncs =
+        new IncomingSyncs(settings, store, storages, files, replicaRecords, integrity, takeover);
+    this.promotion =
+        new ReplicaPromotion(settings, store, files, replicaRecords, integrity, syncs, takeover);
     this.notes = store.catalogs().notes();
   }
 
@@ -126,12 +121,13 @@ public final class LocalReplicas {
     if (turn.tryLock()) { // else it is being written or checked right now
       try {
         followNotes(guest);
-        verify(guest);
+        promotion.abandon(guest);
+        syncs.verify(guest);
       } catch (InvalidInput cannotBeRenamed) { // it stays in the record, but must not be promised
         log.warn("VM {}: {}", guest, cannotBeRenamed.getMessage());
         ReplicaInventory kept = replicaRecords.read(guest);
         return new ReplicaInventory(
-            kept.job(), kept.replica(), intact(guest, kept), kept.arriving());
+            kept.job(), kept.replica(), syncs.intact(guest, kept), kept.arriving());
       } finally {
         turn.unlock();
       }
@@ -152,50 +148,6 @@ public final class LocalReplicas {
       }
     }
     return kept;
-  }
-
-  /**
-   * Forgets the disks that were removed, shortened or written to. Those that still exist become
-   * conflict copies, so that the guest cannot start from them.
-   *
-   * @throws InvalidInput if another guest uses one, so that it cannot be renamed
-   */
-  private void verify(VmId guest) throws IOException, InterruptedException {
-    ReplicaInventory kept = replicaRecords.read(guest);
-    List<ReplicaDisk> intact = intact(guest, kept);
-    if (intact.size() < kept.disks().size()) {
-      drop(guest);
-      for (ReplicaDisk disk : kept.disks()) {
-        if (!intact.contains(disk) && files.isAvailable(disk)) {
-          files.keepAsConflict(disk.volume(), "it was modified after the last sync");
-        }
-      }
-      ReplicaInventory now = replicaRecords.read(guest);
-      replicaRecords.write(
-          guest, new ReplicaInventory(now.job(), now.replica(), intact, List.of()));
-    }
-  }
-
-  private List<ReplicaDisk> intact(VmId guest, ReplicaInventory kept) throws IOException {
-    Optional<SyncPoint> whole = kept.replica().whole();
-    if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
-      return kept.disks();
-    }
-    if (store.read(guest).filter(ConfigLock::isMigrating).isPresent()) {
-      return kept
-          .disks(); // it was checked a moment ago, and the guest may have written to it since
-    }
-    // The QEMU and the TPM of an incoming migration have the files open.
-    boolean inUse = integrity.isInUse(guest);
-    List<ReplicaDisk> intact = new ArrayList<>();
-    for (ReplicaDisk disk : kept.disks()) {
-      if (inUse || integrity.isIntact(guest, whole.get(), disk)) {
-        intact.add(disk);
-      } else {
-        log.warn("VM {}: its replica '{}' is missing or was modified", guest, disk.volume());
-      }
-    }
-    return intact;
   }
 
   /** Acts on what other nodes noted while this one may have been offline. */
@@ -248,7 +200,21 @@ public final class LocalReplicas {
     ReentrantLock turn = turn(guest);
     try {
       begin(arrival, GuestType.VM);
-      return listen(arrival, address);
+      return syncs.listen(arrival, address);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /** As {@link #open}, for the mirrors of a live migration whose QEMU waits on this node. */
+  public Mirrors.Peer openMirrors(SyncRequest arrival, String address)
+      throws IOException, InterruptedException {
+    ReentrantLock turn = turn(arrival.guest());
+    try {
+      promotion.requireWaiting(arrival);
+      begin(arrival, GuestType.VM);
+      promotion.prepare(arrival);
+      return syncs.listenForMirrors(arrival, address);
     } finally {
       turn.unlock();
     }
@@ -260,26 +226,9 @@ public final class LocalReplicas {
     ReentrantLock turn = turn(arrival.guest());
     try {
       begin(arrival, GuestType.CONTAINER);
-      return listen(arrival, address, tls);
+      return syncs.listen(arrival, address, tls);
     } finally {
       turn.unlock();
-    }
-  }
-
-  private StreamEndpoint listen(SyncRequest arrival, String address, StreamTls tls)
-      throws IOException, InterruptedException {
-    try {
-      List<Transfer> receivers = new ArrayList<>();
-      for (ReplicaDisk disk : Replicas.sent(arrival.disks())) {
-        receivers.add(files.receive(disk));
-      }
-      StreamServer server = new StreamServer(tls, settings.node(), address, receivers);
-      open.put(arrival.guest(), SyncReceiver.of(server));
-      return server.endpoint();
-    } finally {
-      if (!open.containsKey(arrival.guest())) {
-        drop(arrival.guest());
-      }
     }
   }
 
@@ -288,19 +237,8 @@ public final class LocalReplicas {
     requireLeft(arrival, type);
     SourceTokens.requireNone(storages, settings.node(), volumes(arrival.disks()));
     followNotes(guest);
-    ReplicaInventory before = replicaRecords.read(guest);
-    if (before.replica().phase() == Phase.COMPLETE) {
-      throw new Refused(
-          "the previous sync of " + type.label(guest) + " is still being written: try again");
-    }
-    files.requireReplaceable(guest, arrival.disks());
-    endWriting(guest);
-    Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
-    List<ReplicaDisk> known = before.disks();
-    // Before any write: a crash from here on invalidates the data kept from the earlier round.
-    replicaRecords.write(
-        guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
-    files.drop(before.arriving(), arrival.disks());
+    promotion.abandon(guest);
+    syncs.begin(arrival, type);
   }
 
   private void requireLeft(SyncRequest arrival, GuestType type) throws IOException {
@@ -320,99 +258,34 @@ public final class LocalReplicas {
     return disks.stream().map(ReplicaDisk::volume).toList();
   }
 
-  private Mirrors.Peer listen(SyncRequest arrival, String address)
-      throws IOException, InterruptedException {
-    ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
-    open.put(arrival.guest(), receiver);
-    boolean listens = false;
-    try (TlsDirectory identity =
-        TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
-      int port = receiver.listen(address, identity);
-      for (int i = 0; i < arrival.disks().size(); i++) {
-        if (arrival.disks().get(i).basis() != SyncBase.SAME) {
-          receiver.export(i, files.make(arrival.disks().get(i)));
-        }
-      }
-      listens = true;
-      return new Mirrors.Peer(address, port, settings.node().value());
-    } finally {
-      if (!listens) {
-        drop(arrival.guest());
-      }
-    }
-  }
-
-  /** Closes a source's receiver without confirming its writes. */
-  private void endWriting(VmId guest) throws IOException {
-    SyncReceiver receiver = open.get(guest);
-    if (receiver != null) {
-      receiver.close(); // it stays listed while it may still write
-      open.remove(guest);
-    }
-  }
-
-  /** Closes the receiver and confirms that all writes are durable. */
-  private boolean close(VmId guest, List<ReplicaDisk> arriving)
-      throws IOException, InterruptedException {
-    SyncReceiver receiver = open.get(guest);
-    if (receiver == null) {
-      return false;
-    }
-    receiver.confirm();
-    endWriting(guest);
-    files.requireRoom(arriving);
-    return true;
-  }
-
-  private void drop(VmId guest) throws IOException, InterruptedException {
-    endWriting(guest);
-    ReplicaInventory kept = replicaRecords.read(guest);
-    if (kept.replica().phase() != Phase.COMPLETE) {
-      files.drop(kept.arriving(), List.of());
-      note(guest, kept.with(kept.replica().step(Input.DROP, Optional.empty())));
-    }
-  }
-
-  private void note(VmId guest, ReplicaInventory kept) throws IOException {
-    if (kept.replica().equals(Replica.NONE)) {
-      replicaRecords.remove(guest);
-    } else {
-      replicaRecords.write(guest, kept);
-    }
-  }
-
-  private static boolean isWriting(ReplicaInventory kept, SyncPoint point) {
-    Replica replica = kept.replica();
-    return replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
-  }
-
   /** Keeps the received data of an interrupted sync. */
   public void keep(VmId guest, SyncPoint point) throws IOException, InterruptedException {
     ReentrantLock turn = turn(guest);
     try {
-      ReplicaInventory kept = replicaRecords.read(guest);
-      if (isWriting(kept, point)) {
-        boolean closed = false;
-        try {
-          closed = close(guest, kept.arriving());
-        } finally {
-          if (!closed) {
-            drop(guest);
-          }
-        }
-        if (closed) {
-          note(guest, kept.with(kept.replica().step(Input.KEEP, Optional.empty())));
-        }
-      }
+      syncs.keep(guest, point);
     } finally {
       turn.unlock();
     }
   }
 
-  /** Applies a completely received recovery point to the replica, in the background. */
+  /**
+   * Applies a completely received recovery point to the replica, in the background. A point that
+   * was mirrored is confirmed at once and has nothing to merge: its guest is paused and waits.
+   */
   public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
+    if (syncs.isMirrored(guest)) {
+      ReentrantLock turn = turn(guest);
+      try {
+        ReplicaInventory mirrored = syncs.confirmMirrors(guest, point);
+        if (mirrored.replica().has(point)) {
+          return mirrored;
+        }
+      } finally {
+        turn.unlock();
+      }
+    }
     ReplicaInventory kept = applying(guest);
-    if (isWriting(kept, point)) {
+    if (IncomingSyncs.isWriting(kept, point)) {
       apply(guest, Optional.of(point));
     } else if (!kept.replica().has(point)) {
       throw new Refused(
@@ -446,37 +319,9 @@ public final class LocalReplicas {
     }
   }
 
-  /**
-   * @param sent the point that the source reported as complete; another may be arriving by now
-   */
   private void applyNow(VmId guest, Optional<SyncPoint> sent)
       throws IOException, InterruptedException {
-    ReplicaInventory kept = replicaRecords.read(guest);
-    if (sent.isPresent() && isWriting(kept, sent.get())) {
-      boolean closed = false;
-      try {
-        closed = close(guest, kept.arriving());
-      } finally {
-        if (!closed) {
-          drop(guest);
-        }
-      }
-      if (!closed) {
-        return;
-      }
-      takeover.keepIfDiverged(guest, kept);
-      kept = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
-      replicaRecords.write(guest, kept);
-    }
-    if (kept.replica().phase() == Phase.COMPLETE) {
-      files.apply(guest, kept.arriving(), kept.disks());
-      Replica replica = kept.replica().step(Input.APPLIED, Optional.empty());
-      for (VolumeId volume : volumes(kept.arriving())) {
-        storages.deleteForeignReplicationSnapshots(volume);
-      }
-      integrity.noteFiles(guest, replica.whole().orElseThrow(), kept.arriving());
-      replicaRecords.write(
-          guest, new ReplicaInventory(kept.job(), replica, kept.arriving(), List.of()));
+    if (syncs.apply(guest, sent)) {
       losses.remove(guest);
     }
   }
@@ -500,7 +345,10 @@ public final class LocalReplicas {
   }
 
   private void free(VmId guest) throws IOException, InterruptedException {
-    endWriting(guest);
+    syncs.endWriting(guest);
+    if (replicaRecords.isPromoted(guest)) {
+      replicaRecords.demote(guest);
+    }
     ReplicaInventory kept = replicaRecords.read(guest);
     List<ReplicaDisk> arriving = files.available(kept.arriving());
     List<ReplicaDisk> disks = files.available(kept.disks());
@@ -521,32 +369,51 @@ public final class LocalReplicas {
    * replica becomes its disks, as they were at the last complete recovery point.
    */
   public void takeOver(VmId guest) throws IOException, InterruptedException {
-    if (!replicaRecords.has(guest) && !notes.exist(settings.node(), guest)) {
+    if (!replicaRecords.has(guest)
+        && !replicaRecords.isPromoted(guest)
+        && !notes.exist(settings.node(), guest)) {
       return;
     }
     ReentrantLock turn = turn(guest);
     try {
       followNotes(guest);
+      promotion.finish(guest);
       if (!replicaRecords.has(guest)) {
         return;
       }
       Optional<? extends GuestConfig> config = store.read(guest);
       if (config.isEmpty()) {
-        verify(guest); // a disk that is allocated next may get the name of one that is gone
+        syncs.verify(guest); // a disk that is allocated next may get the name of one that is gone
         return;
       }
       if (replicaRecords.read(guest).replica().phase() == Phase.COMPLETE) {
         applyNow(guest, Optional.empty());
       } else {
-        drop(guest);
+        syncs.drop(guest);
       }
-      verify(guest);
+      syncs.verify(guest);
       ReplicaInventory kept = replicaRecords.read(guest);
       Optional<SyncPoint> whole = kept.replica().whole();
       if (whole.isEmpty()) {
         replicaRecords.remove(guest);
       } else {
         takeover.takeOver(guest, config.get(), kept, whole.get());
+      }
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /**
+   * As {@link #takeOver}, right before a live migration resumes the guest here. Of a mirrored
+   * recovery point it does only what must precede the guest's first write; the next {@link
+   * #takeOver} does the rest.
+   */
+  public void promote(VmId guest) throws IOException, InterruptedException {
+    ReentrantLock turn = turn(guest);
+    try {
+      if (!promotion.begin(guest)) {
+        takeOver(guest);
       }
     } finally {
       turn.unlock();
@@ -617,8 +484,8 @@ public final class LocalReplicas {
     ReentrantLock turn = turn(guest);
     try {
       Phase phase = replicaRecords.read(guest).replica().phase();
-      if (phase == Phase.WRITING && !open.containsKey(guest)) { // else a new sync has begun
-        drop(guest);
+      if (phase == Phase.WRITING && !syncs.isOpen(guest)) { // else a new sync has begun
+        syncs.drop(guest);
       } else if (phase == Phase.COMPLETE) {
         try {
           applyNow(guest, Optional.empty());

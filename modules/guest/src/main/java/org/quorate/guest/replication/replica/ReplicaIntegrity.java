@@ -39,7 +39,9 @@ record ReplicaIntegrity(
     }
     Optional<Path> file = file(volume);
     boolean unchanged =
-        !(file.isPresent() && still.isModified(guest, whole, volume, file.get()))
+        !(file.isPresent()
+                && still.isModified(guest, whole, volume, file.get())
+                && !files.hasUndoImage(disk))
             && storages
                 .find(volume)
                 .filter(found -> found.size().bytes() >= disk.bytes())

@@ -199,8 +199,7 @@ record ReplicaTakeover(
   }
 
   /** From now on, so that a sync back to the former node can be incremental. */
-  private void trackChanges(
-      VmId guest, int job, SyncPoint whole, String identity, ReplicaDisk disk) {
+  void trackChanges(VmId guest, int job, SyncPoint whole, String identity, ReplicaDisk disk) {
     if (disk.volume().isBase()) {
       return;
     }
@@ -211,9 +210,13 @@ record ReplicaTakeover(
         still.note(guest, whole, disk.volume(), path);
       }
     } catch (IOException | InvalidInput no) {
-      log.info(
-          "the next replication of '{}' will be a full sync: {}", disk.volume(), no.getMessage());
+      logFullSync(disk, no);
     }
+  }
+
+  static void logFullSync(ReplicaDisk disk, Exception why) {
+    log.info(
+        "the next replication of '{}' will be a full sync: {}", disk.volume(), why.getMessage());
   }
 
   /** The node that had the guest, unless it handed the guest over after a last sync. */

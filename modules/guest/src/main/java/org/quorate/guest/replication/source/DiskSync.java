@@ -184,7 +184,7 @@ final class DiskSync {
     return SyncBase.since(job, point.forDisk(identity));
   }
 
-  /** Call after the point was taken. */
+  /** Call once the point's view exists; with a {@link #bitmap}, while the point is being taken. */
   void prepareTransfer() throws IOException, InterruptedException {
     if (basis == SyncBase.SAME) {
       return;

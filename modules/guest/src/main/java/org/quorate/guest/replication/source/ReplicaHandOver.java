@@ -3,6 +3,7 @@ package org.quorate.guest.replication.source;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -23,10 +24,14 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.node.Storages;
 
 /**
  * Migrates a guest to the node of its replica: only the changes are sent, and its disks here become
  * the replica. Call with the guest's lock held.
+ *
+ * <p>A live migration calls {@link #catchUp} and {@link #prepare} while the guest runs, {@link
+ * #finishLive} when it is paused, and {@link #confirm} while the last of its memory is sent.
  */
 public final class ReplicaHandOver {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -35,6 +40,7 @@ public final class ReplicaHandOver {
   private final ReplicatedGuests store;
   private final LocalReplicas replicas;
   private final ReplicaSource.Factory replicaSourceFactory;
+  private final VmDisks.Factory vmDisksFactory;
   private final VmId vmid;
   private final NodeName target;
   private final Supplier<ReplicaHost> way;
@@ -43,6 +49,11 @@ public final class ReplicaHandOver {
 
   /** The last round, prepared while the guest runs; null when there is none. */
   private @Nullable ReplicaSource prepared;
+
+  /** The disks of {@link #prepared} if they are mirrored, and what is not; null otherwise. */
+  private @Nullable Mirroring mirroring;
+
+  private record Mirroring(MirroredDisks disks, FirmwareState firmware, int job) {}
 
   /** What this node's disks are once the guest has left; set by {@link #finish}. */
   private @Nullable ReplicaInventory left;
@@ -58,6 +69,7 @@ public final class ReplicaHandOver {
     this.store = factory.store;
     this.replicas = factory.replicas;
     this.replicaSourceFactory = factory.replicaSourceFactory;
+    this.vmDisksFactory = factory.vmDisksFactory;
 
     this.vmid = vmid;
     this.target = target;
@@ -75,26 +87,86 @@ public final class ReplicaHandOver {
   }
 
   /**
-   * Prepares the last round, after {@link #catchUp}.
+   * Prepares the last round of a live migration, after {@link #catchUp}: starts to mirror the
+   * guest's drives into the replica.
    *
    * @param again whether to sync once more first, because much time has passed
    */
   public void prepare(BooleanSupplier alive, boolean again)
       throws IOException, InterruptedException {
-    if (again) {
+    Storages storages = vmDisksFactory.storages();
+    FirmwareState firmware =
+        new FirmwareState(
+            storages, ReplicatedDisks.of(storages, vmid, store.require(vmid), target));
+    if (again || !firmware.isEmpty()) {
       var synced = run(source(alive, false, true));
     }
-    ReplicaSource last = source(alive, true, true);
+    Replication.Request request = request(alive, true, true);
+    MirroredDisks disks = new MirroredDisks(vmDisksFactory, request, progress);
+    ReplicaSource last = replicaSourceFactory.create(request, disks, way.get(), progress);
     prepared = last;
-    last.prepare();
+    try {
+      last.prepare();
+    } catch (MirroredDisks.Unsupported earlierRelease) {
+      progress.line(
+          "node '" + target + "' runs an earlier release: the last sync is part of the downtime");
+      last.close();
+      ReplicaSource paused = source(alive, true, true);
+      prepared = paused;
+      paused.prepare();
+      return;
+    }
+    disks.start(last.point());
+    mirroring = new Mirroring(disks, firmware, request.job());
+  }
+
+  /**
+   * Sends the last changes of the paused guest. Its QEMU is not needed afterwards.
+   *
+   * @return false if the target stopped responding first
+   */
+  public boolean finishLive(BooleanSupplier alive) throws IOException, InterruptedException {
+    Mirroring last = mirroring;
+    if (last != null) {
+      if (!last.disks().end(alive)) {
+        return false;
+      }
+      if (!last.firmware().hasChanged()) {
+        return true;
+      }
+      progress.line("the EFI disk or the TPM state has changed: syncing the replica once more");
+      var unused = run(Objects.requireNonNull(prepared));
+      mirroring = null;
+      prepared = null;
+    }
+    finish(alive, true);
+    return true;
+  }
+
+  /** Returns when the target has all changes durably, and the catalog says so. */
+  public void confirm() throws IOException, InterruptedException {
+    Mirroring last = mirroring;
+    if (last != null) {
+      ReplicaSource round = run(Objects.requireNonNull(prepared));
+      left = new ReplicaInventory(last.job(), shows(round.point()), round.copied(), List.of());
+    }
   }
 
   /** Discards the prepared round, because the guest stays. */
   public void release() throws IOException {
-    if (left != null) {
-      left = null;
-      var unused = store.catalogs().change(vmid, now -> now.without(settings.node()));
+    boolean listed = left != null || mirroring != null;
+    left = null;
+    mirroring = null;
+    try {
+      if (listed) {
+        var unused = store.catalogs().change(vmid, now -> now.without(settings.node()));
+      }
+    } finally {
+      endPrepared();
     }
+  }
+
+  private void endPrepared() throws IOException {
     ReplicaSource last = prepared;
     prepared = null;
     if (last != null) {
@@ -165,18 +237,22 @@ public final class ReplicaHandOver {
 
   private ReplicaSource source(BooleanSupplier alive, boolean still, boolean inPlace)
       throws IOException {
-    Replication.Request request =
-        new Replication.Request(
-            vmid,
-            target,
-            job(),
-            options.bytesPerSecond(),
-            options.network(),
-            alive,
-            true,
-            still,
-            inPlace);
-    return replicaSourceFactory.create(request, way.get(), () -> {}, progress);
+    return replicaSourceFactory.create(
+        request(alive, still, inPlace), way.get(), () -> {}, progress);
+  }
+
+  private Replication.Request request(BooleanSupplier alive, boolean still, boolean inPlace)
+      throws IOException {
+    return new Replication.Request(
+        vmid,
+        target,
+        job(),
+        options.bytesPerSecond(),
+        options.network(),
+        alive,
+        true,
+        still,
+        inPlace);
   }
 
   private ReplicaSource run(ReplicaSource source) throws IOException, InterruptedException {
@@ -193,7 +269,8 @@ public final class ReplicaHandOver {
       GuestSettings settings,
       ReplicatedGuests store,
       LocalReplicas replicas,
-      ReplicaSource.Factory replicaSourceFactory) {
+      ReplicaSource.Factory replicaSourceFactory,
+      VmDisks.Factory vmDisksFactory) {
     public ReplicaHandOver create(
         VmId vmid,
         NodeName target,

@@ -68,6 +68,9 @@ public final class ReplicaSource {
   /** Whether the other node waits for this round. */
   private boolean announced;
 
+  /** Whether the catalog lists the disks here as the same point, once that is complete. */
+  private boolean leaving;
+
   /** The wait for the other node; each stage has a new one. */
   private PollBackoff polling = new PollBackoff(PAUSE);
 
@@ -77,6 +80,7 @@ public final class ReplicaSource {
   private ReplicaSource(
       Factory factory,
       Replication.Request request,
+      SourceDisks disks,
       ReplicaHost host,
       GuestLocks.Held lock,
       Progress progress) {
@@ -85,7 +89,7 @@ public final class ReplicaSource {
     this.storages = factory.storages;
     this.replicas = factory.replicas;
     this.lockWaiters = factory.lockWaiters;
-    this.disks = factory.disks(store.type(request.guest())).create(request, progress);
+    this.disks = disks;
 
     this.request = request;
     this.vmid = request.guest();
@@ -284,17 +288,18 @@ public final class ReplicaSource {
       polling.pause();
       return Answer.GOING_ON;
     }
-    var unused =
-        store
-            .catalogs()
-            .change(
-                vmid,
-                now ->
-                    now.point(request.target(), point.id()).isPresent()
-                        ? now.reported(request.target(), Optional.of(point.id()), volumes(copied()))
-                        : now);
+    var unused = store.catalogs().change(vmid, this::confirmed);
     disks.committed(point);
     return Answer.DONE;
+  }
+
+  private ReplicaCatalog confirmed(ReplicaCatalog catalog) {
+    NodeName target = request.target();
+    if (catalog.point(target, point.id()).isEmpty()) {
+      return catalog;
+    }
+    ReplicaCatalog complete = catalog.reported(target, Optional.of(point.id()), volumes(copied()));
+    return leaving ? complete.leaving(settings.node(), target) : complete;
   }
 
   private Answer keep() throws IOException, InterruptedException {
@@ -325,7 +330,16 @@ public final class ReplicaSource {
 
     public ReplicaSource create(
         Replication.Request request, ReplicaHost host, GuestLocks.Held lock, Progress progress) {
-      return new ReplicaSource(this, request, host, lock, progress);
+      SourceDisks disks = disks(store.type(request.guest())).create(request, progress);
+      return new ReplicaSource(this, request, disks, host, lock, progress);
+    }
+
+    /** For the last round of a live migration, which holds the guest's lock itself. */
+    ReplicaSource create(
+        Replication.Request request, MirroredDisks disks, ReplicaHost host, Progress progress) {
+      ReplicaSource last = new ReplicaSource(this, request, disks, host, () -> {}, progress);
+      last.leaving = true;
+      return last;
     }
   }
 }

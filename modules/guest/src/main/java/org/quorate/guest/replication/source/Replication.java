@@ -226,6 +226,12 @@ public final class Replication {
     return localReplicas.open(arrival, Cidr.localAddress(settings.node(), cluster, network));
   }
 
+  /** As {@link ReplicaHost#openMirrors}, on the node that keeps it. */
+  public Mirrors.Peer openMirrors(SyncRequest arrival, Optional<String> network)
+      throws IOException, InterruptedException {
+    return localReplicas.openMirrors(arrival, Cidr.localAddress(settings.node(), cluster, network));
+  }
+
   /** As {@link ReplicaHost#openStream}, on the node that keeps it. */
   public StreamEndpoint openStream(SyncRequest arrival, Optional<String> network)
       throws IOException, InterruptedException {

@@ -155,13 +155,19 @@ public final class VmDisks implements SourceDisks {
       first.identify(); // the process that has only just opened them
     }
     for (DiskSync disk : disks) {
-      disk.prepareTransfer();
+      if (disk.bitmap().isEmpty()) {
+        disk.prepareTransfer();
+      }
     }
   }
 
   private void mark(SyncPoint point) throws IOException, InterruptedException {
     for (DiskSync disk : disks) {
       disk.mark(point);
+      // Before the guest writes again: the view cannot show a block that the bitmap marks later.
+      if (disk.bitmap().isPresent()) {
+        disk.prepareTransfer();
+      }
     }
   }
 

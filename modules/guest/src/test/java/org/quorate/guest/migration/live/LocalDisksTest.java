@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.DiskWriter;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.clone.Clones;
@@ -97,6 +100,22 @@ class LocalDisksTest extends TwoNodes {
     assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
   }
 
+  /** A first mirror skips zeros, and a second one takes over while the guest keeps writing. */
+  @ParameterizedTest
+  @ValueSource(strings = {"qcow2", "raw"})
+  void everyWriteDuringTheCopyArrives(String format) throws Exception {
+    source.driver().stop(VM, false, Progress.SILENT);
+    Map<String, String> options = Map.of("scsi0", "own:0.00390625,format=" + format);
+    source.changes().set(VM, ConfigChange.set(options), Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    DiskWriter writer = new DiskWriter(dir.resolve("run1/qemu-server/100.qmp"), "scsi0");
+
+    source.liveMigration().migrate(VM, NODE2, TERMS.withLocalDisks(), false, progress);
+
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    writer.requireAllIn(dir.resolve("own-node2/images/100/vm-100-disk-0." + format));
+  }
+
   /**
    * The target's QEMU has such a disk in its I/O thread from the start. QEMU 7.2 then aborts if the
    * source disconnects before the target has closed its exports.
@@ -118,6 +137,7 @@ class LocalDisksTest extends TwoNodes {
           @Override
           public Resumption resume(Migration migration) throws IOException {
             if (qemu.isAlive()) {
+              await().atMost(LIMIT).until(() -> destination.configs().read(VM).isPresent());
               quorate = false;
               assertThatThrownBy(() -> super.resume(migration)).hasMessageContaining("no quorum");
               qemu.destroyForcibly();

@@ -1,0 +1,348 @@
+package org.quorate.guest.replication.replica;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.blocks.Mirrors;
+import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.replication.Replica;
+import org.quorate.guest.replication.Replica.Input;
+import org.quorate.guest.replication.Replica.Phase;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.files.InPlaceReceiver;
+import org.quorate.guest.replication.files.ReplicaReceiver;
+import org.quorate.guest.replication.files.ReplicaRecords;
+import org.quorate.guest.replication.files.Replicas;
+import org.quorate.guest.replication.files.ReplicatedGuests;
+import org.quorate.guest.replication.files.SyncReceiver;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.stream.StreamEndpoint;
+import org.quorate.guest.stream.StreamServer;
+import org.quorate.guest.stream.StreamTls;
+import org.quorate.guest.stream.Transfer;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.GuestType;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives recovery points: executes the steps of {@link Replica} on this node's volumes and
+ * records. {@link LocalReplicas} calls it while holding its lock for the guest.
+ */
+final class IncomingSyncs {
+  private static final Logger log = LoggerFactory.getLogger(IncomingSyncs.class);
+
+  private final GuestSettings settings;
+  private final ReplicatedGuests store;
+  private final Storages storages;
+  private final Replicas files;
+  private final ReplicaRecords replicaRecords;
+  private final ReplicaIntegrity integrity;
+  private final ReplicaTakeover takeover;
+
+  /** The receivers that sources write to; that of mirrors stays until its point is applied. */
+  private final Map<VmId, SyncReceiver> open = new ConcurrentHashMap<>();
+
+  IncomingSyncs(
+      GuestSettings settings,
+      ReplicatedGuests store,
+      Storages storages,
+      Replicas files,
+      ReplicaRecords replicaRecords,
+      ReplicaIntegrity integrity,
+      ReplicaTakeover takeover) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.files = files;
+    this.replicaRecords = replicaRecords;
+    this.integrity = integrity;
+    this.takeover = takeover;
+  }
+
+  boolean isOpen(VmId guest) {
+    return open.containsKey(guest);
+  }
+
+  /** Whether the incoming point is that of a live migration's mirrors. It needs no lock. */
+  boolean isMirrored(VmId guest) {
+    return open.get(guest) instanceof InPlaceReceiver;
+  }
+
+  /** Records the incoming point, and abandons an earlier one. */
+  void begin(SyncRequest arrival, GuestType type) throws IOException, InterruptedException {
+    VmId guest = arrival.guest();
+    ReplicaInventory before = replicaRecords.read(guest);
+    if (before.replica().phase() == Phase.COMPLETE) {
+      throw new Refused(
+          "the previous sync of " + type.label(guest) + " is still being written: try again");
+    }
+    files.requireReplaceable(guest, arrival.disks());
+    endWriting(guest);
+    rollBack(guest, before);
+    Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
+    List<ReplicaDisk> known = before.disks();
+    // Before any write: a crash from here on invalidates the data kept from the earlier round.
+    replicaRecords.write(
+        guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
+    files.drop(before.arriving(), arrival.disks());
+  }
+
+  /** Listens for the volumes of a container. */
+  StreamEndpoint listen(SyncRequest arrival, String address, StreamTls tls)
+      throws IOException, InterruptedException {
+    try {
+      List<Transfer> receivers = new ArrayList<>();
+      for (ReplicaDisk disk : Replicas.sent(arrival.disks())) {
+        receivers.add(files.receive(disk));
+      }
+      StreamServer server = new StreamServer(tls, settings.node(), address, receivers);
+      open.put(arrival.guest(), SyncReceiver.of(server));
+      return server.endpoint();
+    } finally {
+      if (!open.containsKey(arrival.guest())) {
+        drop(arrival.guest());
+      }
+    }
+  }
+
+  /** Listens for the mirrors of a live migration. */
+  Mirrors.Peer listenForMirrors(SyncRequest arrival, String address)
+      throws IOException, InterruptedException {
+    boolean listens = false;
+    try (TlsDirectory identity =
+        TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
+      InPlaceReceiver receiver = new InPlaceReceiver(settings.run());
+      open.put(arrival.guest(), receiver);
+      int port = receiver.listen(address, identity);
+      for (int i = 0; i < arrival.disks().size(); i++) {
+        if (arrival.disks().get(i).basis() != SyncBase.SAME) {
+          receiver.export(i, files.makeInPlace(arrival.disks().get(i)));
+        }
+      }
+      listens = true;
+      return new Mirrors.Peer(address, port, settings.node().value());
+    } finally {
+      if (!listens) {
+        drop(arrival.guest());
+      }
+    }
+  }
+
+  /** Listens for the disks of a VM. */
+  Mirrors.Peer listen(SyncRequest arrival, String address)
+      throws IOException, InterruptedException {
+    ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
+    open.put(arrival.guest(), receiver);
+    boolean listens = false;
+    try (TlsDirectory identity =
+        TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
+      int port = receiver.listen(address, identity);
+      for (int i = 0; i < arrival.disks().size(); i++) {
+        if (arrival.disks().get(i).basis() != SyncBase.SAME) {
+          receiver.export(i, files.make(arrival.disks().get(i)));
+        }
+      }
+      listens = true;
+      return new Mirrors.Peer(address, port, settings.node().value());
+    } finally {
+      if (!listens) {
+        drop(arrival.guest());
+      }
+    }
+  }
+
+  /** Closes a source's receiver without confirming its writes. */
+  void endWriting(VmId guest) throws IOException {
+    SyncReceiver receiver = open.get(guest);
+    if (receiver != null) {
+      receiver.close(); // it stays listed while it may still write
+      open.remove(guest);
+    }
+  }
+
+  /** Closes the receiver and confirms that all writes are durable. */
+  private boolean close(VmId guest, List<ReplicaDisk> arriving)
+      throws IOException, InterruptedException {
+    SyncReceiver receiver = open.get(guest);
+    if (receiver == null) {
+      return false;
+    }
+    receiver.confirm();
+    endWriting(guest);
+    files.requireRoom(arriving);
+    return true;
+  }
+
+  /** Discards an incomplete sync. */
+  void drop(VmId guest) throws IOException, InterruptedException {
+    endWriting(guest);
+    ReplicaInventory kept = replicaRecords.read(guest);
+    if (kept.replica().phase() != Phase.COMPLETE) {
+      rollBack(guest, kept);
+      files.drop(kept.arriving(), List.of());
+      note(guest, kept.with(kept.replica().step(Input.DROP, Optional.empty())));
+    }
+  }
+
+  private void note(VmId guest, ReplicaInventory kept) throws IOException {
+    if (kept.replica().equals(Replica.NONE)) {
+      replicaRecords.remove(guest);
+    } else {
+      replicaRecords.write(guest, kept);
+    }
+  }
+
+  static boolean isWriting(ReplicaInventory kept, SyncPoint point) {
+    Replica replica = kept.replica();
+    return replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
+  }
+
+  /** Undoes the mirrors' writes to files, which must not count as a modification afterwards. */
+  private void rollBack(VmId guest, ReplicaInventory kept)
+      throws IOException, InterruptedException {
+    for (ReplicaDisk disk : files.available(Replicas.sent(kept.arriving()))) {
+      if (files.hasUndoImage(disk)) {
+        SyncPoint whole = kept.replica().whole().orElseThrow();
+        files.rollBack(disk, () -> integrity.noteFiles(guest, whole, List.of(disk)));
+      }
+    }
+  }
+
+  /** Keeps the received data of an interrupted sync. Mirrors cannot be resumed. */
+  void keep(VmId guest, SyncPoint point) throws IOException, InterruptedException {
+    ReplicaInventory kept = replicaRecords.read(guest);
+    if (!isMirrored(guest)) {
+      if (isWriting(kept, point) && closeOrDrop(guest, kept)) {
+        note(guest, kept.with(kept.replica().step(Input.KEEP, Optional.empty())));
+      }
+    } else if (isWriting(kept, point)) {
+      drop(guest);
+    } else {
+      var applied = apply(guest, Optional.empty());
+    }
+  }
+
+  private boolean closeOrDrop(VmId guest, ReplicaInventory kept)
+      throws IOException, InterruptedException {
+    boolean closed = false;
+    try {
+      closed = close(guest, kept.arriving());
+      return closed;
+    } finally {
+      if (!closed) {
+        drop(guest);
+      }
+    }
+  }
+
+  /**
+   * Records a mirrored point as complete, if it is the incoming one.
+   *
+   * @return the record afterwards
+   * @throws Refused if its writes are not known to be durable
+   */
+  ReplicaInventory confirmMirrors(VmId guest, SyncPoint point) throws IOException {
+    ReplicaInventory kept = replicaRecords.read(guest);
+    if (!(open.get(guest) instanceof InPlaceReceiver receiver) || !isWriting(kept, point)) {
+      return kept;
+    }
+    try {
+      Uninterruptible.run(receiver::confirm);
+    } catch (IOException lost) {
+      endWriting(guest); // a second flush would not report the error again
+      throw new Refused(String.valueOf(lost.getMessage()), lost);
+    }
+    ReplicaInventory complete = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
+    Uninterruptible.run(() -> replicaRecords.write(guest, complete));
+    return complete;
+  }
+
+  /**
+   * Writes a complete point into the replica.
+   *
+   * @param sent the point that the source reported as complete; another may be arriving by now
+   * @return whether there was one
+   */
+  boolean apply(VmId guest, Optional<SyncPoint> sent) throws IOException, InterruptedException {
+    ReplicaInventory kept = replicaRecords.read(guest);
+    if (sent.isPresent() && isWriting(kept, sent.get())) {
+      if (!closeOrDrop(guest, kept)) {
+        return false;
+      }
+      takeover.keepIfDiverged(guest, kept);
+      kept = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
+      replicaRecords.write(guest, kept);
+    }
+    if (kept.replica().phase() != Phase.COMPLETE) {
+      return false;
+    }
+    endWriting(guest);
+    files.apply(guest, kept.arriving(), kept.disks());
+    Replica replica = kept.replica().step(Input.APPLIED, Optional.empty());
+    for (ReplicaDisk disk : kept.arriving()) {
+      storages.deleteForeignReplicationSnapshots(disk.volume());
+    }
+    integrity.noteFiles(guest, replica.whole().orElseThrow(), kept.arriving());
+    replicaRecords.write(
+        guest, new ReplicaInventory(kept.job(), replica, kept.arriving(), List.of()));
+    return true;
+  }
+
+  /**
+   * Forgets the disks that were removed, shortened or written to. Those that still exist become
+   * conflict copies, so that the guest cannot start from them.
+   *
+   * @throws InvalidInput if another guest uses one, so that it cannot be renamed
+   */
+  void verify(VmId guest) throws IOException, InterruptedException {
+    ReplicaInventory kept = replicaRecords.read(guest);
+    List<ReplicaDisk> intact = intact(guest, kept);
+    if (intact.size() < kept.disks().size()) {
+      drop(guest);
+      for (ReplicaDisk disk : kept.disks()) {
+        if (!intact.contains(disk) && files.isAvailable(disk)) {
+          files.keepAsConflict(disk.volume(), "it was modified after the last sync");
+        }
+      }
+      ReplicaInventory now = replicaRecords.read(guest);
+      replicaRecords.write(
+          guest, new ReplicaInventory(now.job(), now.replica(), intact, List.of()));
+    }
+  }
+
+  /** The disks of the complete point that still hold it. */
+  List<ReplicaDisk> intact(VmId guest, ReplicaInventory kept) throws IOException {
+    Optional<SyncPoint> whole = kept.replica().whole();
+    if (whole.isEmpty() || kept.replica().phase() == Phase.COMPLETE) {
+      return kept.disks();
+    }
+    if (store.read(guest).filter(ConfigLock::isMigrating).isPresent()) {
+      return kept
+          .disks(); // it was checked a moment ago, and the guest may have written to it since
+    }
+    // The QEMU and the TPM of an incoming migration have the files open.
+    boolean inUse = integrity.isInUse(guest);
+    List<ReplicaDisk> intact = new ArrayList<>();
+    for (ReplicaDisk disk : kept.disks()) {
+      if (inUse || integrity.isIntact(guest, whole.get(), disk)) {
+        intact.add(disk);
+      } else {
+        log.warn("VM {}: its replica '{}' is missing or was modified", guest, disk.volume());
+      }
+    }
+    return intact;
+  }
+}
