@@ -8,12 +8,16 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Locks a guest for an operation. The first operation that locks a guest on the node of its replica
  * turns the replica into its disks.
  */
 public final class GuestLocker {
+  private static final Logger log = LoggerFactory.getLogger(GuestLocker.class);
+
   /** Promotes this node's replica to the guest's disks, if the guest has moved here. */
   @FunctionalInterface
   public interface Takeover {
@@ -37,6 +41,27 @@ public final class GuestLocker {
 
   /** Acquires the guest's lock; close the result to release it. */
   public GuestLocks.Held lock(VmId vmid) throws IOException, InterruptedException {
+    return lock(vmid, takeover);
+  }
+
+  /**
+   * As {@link #lock(VmId)}, to stop the guest. That must work without quorum, which the takeover of
+   * a guest that has just migrated here needs; the next lock repeats it.
+   */
+  public GuestLocks.Held lockToStop(VmId vmid) throws IOException, InterruptedException {
+    return lock(
+        vmid,
+        guest -> {
+          try {
+            takeover.takeOver(guest);
+          } catch (IOException later) {
+            log.warn(
+                "{}: cannot take its replica over yet: {}", type.label(guest), later.getMessage());
+          }
+        });
+  }
+
+  private GuestLocks.Held lock(VmId vmid, Takeover first) throws IOException, InterruptedException {
     GuestLocks.Held held;
     waiters.ask(vmid);
     try {
@@ -55,7 +80,7 @@ public final class GuestLocker {
     }
     boolean ready = false;
     try {
-      takeover.takeOver(vmid);
+      first.takeOver(vmid);
       ready = true;
       return held;
     } finally {

@@ -78,7 +78,7 @@ public final class DiskWriter {
   public void requireAllIn(Path image) throws Exception {
     stopped = true;
     assertThat(writes.get()).as("writes").isPositive();
-    String format = image.toString().replaceFirst(".*\\.", "");
+    String format = image.toString().endsWith(".qcow2") ? "qcow2" : "raw";
     StringBuilder reads = new StringBuilder();
     for (int block = 0; block < BLOCKS; block++) {
       reads.append("read -P %d %dk %dk\n".formatted(patterns[block], block * BLOCK_KIB, BLOCK_KIB));

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.guest.replication.Replica;
@@ -80,6 +81,21 @@ class RemoteReplicasTest {
     host.keep(VM, POINT);
     host.remove(VM);
     assertThat(host.holding(VM)).isEqualTo(ReplicaInventory.NONE);
+  }
+
+  @Test
+  void mirrorsNeedAWaitingQemuAndANodeThatKnowsThem() throws IOException {
+    SyncRequest arrival = new SyncRequest(VM, new NodeName("node1"), 0, POINT, List.of(DISK));
+    assertThatThrownBy(() -> host.openMirrors(arrival, Optional.of("127.0.0.0/8")))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("VM 100 is not being migrated to node 'node2'");
+    ReplicaHost earlierRelease =
+        new RemoteReplicas(
+            NODE2,
+            (node, request) -> {
+              throw ApiException.parameter("mirrors", "property is not defined in schema");
+            });
+    assertThat(earlierRelease.openMirrors(arrival, Optional.empty())).isEmpty();
   }
 
   @Test

@@ -155,7 +155,7 @@ public final class GuestStop {
       throws IOException, InterruptedException {
     QemuProcess process;
     Optional<String> deaf;
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lockToStop(vmid)) {
       requireAllowed(vmid, ignoreLock);
       bootQueue.settle(vmid);
       var found = processes.find(vmid);
@@ -177,7 +177,7 @@ public final class GuestStop {
     if (!ended && !force) {
       throw new IOException(failure + ": " + deaf.orElse("wait longer or stop it"));
     }
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lockToStop(vmid)) {
       boolean another = processes.find(vmid).filter(p -> p.pid() != process.pid()).isPresent();
       if (!another) {
         stop(vmid, progress);

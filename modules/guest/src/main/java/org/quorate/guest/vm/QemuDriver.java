@@ -135,7 +135,7 @@ public final class QemuDriver implements GuestDriver {
    */
   public void stop(VmId vmid, boolean ignoreLock, Optional<Duration> killTimeout, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = wiring.runtime.locker.lock(vmid)) {
+    try (GuestLocks.Held held = wiring.runtime.locker.lockToStop(vmid)) {
       wiring.lifecycle.guestStop.requireAllowed(
           vmid, ignoreLock || wiring.runtime.misplacedGuests.runsWithoutFile(vmid));
       wiring.runtime.bootQueue.settle(vmid);

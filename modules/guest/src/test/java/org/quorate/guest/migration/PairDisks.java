@@ -6,7 +6,10 @@ import java.util.List;
 import org.quorate.guest.diskmove.OrphanedDiskAction;
 import org.quorate.guest.diskmove.OrphanedDiskAction.GuestLocation;
 
-/** A disk that only the source has, and its copy, in the world of {@link PairTest}. */
+/**
+ * A disk that only the source has, and its copy, in the world of {@link PairTest}. The guest's
+ * other disk is a {@link PairReplica}.
+ */
 final class PairDisks {
   private static final int NONE = -2;
   private static final int EMPTY = -1;
@@ -27,18 +30,33 @@ final class PairDisks {
 
   private boolean locked = true;
 
+  /** Whether the mirrors have completed. */
+  private boolean finished;
+
+  final PairReplica replica = new PairReplica();
+
   void allocateDisks() {
     copy = EMPTY;
     arriving = true;
+    replica.open();
   }
 
   /** The guest is paused, and the mirror completes. */
   void finish() {
     copy = copy == NONE ? NONE : source;
+    finished = true;
+    replica.finish();
   }
 
-  void note() {
-    leaving = true;
+  /**
+   * Records the copies as complete, while the last memory is sent or later.
+   *
+   * @return whether the source may commit
+   */
+  boolean confirm(boolean reaches) {
+    boolean confirmed = finished && replica.confirm(reaches);
+    leaving |= confirmed;
+    return confirmed;
   }
 
   boolean isLocked() {
@@ -60,6 +78,7 @@ final class PairDisks {
   }
 
   void write(boolean onSource, boolean onTarget) {
+    replica.write(onSource, onTarget);
     if (onSource) {
       assertThat(source).as("what the guest reads on the source").isEqualTo(written);
       source = ++written;
@@ -81,6 +100,9 @@ final class PairDisks {
   }
 
   void targetLooks(boolean fileThere) {
+    if (fileThere) {
+      replica.takeOver();
+    }
     switch (arriving ? OrphanedDiskAction.arriving(guest(fileThere)) : OrphanedDiskAction.WAIT) {
       case NAME -> {
         assertThat(copy).as("what is named is whole").isEqualTo(written);

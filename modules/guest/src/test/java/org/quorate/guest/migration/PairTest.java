@@ -233,6 +233,7 @@ class PairTest {
         sourceRuns = false;
         target = Qemu.COMPLETE;
         disks.finish();
+        var early = disks.confirm(reaches() && !answerLost);
       }
     }
 
@@ -260,10 +261,12 @@ class PairTest {
       if (!quorum) {
         return StageOutcome.NOT_DONE;
       }
+      if (!disks.confirm(reaches())) {
+        return StageOutcome.NOT_DONE;
+      }
       if (!OutgoingState.mayCommit(told, now) && !heard()) {
         return StageOutcome.NOT_DONE;
       }
-      disks.note();
       fileThere = true;
       boolean unknown = renameUnknown;
       renameUnknown = false;
@@ -349,6 +352,7 @@ class PairTest {
     private StageOutcome run(boolean sourceAsks) {
       assertThat(fileThere).as("a guest runs where its file is").isTrue();
       assertThat(diverged).as("the target's memory is the newest").isFalse();
+      disks.replica.promote();
       if (targetRefuses) {
         if (sourceAsks) {
           return release();
@@ -448,7 +452,10 @@ class PairTest {
         case ANSWER_LOST -> answerLost = true;
         case SOURCE_DIES -> machine = null;
         case SOURCE_COMES -> sourceComes();
-        case TARGET_DIES -> targetApi = false;
+        case TARGET_DIES -> {
+          targetApi = false;
+          disks.replica.targetRestarts();
+        }
         case TARGET_COMES -> targetComes();
         case NO_QUORUM -> quorum = false;
         case QUORUM -> quorum = true;
@@ -473,6 +480,7 @@ class PairTest {
           machine = null;
         }
         case TARGET_REBOOTS -> {
+          disks.replica.targetRestarts();
           crashed |= fileThere || sending == StreamState.COMPLETED;
           target = Qemu.GONE;
           forgotten();

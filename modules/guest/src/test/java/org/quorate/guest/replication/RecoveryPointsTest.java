@@ -18,11 +18,15 @@ class RecoveryPointsTest {
     long first = Seeds.ofRun();
     int whole = 0;
     int resumed = 0;
+    int mirrored = 0;
     for (long seed = first; seed < first + RUNS; seed++) {
       ReplicatedWorld world = new ReplicatedWorld(seed);
       try {
         for (int round = 0; round < ROUNDS; round++) {
           world.round();
+          if (round % 2 == 1) {
+            world.mirroredRound();
+          }
         }
         world.endTrouble();
         world.round();
@@ -34,10 +38,28 @@ class RecoveryPointsTest {
       }
       whole += world.wholeRounds();
       resumed += world.resumedRounds();
+      mirrored += world.mirroredRounds();
     }
     // The run is meaningless unless it reached the cases under test.
     assertThat(whole).as(Seeds.replay(getClass())).isGreaterThan(RUNS);
     assertThat(resumed).as(Seeds.replay(getClass())).isGreaterThan(RUNS / 10);
+    assertThat(mirrored).as(Seeds.replay(getClass())).isGreaterThan(RUNS / 20);
+  }
+
+  @Test
+  void mirrorsThatOvertakeTheEarlierChangesAreFound() {
+    int found = 0;
+    for (long seed = 0; seed < 200; seed++) {
+      ReplicatedWorld world = new ReplicatedWorld(seed).withoutPausedMirrors();
+      world.endTrouble();
+      world.round();
+      try {
+        world.mirroredRound();
+      } catch (AssertionError outdated) {
+        found++;
+      }
+    }
+    assertThat(found).isPositive();
   }
 
   @Test

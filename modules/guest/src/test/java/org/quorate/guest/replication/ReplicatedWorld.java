@@ -41,6 +41,15 @@ final class ReplicatedWorld {
   /** The incoming blocks; one that was not received is null, and the replica's block applies. */
   private Integer[][] arriving = new Integer[DISKS][BLOCKS];
 
+  /** The former content of the blocks that a migration's mirrors have overwritten in place. */
+  private Integer[][] undo = new Integer[DISKS][BLOCKS];
+
+  /** The blocks that the running mirrors have yet to send. */
+  private final BitSet unmirrored = new BitSet();
+
+  private boolean seedsWhileMirroring;
+  private int mirroredRounds;
+
   /** The source's daemon or its guest died during a sync. */
   private static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -57,6 +66,16 @@ final class ReplicatedWorld {
   ReplicatedWorld withoutCare() {
     careful = false;
     return this;
+  }
+
+  /** A source that does not pause its mirrors while it sends the earlier changes. */
+  ReplicatedWorld withoutPausedMirrors() {
+    seedsWhileMirroring = true;
+    return this;
+  }
+
+  int mirroredRounds() {
+    return mirroredRounds;
   }
 
   void endTrouble() {
@@ -87,11 +106,17 @@ final class ReplicatedWorld {
       int block = random.nextInt(BLOCKS);
       disks[disk][block] = ++written;
       bitmaps.get(disk).values().forEach(bitmap -> bitmap.set(block));
+      unmirrored.set(disk * BLOCKS + block);
     }
+    faults();
+  }
+
+  private void faults() {
     if (happens()) {
       story.add("the target restarts in " + replica.phase());
       if (replica.phase() == Phase.WRITING) {
         arriving = new Integer[DISKS][BLOCKS];
+        rollBack();
       }
       replica = replica.step(Input.RESTART, Optional.empty());
     }
@@ -109,15 +134,21 @@ final class ReplicatedWorld {
 
   /** The content that a user of the replica would get now. */
   private int[][] found() {
-    return replica.phase() == Phase.COMPLETE ? merged() : kept;
+    return replica.phase() == Phase.COMPLETE ? merged(arriving) : merged(undo);
   }
 
-  private int[][] merged() {
+  private void rollBack() {
+    kept = merged(undo);
+    undo = new Integer[DISKS][BLOCKS];
+  }
+
+  /** The replica below an overlay. */
+  private int[][] merged(Integer[][] overlay) {
     int[][] merged = new int[DISKS][];
     for (int disk = 0; disk < DISKS; disk++) {
       merged[disk] = kept[disk].clone();
       for (int block = 0; block < BLOCKS; block++) {
-        Integer came = arriving[disk][block];
+        Integer came = overlay[disk][block];
         merged[disk][block] = came == null ? merged[disk][block] : came;
       }
     }
@@ -164,6 +195,80 @@ final class ReplicatedWorld {
     }
   }
 
+  /** The last round of a live migration, after which the guest stays on its source. */
+  void mirroredRound() {
+    if (replica.phase() == Phase.COMPLETE) {
+      apply();
+    }
+    Replica there = replica;
+    if (there.phase() != Phase.NOTHING
+        || bitmaps.stream()
+            .anyMatch(own -> SyncBase.of(JOB, there, own.keySet()) != SyncBase.REPLICA)) {
+      return;
+    }
+    story.add("mirrors begin");
+    SyncPoint point = SyncPoint.of(random.nextLong(), 0);
+    replica = replica.step(Input.OPEN, Optional.of(point));
+    arriving = new Integer[DISKS][BLOCKS];
+    try {
+      bitmaps.forEach(own -> own.put(SyncBase.since(JOB, point), new BitSet()));
+      unmirrored.clear();
+      sendBacklog(SyncBase.REPLICA.bitmap(JOB, there).orElseThrow());
+      for (int step = 0; step < BLOCKS; step++) {
+        meanwhile();
+        mirrorOne();
+      }
+      moments.put(point.id(), new int[][] {disks[0].clone(), disks[1].clone()});
+      while (!unmirrored.isEmpty()) { // the guest is paused
+        faults();
+        mirrorOne();
+      }
+      meanwhile(); // a guest that resumes does not wait for the confirmation
+      requireReceiver();
+      replica = replica.step(Input.COMPLETE, Optional.empty());
+      mirroredRounds++;
+      meanwhile();
+    } catch (Lost gone) {
+      story.add("the mirrors are gone");
+    }
+  }
+
+  /** Reads from the disks in use, so a block can be outdated when it arrives. */
+  private void sendBacklog(String bitmap) {
+    for (int disk = 0; disk < DISKS; disk++) {
+      for (int block : bitmaps.get(disk).getOrDefault(bitmap, new BitSet()).stream().toArray()) {
+        int read = disks[disk][block];
+        meanwhile();
+        if (seedsWhileMirroring) {
+          mirrorOne();
+        }
+        overwrite(disk, block, read);
+      }
+    }
+  }
+
+  private void mirrorOne() {
+    int next = unmirrored.nextSetBit(0);
+    if (next >= 0) {
+      unmirrored.clear(next);
+      overwrite(next / BLOCKS, next % BLOCKS, disks[next / BLOCKS][next % BLOCKS]);
+    }
+  }
+
+  private void overwrite(int disk, int block, int content) {
+    requireReceiver();
+    if (careful && undo[disk][block] == null) {
+      undo[disk][block] = kept[disk][block];
+    }
+    kept[disk][block] = content;
+  }
+
+  private void requireReceiver() {
+    if (replica.phase() != Phase.WRITING) {
+      throw new Lost();
+    }
+  }
+
   /** The work of one sync, split into the smallest units that can be lost. */
   private final class Sent {
     private Replica there = Replica.NONE;
@@ -200,6 +305,7 @@ final class ReplicatedWorld {
       resumedRounds += bases.contains(SyncBase.REST) ? 1 : 0;
       point = SyncPoint.of(random.nextLong(), 0);
       latest = point;
+      rollBack();
       replica = replica.step(Input.OPEN, Optional.of(point));
       for (int disk = 0; disk < DISKS; disk++) {
         if (bases.get(disk) != SyncBase.REST) {
@@ -276,7 +382,7 @@ final class ReplicatedWorld {
 
   /** May be interrupted between two blocks, and then starts over. */
   private void apply() {
-    int[][] goal = merged();
+    int[][] goal = merged(arriving);
     for (int disk = 0; disk < DISKS; disk++) {
       for (int block = 0; block < BLOCKS; block++) {
         kept[disk][block] = goal[disk][block];
@@ -286,6 +392,7 @@ final class ReplicatedWorld {
       }
     }
     arriving = new Integer[DISKS][BLOCKS];
+    undo = new Integer[DISKS][BLOCKS];
     replica = replica.step(Input.APPLIED, Optional.empty());
   }
 }

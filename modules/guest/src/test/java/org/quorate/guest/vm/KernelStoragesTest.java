@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.DiskWriter;
 import org.quorate.guest.ReplicatedGuest;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
@@ -193,6 +194,33 @@ public class KernelStoragesTest extends ReplicatedGuest {
     reads(device(storage, NODE2, base.name()), "-P 5 1M 1M");
     destination.driver().destroy(VM, false, false, progress);
     assertThat(volumes(storage, NODE1)).noneMatch(name -> name.startsWith("base-"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aLiveMigrationMirrorsIntoTheReplicaAndTracksTheChangesSince(String storage)
+      throws Exception {
+    with(storage + ":0.02");
+    Files.copy(dir.resolve("pve/node1.cfg"), dir.resolve("pve/storage.cfg"));
+    Files.writeString(
+        dir.resolve("pve/replication.cfg"), "local: 100-0\n\ttarget node2\n\tsource node1\n");
+    DiskWriter writer = new DiskWriter(dir.resolve("run1/qemu-server/100.qmp"), "scsi0");
+
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
+
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    assertThat(log).anyMatch(line -> line.contains("mirroring to its replica"));
+    writer.requireAllIn(device(storage, NODE2, "vm-100-disk-0"));
+    assertThat(volumes(storage, NODE2)).containsExactly("vm-100-disk-0");
+    write(destination, "-P 9 8M 1M");
+    if (storage.equals("zfs")) { // its bookmark outlives QEMU
+      destination.driver().stop(VM, false, Progress.SILENT);
+    }
+    copy(destination, NODE1);
+    assertThat(bases(source)).containsExactly(SyncBase.REPLICA);
+    reads(device(storage, NODE1, "vm-100-disk-0"), "-P 9 8M 1M");
+    destination.driver().stop(VM, false, Progress.SILENT);
+    destination.driver().destroy(VM, true, false, Progress.SILENT);
   }
 
   @ParameterizedTest

@@ -46,9 +46,11 @@ final class TargetHeartbeat {
   }
 
   private void tell() {
-    while (telling) {
+    // The target may have taken long to prepare, and the stream can reach its end at once.
+    long pauseMs = Math.max(0, toldMs + TELL_EVERY.toMillis() - now());
+    for (; telling; pauseMs = TELL_EVERY.toMillis()) {
       try {
-        Thread.sleep(TELL_EVERY);
+        Thread.sleep(pauseMs);
         if (telling) {
           tellOnce();
         }

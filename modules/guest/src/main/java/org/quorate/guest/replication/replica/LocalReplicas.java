@@ -346,7 +346,7 @@ public final class LocalReplicas {
 
   private void free(VmId guest) throws IOException, InterruptedException {
     syncs.endWriting(guest);
-    if (replicaRecords.isPromoted(guest)) {
+    if (replicaRecords.isPromoted(guest) && store.read(guest).isEmpty()) {
       replicaRecords.demote(guest);
     }
     ReplicaInventory kept = replicaRecords.read(guest);

@@ -238,6 +238,35 @@ class MirroredReplicaTest extends ReplicaScenario {
     assertThat(files(NODE2)).hasSize(2);
   }
 
+  @Test
+  void aTakeoverThatFailsAfterTheResumeHindersNoStopAndIsRepeated() throws Exception {
+    String disk = runningWith("qcow2");
+    Path undo = file(NODE2, "." + disk + ".undo");
+    replicaWay =
+        there ->
+            new Recorded(there, () -> overwrite("-P 2 0 1M")) {
+              @Override
+              public ReplicaInventory complete(VmId guest, SyncPoint point) throws IOException {
+                ReplicaInventory answer = super.complete(guest, point);
+                if (Files.deleteIfExists(undo)) { // in its place, something that cannot be deleted
+                  Files.createDirectories(undo.resolve("obstacle"));
+                }
+                return answer;
+              }
+            };
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(state(destination)).isEqualTo("running");
+    assertThat(destination.config(VM).get("lock")).contains("migrate");
+
+    destination.driver().stop(VM, true, Progress.SILENT);
+    Files.delete(undo.resolve("obstacle"));
+    destination.driver().stop(VM, true, Progress.SILENT);
+
+    assertThat(files(NODE2)).containsExactly(disk);
+    holds(file(NODE2, disk), "-P 2 0 1M", "-P 1 1M 1M");
+    assertThat(replicaOn(NODE1)).isEqualTo("OK");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theFirmwareIsSyncedInTheDowntimeOnlyIfItHasChanged(boolean changes) throws Exception {
