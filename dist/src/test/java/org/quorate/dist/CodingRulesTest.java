@@ -36,6 +36,8 @@ class CodingRulesTest {
           Map.entry("NetworkFiles", "the pending, current and previous interfaces files"),
           Map.entry("PartialFile", "a streamed upload or backup"),
           Map.entry("ReplicaFiles", "a disk image that QEMU has written"),
+          Map.entry("ReplicaRecords", "a replica's record, when its guest resumes on it"),
+          Map.entry("UndoImage", "an empty overlay that qemu-img has created"),
           Map.entry("Series", "an unreadable metrics file"),
           Map.entry("ReflinkSnapshots", "a reflink copy of a disk image"),
           Map.entry("Subvolume", "a btrfs subvolume"),
