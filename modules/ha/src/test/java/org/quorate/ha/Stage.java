@@ -31,6 +31,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /**
  * A small, well-behaved cluster for scenarios: all shared state is consistent, and the scenario
@@ -267,14 +268,15 @@ final class Stage {
             node.running,
             node.finished,
             node.lrmShutdown,
-            4,
+            Workers.of(4),
             rechecks,
             waitingFor,
             true,
             toldUnguarded(self),
             unhealthy,
             leftLock(node, self),
-            locked);
+            locked,
+            Set.of());
     node.finished.clear();
     var done =
         Step.untilDone(

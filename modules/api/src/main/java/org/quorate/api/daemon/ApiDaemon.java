@@ -166,6 +166,8 @@ public final class ApiDaemon implements AutoCloseable {
                     List.of(guests.driver(), guests.containers().driver()), metrics.store())));
     publishing.set(publisher);
     localGuests.recoverWhenMounted(node.scheduler(), settings.etcPve());
+    localGuests.rehearseForFailover(
+        node.scheduler(), node.tree(), node.runDirectory().resolve("rehearsal"));
     bulk.schedule(update::isEmptied);
     node.journal().start(node.scheduler());
     access.schedule();

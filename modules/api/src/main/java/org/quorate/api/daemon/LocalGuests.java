@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.vm.Guests;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.tree.Mount;
+import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +51,24 @@ final class LocalGuests {
             guests.containers().warmUp();
           }
           return hasDirectory() ? Optional.empty() : Optional.of(RETRY_WRITE);
+        });
+  }
+
+  /** Once the cluster has HA guests, this node may have to start them at any time. */
+  void rehearseForFailover(Scheduler scheduler, Tree etcPve, Path directory) {
+    scheduler.until(
+        "start-rehearsal",
+        RETRY_WRITE,
+        () -> {
+          if (!Mount.isAt(etcPve.root()) || etcPve.read(HaFiles.RESOURCES).orElse("").isBlank()) {
+            return Optional.of(RETRY_WRITE);
+          }
+          try {
+            guests.rehearseStarts(directory);
+          } catch (IOException | InvalidInput | Refused lacking) {
+            LOG.debug("cannot rehearse the start of a VM: {}", lacking.getMessage());
+          }
+          return Optional.empty();
         });
   }
 

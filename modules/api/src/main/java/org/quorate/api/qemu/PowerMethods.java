@@ -175,12 +175,12 @@ final class PowerMethods {
         call,
         "qmstart",
         log -> {
-          if (fromHa && guests.driver().running(vmid)) {
-            log.line("VM " + vmid + " already running");
-          } else if (fromHa) {
-            guests.driver().start(vmid, new StartOptions(ignoreLock, recovered, true), log);
-          } else {
+          if (!fromHa) {
             guests.driver().start(vmid, StartOptions.DEFAULT.withIgnoreLock(ignoreLock), once, log);
+          } else if (!guests
+              .driver()
+              .startUnlessRunning(vmid, new StartOptions(ignoreLock, recovered, true), log)) {
+            log.line("VM " + vmid + " already running");
           }
         });
   }

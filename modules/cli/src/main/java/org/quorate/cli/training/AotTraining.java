@@ -7,16 +7,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.ServiceLoader;
 import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.daemon.ApiSettings;
 import org.quorate.cli.Programs;
 import org.quorate.model.NodeName;
 import org.quorate.model.training.ClassPreloader;
+import org.quorate.model.training.TrainingRun;
 
 /**
  * Runs quorate-api in a scratch directory, on a free loopback port, and writes every program's man
- * page there. This loads the classes that the daemon needs to start; all others are loaded at the
- * end. Arguments: the directory, then the programs.
+ * page there. This loads the classes that the daemon needs to start. Then come the modules' {@link
+ * TrainingRun}s; all other classes are loaded at the end. Arguments: the directory, then the
+ * programs.
  */
 public final class AotTraining {
   private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -40,9 +43,22 @@ public final class AotTraining {
     for (String program : List.of(arguments).subList(1, arguments.length)) {
       write(directory.resolve(program + ".1"), program, daemon);
     }
+    train(directory);
     ClassPreloader.load(ClassPreloader.OURS);
     Thread.sleep(SETTLING);
     System.exit(daemon.port().isPresent() ? 0 : 1);
+  }
+
+  /** A cache without one of these runs is slower in a failover, but still worth having. */
+  private static void train(Path directory) throws InterruptedException {
+    for (TrainingRun training : ServiceLoader.load(TrainingRun.class)) {
+      String name = training.getClass().getSimpleName();
+      try {
+        training.run(Files.createDirectories(directory.resolve(name)));
+      } catch (IOException failed) {
+        System.err.println(name + ": " + failed.getMessage());
+      }
+    }
   }
 
   private static void serve(ApiDaemon daemon) {

@@ -38,6 +38,17 @@ public record Mappings(
         CpuModels.parse(files.text("virtual-guest/cpu-models.conf")));
   }
 
+  /** Whether these options may refer to a definition; most guests' do not. */
+  public static boolean areNeeded(Map<String, String> values) {
+    return values.getOrDefault("cpu", "").contains("custom-")
+        || values.keySet().stream()
+            .anyMatch(
+                key ->
+                    key.startsWith("hostpci")
+                        || key.startsWith("usb")
+                        || key.startsWith("virtiofs"));
+  }
+
   /**
    * Checks that the mapping that an option names has an entry for the node.
    *

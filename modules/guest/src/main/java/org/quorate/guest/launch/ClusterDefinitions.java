@@ -62,7 +62,11 @@ public final class ClusterDefinitions {
       VmId vmid, SortedMap<String, String> values, Consumer<InvalidInput> missing)
       throws IOException {
     try {
-      return of(settings.node()).resolved(values, new Devices(vmid), missing);
+      Mappings mappings =
+          Mappings.areNeeded(values)
+              ? of(settings.node())
+              : Mappings.read(settings.node(), _ -> "");
+      return mappings.resolved(values, new Devices(vmid), missing);
     } catch (UncheckedIOException unreadable) {
       throw new IOException(unreadable.getMessage(), unreadable);
     }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -97,7 +98,7 @@ public final class LaunchPlanner {
         requireNoBase(drive, Path.of(image.address()));
       }
     }
-    return QemuCommand.build(vmid, values, images, host(), runFiles, arriving);
+    return QemuCommand.build(vmid, values, images, host(values), runFiles, arriving);
   }
 
   /** The host requirements of a start with these resolved options; no storage is accessed. */
@@ -106,7 +107,7 @@ public final class LaunchPlanner {
     Map<String, Image> images = new HashMap<>();
     Drive.in(values)
         .forEach(drive -> images.put(drive.key(), new Image("/dev/null", DiskFormat.RAW)));
-    return QemuCommand.build(vmid, values, images, host(), runFiles);
+    return QemuCommand.build(vmid, values, images, host(values), runFiles);
   }
 
   public ClusterDefinitions names() {
@@ -138,7 +139,7 @@ public final class LaunchPlanner {
   public void warmUp() throws IOException, InterruptedException {
     SortedMap<String, String> values = VmConfig.parse(USUAL.getBytes(UTF_8)).values();
     Map<String, Image> disks = Map.of("scsi0", new Image("/dev/null", DiskFormat.RAW));
-    var unused = QemuCommand.build(new VmId(100), values, disks, host(), runFiles);
+    var unused = QemuCommand.build(new VmId(100), values, disks, host(values), runFiles);
   }
 
   /**
@@ -151,8 +152,11 @@ public final class LaunchPlanner {
     return preview(vmid, store.require(vmid));
   }
 
-  private Host host() throws IOException, InterruptedException {
-    return probe.host().with(hostTaps.bridges(), pci.functions(), pci.adjustable());
+  /** A server has hundreds of PCI functions, which matter only for passthrough. */
+  private Host host(SortedMap<String, String> values) throws IOException, InterruptedException {
+    return values.keySet().stream().anyMatch(key -> key.startsWith("hostpci"))
+        ? probe.host().with(hostTaps.bridges(), pci.functions(), pci.adjustable())
+        : probe.host().with(hostTaps.bridges(), Set.of(), Set.of());
   }
 
   /** What this node lacks to run a guest of any node, a sentence each. */
@@ -214,7 +218,7 @@ public final class LaunchPlanner {
     List<String> missing = new ArrayList<>();
     SortedMap<String, String> values = nextStart(vmid, config, missing);
     Map<String, Image> images = new GuestImages(storages, true).expected(values, missing);
-    LaunchSpec launch = QemuCommand.build(vmid, values, images, host(), runFiles);
+    LaunchSpec launch = QemuCommand.build(vmid, values, images, host(values), runFiles);
     launch.taps().stream()
         .filter(tap -> !hostTaps.bridgeExists(tap.bridge()))
         .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));

@@ -117,7 +117,7 @@ public final class StartCheck {
           state.isPresent()
               ? config.values()
               : new TreeMap<>(config.pending().over(config.values()));
-      if (processes.find(vmid).isEmpty()) {
+      if (!processes.isRecorded(vmid)) {
         List<HostRequirement> needs = new ArrayList<>(devices(values));
         List<StartObstacle> ofHost = host(vmid, values, needs);
         BoundedQueries.Pending<List<HostRequirement>> absent =
@@ -130,6 +130,9 @@ public final class StartCheck {
                 .get()
                 .map(all -> all.stream().map(StartCheck::obstacle).toList())
                 .orElseGet(() -> silent(values)));
+        if (!found.isEmpty() && processes.find(vmid).isPresent()) {
+          found.clear();
+        }
       }
       return new Result(List.copyOf(found), timeout(values, state.isPresent()));
     } catch (InvalidInput misconfigured) {

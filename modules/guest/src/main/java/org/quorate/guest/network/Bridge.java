@@ -1,9 +1,9 @@
 package org.quorate.guest.network;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ record Bridge(
         Files.isReadable(filtering) && ReadLimit.DEFAULT.readString(filtering).strip().equals("1");
     List<String> uplinks =
         names(all.resolve(bridge).resolve("brif")).stream()
-            .filter(port -> leadsOut(all.resolve(port)))
+            .filter(port -> !Topology.isGuestPort(port) && leadsOut(all.resolve(port)))
             .toList();
     Set<String> interfaces = names(all);
     List<String> vlans = interfaces.stream().filter(name -> name.contains(".")).toList();
@@ -73,10 +73,11 @@ record Bridge(
 
   static Set<String> names(Path directory) throws IOException {
     Set<String> names = new TreeSet<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
-        found.forEach(path -> names.add(String.valueOf(path.getFileName())));
-      }
+    String[] found = directory.toFile().list(); // one native call, where a stream makes hundreds
+    if (found != null) {
+      names.addAll(Arrays.asList(found));
+    } else if (Files.isDirectory(directory)) {
+      throw new IOException("cannot list " + directory);
     }
     return names;
   }

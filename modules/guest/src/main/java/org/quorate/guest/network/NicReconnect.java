@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
@@ -107,16 +108,21 @@ public final class NicReconnect {
     if (now.equals(last) && !unfinished) {
       return;
     }
+    Optional<Set<VmId>> only = unfinished ? Optional.empty() : now.guestsChangedSince(last);
     unfinished = true;
     boolean complete = true;
-    for (VmId vmid : QemuProcess.findAll(runFiles, processes.started()).keySet()) {
+    Set<VmId> vms = new TreeSet<>(processes.started());
+    Set<VmId> cts = new TreeSet<>(runningContainers());
+    only.ifPresent(vms::retainAll);
+    only.ifPresent(cts::retainAll);
+    for (VmId vmid : QemuProcess.findAll(runFiles, vms).keySet()) {
       try {
         complete &= taps.exclusively(() -> repair(vmid, progress));
       } catch (IOException | Refused | InvalidInput unreadable) {
         complete = false; // /etc/pve may be restarting
       }
     }
-    for (VmId vmid : runningContainers()) {
+    for (VmId vmid : cts) {
       try {
         complete &= taps.exclusively(() -> repair(containers.orElseThrow(), vmid, progress));
       } catch (IOException | Refused | InvalidInput unreadable) {

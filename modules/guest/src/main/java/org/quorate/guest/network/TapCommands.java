@@ -3,6 +3,7 @@ package org.quorate.guest.network;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
 
@@ -11,11 +12,12 @@ import org.quorate.model.InvalidInput;
  * NIC's VLANs. Otherwise each VLAN gets its own bridge, {@code vmbr0v5}, on a VLAN interface of the
  * uplink, {@code eno1.5}; the host's own bridge is not changed.
  *
- * @param links commands for {@code ip}
+ * @param master the bridge of which the NIC's interface becomes a port
+ * @param links commands for {@code ip}, which set up the other interfaces that the NIC needs
  * @param vlans commands for {@code bridge}
  * @param limits commands for {@code tc}
  */
-record TapCommands(List<String> links, List<String> vlans, List<String> limits) {
+record TapCommands(String master, List<String> links, List<String> vlans, List<String> limits) {
   /** Linux's limit. */
   private static final int MAX_NAME = 15;
 
@@ -30,17 +32,13 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
     if (tap.tag().isPresent() && !bridge.aware()) {
       plugged = ownBridge(tap, tap.tag().getAsInt(), bridge, links);
     }
-    links.add("tuntap add dev " + tap.name() + " mode tap" + (tap.queues() ? " multi_queue" : ""));
-    links.add("link set dev " + tap.name() + " address " + tap.address());
-    tap.mtu().ifPresent(mtu -> links.add("link set dev " + tap.name() + " mtu " + mtu));
-    links.add("link set dev " + tap.name() + " master " + plugged);
-    links.add("link set dev " + tap.name() + (tap.linkDown() ? " down" : " up"));
     List<String> limits = new ArrayList<>();
     if (tap.bytesPerSecond() > 0) {
       links.addAll(limiter(tap.name()));
       limits.addAll(limits(tap.name(), tap.bytesPerSecond()));
     }
-    return new TapCommands(links, bridge.aware() ? vlans(tap) : withoutTrunks(tap), limits);
+    return new TapCommands(
+        plugged, links, bridge.aware() ? vlans(tap) : withoutTrunks(tap), limits);
   }
 
   /** The bridge for a VLAN beside one that is not VLAN-aware. */
@@ -55,10 +53,21 @@ record TapCommands(List<String> links, List<String> vlans, List<String> limits) 
     return links;
   }
 
-  /** The {@code ip} commands that attach an existing tap interface. */
-  List<String> moving(String tap) {
-    return links.stream()
-        .filter(command -> !command.startsWith("tuntap ") && !command.contains(back(tap)))
+  /** The {@code ip} commands that attach the NIC's existing interface. */
+  List<String> port(Tap tap) {
+    String link = "link set dev " + tap.name();
+    List<String> commands = new ArrayList<>(List.of(link + " address " + tap.address()));
+    tap.mtu().ifPresent(mtu -> commands.add(link + " mtu " + mtu));
+    commands.add(link + " master " + master);
+    commands.add(link + (tap.linkDown() ? " down" : " up"));
+    return commands;
+  }
+
+  /** As {@link #port}, after the commands for its VLAN bridge. */
+  List<String> moving(Tap tap) {
+    return Stream.concat(
+            links.stream().filter(command -> !command.contains(back(tap.name()))),
+            port(tap).stream())
         .toList();
   }
 

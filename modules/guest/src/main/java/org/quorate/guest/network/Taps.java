@@ -1,7 +1,6 @@
 package org.quorate.guest.network;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,10 +24,7 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 
-/**
- * Creates and removes tap interfaces, with one {@code ip -batch} per guest and its commands on
- * stdin.
- */
+/** Creates and removes tap interfaces, and the VLAN bridges and rate limits that they need. */
 public final class Taps {
   private static final Path INTERFACES = Path.of("/sys/class/net");
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -71,6 +67,11 @@ public final class Taps {
     return Files.isDirectory(INTERFACES.resolve(name).resolve("bridge"));
   }
 
+  /** Whether a VM with this ID has an interface on the host. */
+  public boolean exist(VmId vmid) throws IOException {
+    return !names(TAP, vmid).isEmpty() || !names("ifb", vmid).isEmpty();
+  }
+
   /** Why a bridge for which {@link #bridgeExists} is false cannot be used. */
   public String absence(String bridge) {
     return absence.of(bridge);
@@ -92,13 +93,11 @@ public final class Taps {
   /** The host's bridges and their MTUs. */
   public Map<String, Integer> bridges() throws IOException {
     Map<String, Integer> bridges = new HashMap<>();
-    if (Files.isDirectory(INTERFACES)) {
-      try (DirectoryStream<Path> found = Files.newDirectoryStream(INTERFACES)) {
-        for (Path each : found) {
-          long mtu = Files.isDirectory(each.resolve("bridge")) ? counter(each.resolve("mtu")) : 0;
-          if (mtu > 0) {
-            bridges.put(String.valueOf(each.getFileName()), (int) mtu);
-          }
+    for (String name : Bridge.names(INTERFACES)) {
+      if (!Topology.isGuestPort(name) && bridgeExists(name)) {
+        long mtu = counter(INTERFACES.resolve(name).resolve("mtu"));
+        if (mtu > 0) {
+          bridges.put(name, (int) mtu);
         }
       }
     }
@@ -119,7 +118,9 @@ public final class Taps {
         exclusively(
             () -> {
               TapCommands made = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
-              connect(tap, made.links(), made.vlans());
+              TapDevice.create(tap);
+              connect(tap, made.links(), made.vlans(), () -> TapDevice.join(tap, made.master()));
+              TapDevice.activate(tap);
               return made;
             });
     if (!cabling.limits().isEmpty()) {
@@ -192,12 +193,21 @@ public final class Taps {
   private void replug(Tap tap) throws IOException, InterruptedException {
     TapCommands cabling = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
     List<String> links = new ArrayList<>(List.of("link set dev " + tap.name() + " nomaster down"));
-    links.addAll(cabling.moving(tap.name()));
+    links.addAll(cabling.moving(tap));
     connect(tap, links, cabling.vlans());
   }
 
   /** Nothing comes up before it is isolated from the host, and is in its VLAN. */
   private static void connect(Tap tap, List<String> links, List<String> vlans)
+      throws IOException, InterruptedException {
+    connect(tap, links, vlans, () -> {});
+  }
+
+  /**
+   * @param whileDown runs when the interfaces exist
+   */
+  private static void connect(
+      Tap tap, List<String> links, List<String> vlans, TapDevice.Step whileDown)
       throws IOException, InterruptedException {
     List<String> first = new ArrayList<>();
     List<String> last = new ArrayList<>();
@@ -209,6 +219,7 @@ public final class Taps {
       }
     }
     run(first);
+    whileDown.run();
     isolate(tap);
     if (!vlans.isEmpty()) {
       batch("bridge", vlans);
@@ -421,10 +432,10 @@ public final class Taps {
 
   private static List<String> names(String kind, VmId vmid) throws IOException {
     List<String> names = new ArrayList<>();
-    if (Files.isDirectory(INTERFACES)) {
-      try (DirectoryStream<Path> found =
-          Files.newDirectoryStream(INTERFACES, kind + vmid + "i[0-9]*")) {
-        found.forEach(path -> names.add(String.valueOf(path.getFileName())));
+    String prefix = kind + vmid + "i";
+    for (String name : Bridge.names(INTERFACES)) {
+      if (name.startsWith(prefix) && name.substring(prefix.length()).matches("[0-9].*")) {
+        names.add(name);
       }
     }
     return names;

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -21,6 +24,10 @@ public record Topology(Map<String, Link> links) {
 
   /** {@code vmbr0v50} and {@code eno1.50}. */
   private static final Pattern VLAN = Pattern.compile(".+[v.][0-9]+");
+
+  /** {@code tap100i0}; captures the VMID. */
+  private static final Pattern GUEST_PORT =
+      Pattern.compile("(?:tap|ifb|" + Veths.PREFIX + ")([1-9][0-9]{2,8})i[0-9]+");
 
   /**
    * One interface.
@@ -68,6 +75,26 @@ public record Topology(Map<String, Link> links) {
 
   private static String value(Path file) throws IOException {
     return Files.exists(file) ? ReadLimit.DEFAULT.readString(file).strip() : "";
+  }
+
+  static boolean isGuestPort(String name) {
+    return GUEST_PORT.matcher(name).matches();
+  }
+
+  /** The guests whose own interfaces differ; empty if any other interface differs. */
+  Optional<Set<VmId>> guestsChangedSince(Topology before) {
+    Set<String> names = new HashSet<>(links.keySet());
+    names.addAll(before.links.keySet());
+    names.removeIf(name -> link(name).equals(before.link(name)));
+    Set<VmId> guests = new HashSet<>();
+    for (String name : names) {
+      Matcher port = GUEST_PORT.matcher(name);
+      if (!port.matches()) {
+        return Optional.empty();
+      }
+      guests.add(VmId.parse(port.group(1)));
+    }
+    return Optional.of(guests);
   }
 
   Optional<Link> link(String name) {

@@ -31,11 +31,9 @@ public record Veths(Taps taps) {
     String back = TapCommands.back(port.name());
     List<String> first = new ArrayList<>(List.of(link + " alias - nomaster down"));
     List<String> last = new ArrayList<>();
-    for (String command : commands.links()) {
-      if (command.startsWith(link + " ") || command.contains(back)) {
-        (command.endsWith(" up") ? last : first).add(command);
-      }
-    }
+    List<String> own = new ArrayList<>(commands.port(port));
+    commands.links().stream().filter(command -> command.contains(back)).forEach(own::add);
+    own.forEach(command -> (command.endsWith(" up") ? last : first).add(command));
     last.add(link + " alias \"" + CONNECTED + "\"");
     StringBuilder script = new StringBuilder("set -e\n");
     script.append(

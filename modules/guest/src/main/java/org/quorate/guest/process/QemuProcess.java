@@ -87,7 +87,10 @@ public final class QemuProcess {
     return found;
   }
 
-  private static Optional<QemuProcess> byFile(RunFiles files, VmId vmid) throws IOException {
+  /**
+   * As {@link #find} without the scan of /proc, which costs a read for each process of the host.
+   */
+  public static Optional<QemuProcess> byFile(RunFiles files, VmId vmid) throws IOException {
     Path pidFile = Path.of(files.pid(vmid));
     Optional<ProcessHandle> named = PidFile.process(pidFile);
     // A process that hangs while exiting has no command line any more: only this file identifies

@@ -59,6 +59,14 @@ public final class QemuProcesses {
     return QemuProcess.find(files, vmid);
   }
 
+  /**
+   * True only if the guest has a QEMU; faster than {@link #find}, but misses one whose pid file is
+   * lost.
+   */
+  public boolean isRecorded(VmId vmid) throws IOException {
+    return QemuProcess.byFile(files, vmid).isPresent();
+  }
+
   public QmpClient qmp(VmId vmid) throws IOException, InterruptedException {
     return qmp(vmid, QMP_LIMIT);
   }

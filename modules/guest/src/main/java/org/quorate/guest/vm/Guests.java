@@ -1,6 +1,7 @@
 package org.quorate.guest.vm;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.backup.Backups;
@@ -114,6 +115,11 @@ public final class Guests {
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Prepares for many starts at once; takes seconds. See {@link StartRehearsal}. */
+  public void rehearseStarts(Path directory) throws IOException, InterruptedException {
+    StartRehearsal.warmUp(directory, wiring.runtime.store);
   }
 
   /** The configuration of a VM of this node; refused for any other. */

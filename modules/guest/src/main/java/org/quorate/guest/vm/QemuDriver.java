@@ -110,6 +110,23 @@ public final class QemuDriver implements GuestDriver {
     start(vmid, options, StartOverrides.NOTHING, progress);
   }
 
+  /** Starts the VM; returns false if it runs already. */
+  public boolean startUnlessRunning(VmId vmid, StartOptions options, Progress progress)
+      throws IOException, InterruptedException {
+    if (wiring.runtime.processes.isRecorded(vmid) && running(vmid)) {
+      return false;
+    }
+    try {
+      start(vmid, options, progress);
+      return true;
+    } catch (Refused refused) {
+      if (running(vmid)) {
+        return false;
+      }
+      throw refused;
+    }
+  }
+
   /** Starts the VM with another machine type or CPU for this run. */
   public void start(VmId vmid, StartOptions options, StartOverrides overrides, Progress progress)
       throws IOException, InterruptedException {

@@ -63,8 +63,7 @@ class TapCommandsTest {
             true,
             12_500_000);
     TapCommands cabling = TapCommands.of(slow, PLAIN);
-    assertThat(cabling.links())
-        .contains("tuntap add dev tap100i0 mode tap multi_queue", "link add dev ifb100i0 type ifb");
+    assertThat(cabling.links()).contains("link add dev ifb100i0 type ifb");
     assertThat(cabling.limits())
         .contains(
             "qdisc add dev tap100i0 root tbf rate 12500000bps burst 262144b latency 50ms",
@@ -75,7 +74,7 @@ class TapCommandsTest {
   @Test
   void besideAPlainBridgeEachNetworkHasItsOwn() {
     TapCommands first = TapCommands.of(tap(5, ""), PLAIN);
-    assertThat(first.links())
+    assertThat(first.moving(tap(5, "")))
         .startsWith(
             "link add name vmbr0v5 type bridge",
             "link add link eno1 name eno1.5 type vlan id 5",
@@ -93,8 +92,9 @@ class TapCommandsTest {
             Set.of("vmbr0v5"));
     assertThat(TapCommands.of(tap(5, ""), made).links())
         .noneMatch(command -> command.startsWith("link add"));
-    assertThat(TapCommands.of(tap(0, ""), PLAIN).links())
-        .contains("link set dev tap100i0 master vmbr0");
+    assertThat(TapCommands.of(tap(0, ""), PLAIN))
+        .as("a NIC without a VLAN or a rate limit needs no program")
+        .isEqualTo(new TapCommands("vmbr0", List.of(), List.of(), List.of()));
     assertThatThrownBy(() -> TapCommands.of(tap(0, "2"), PLAIN))
         .isInstanceOf(InvalidInput.class)
         .hasMessageContaining("bridge-vlan-aware yes");

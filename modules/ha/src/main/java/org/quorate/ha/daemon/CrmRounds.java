@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.Answers;
 import org.quorate.ha.CommandBatch;
@@ -27,27 +26,18 @@ import org.quorate.ha.crm.CrmReading;
 import org.quorate.ha.crm.CrmState;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.PlacementFiles;
-import org.quorate.ha.files.ReplicaFiles;
+import org.quorate.ha.files.RecoveryBatch;
 import org.quorate.ha.files.Resources;
-import org.quorate.ha.files.StartReportJson;
-import org.quorate.ha.files.StorageOutages;
-import org.quorate.ha.files.TieFiles;
 import org.quorate.ha.locks.ClusterLocks;
-import org.quorate.ha.placement.HostConstraints;
-import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.round.CrmLocks;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.round.StatusRewriting;
-import org.quorate.ha.scheduling.SchedulerMode;
-import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
-import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watch.Rounds;
@@ -73,10 +63,8 @@ final class CrmRounds implements Rounds.Round {
 
   private final StatusRewriting<ManagerStatus> rewriting = new StatusRewriting<>();
   private final PlacementFiles placementFiles;
-  private final ReplicaFiles replicaFiles;
-  private final TieFiles tieFiles;
+  private final PlacementInput placementInput;
   private final WatchedNodes watched;
-  private final NodeLoads loads;
   private final CrmLocks locks;
 
   /** Commands taken from the queue in this round; discarded from the queue when the round ends. */
@@ -99,10 +87,8 @@ final class CrmRounds implements Rounds.Round {
     this.settings = settings;
     this.locks = new CrmLocks(node.self());
     this.placementFiles = new PlacementFiles(node.files());
-    this.replicaFiles = new ReplicaFiles(node.files());
-    this.tieFiles = new TieFiles(node.files());
+    this.placementInput = new PlacementInput(node, placementFiles, once);
     this.watched = new WatchedNodes(node, leasesCount, wake);
-    this.loads = new NodeLoads(node.files(), node.cluster()::published);
   }
 
   /** As last read, or written by this node's master. */
@@ -179,7 +165,7 @@ final class CrmRounds implements Rounds.Round {
       }
     }
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
-    StartConstraints starts = starts(reader, resources, nodes);
+    StartConstraints starts = placementInput.starts(reader, resources, nodes);
     if (resources != null) {
       resources.problems().forEach(problem -> once.warn(problem));
       resources.homeless().forEach(problem -> once.warn(problem));
@@ -192,7 +178,7 @@ final class CrmRounds implements Rounds.Round {
               .map(Map.Entry::getKey)
               .collect(Collectors.toUnmodifiableSet());
     }
-    PlacementReading placement = placement(reader, nodes).with(starts);
+    PlacementReading placement = placementInput.placement(reader, nodes).with(starts);
     Boolean pending = reader.read(HaFiles.COMMANDS, files::commandsPending);
     if (status != null && reader.fresh()) {
       watched.read(status, lrms);
@@ -213,16 +199,6 @@ final class CrmRounds implements Rounds.Round {
         placement,
         shutdown,
         watched.attendance(known));
-  }
-
-  private StartConstraints starts(
-      Reader reader, @Nullable Resources resources, List<NodeReading> nodes) {
-    List<NodeName> up = names(nodes);
-    Map<ServiceId, ServiceConfig> services = resources == null ? Map.of() : resources.managed();
-    Map<ServiceId, HostConstraints> ties =
-        reader.read("the guests' disks", () -> tieFiles.read(services, home -> !up.contains(home)));
-    return new StartConstraints(
-        ties == null ? Map.of() : ties, StartReportJson.shown(up, node.cluster()::published));
   }
 
   private Answers answer(Answers answers, Question question) throws Exception {
@@ -255,19 +231,22 @@ final class CrmRounds implements Rounds.Round {
    * unchanged.
    */
   private void carryOut(List<CrmCommand> commands) throws Exception {
+    RecoveryBatch moves = new RecoveryBatch(node.files(), this::requireLease);
     for (CrmCommand command : commands) {
+      if (!isBatched(command)) {
+        moves.apply();
+      }
       if (LeaseRules.needsYoungLease(command)) {
         requireLease();
       }
       switch (command) {
-        case CrmCommand.WriteManagerStatus(ManagerStatus status) -> write(status);
+        case CrmCommand.WriteManagerStatus(ManagerStatus status) -> write(moves, status);
         case CrmCommand.ReleaseManagerLock ignored ->
             node.locks().release(LockName.MANAGER, node.id());
         case CrmCommand.OpenWatchdog ignored -> node.renewed(Holder.CRM, LockName.MANAGER);
         case CrmCommand.FeedWatchdog ignored -> node.renewed(Holder.CRM, LockName.MANAGER);
         case CrmCommand.CloseWatchdog ignored -> node.watchdog().release(Holder.CRM);
-        case CrmCommand.MoveConfig move ->
-            node.files().moveGuest(move.service(), move.from(), move.to());
+        case CrmCommand.MoveConfig move -> moves.move(move.service(), move.from(), move.to());
         case CrmCommand.RequestState request ->
             node.edits()
                 .hold(
@@ -281,6 +260,13 @@ final class CrmRounds implements Rounds.Round {
         case CrmCommand.Exit ignored -> ended = true;
       }
     }
+    moves.apply();
+  }
+
+  private static boolean isBatched(CrmCommand command) {
+    return command instanceof CrmCommand.MoveConfig
+        || command instanceof CrmCommand.Report
+        || command instanceof CrmCommand.WriteManagerStatus;
   }
 
   /**
@@ -295,54 +281,6 @@ final class CrmRounds implements Rounds.Round {
     }
   }
 
-  /** Unreadable rules make the reading stale, so that nothing is decided without them. */
-  private PlacementReading placement(Reader reader, List<NodeReading> nodes) {
-    SchedulerSettings settings = reader.read(HaFiles.DATACENTER, placementFiles::settings);
-    PlacementReading placement =
-        reader.read(
-            PlacementFiles.RULES,
-            () ->
-                placementFiles.read(
-                    settings == null ? SchedulerSettings.DEFAULTS : settings,
-                    loads.read(
-                        (settings == null ? SchedulerSettings.DEFAULTS : settings).effectiveMode(),
-                        names(nodes)),
-                    placementFiles.hasGroups() ? versions(nodes) : Map.of(),
-                    StorageOutages.shown(names(nodes), node.cluster()::published),
-                    replicas(nodes)));
-    if (placement == null) {
-      return PlacementReading.none();
-    }
-    placement.rules().problems().forEach(problem -> once.warn(problem));
-    placement.groups().problems().forEach(problem -> once.warn(problem));
-    return placement;
-  }
-
-  /**
-   * A failover is decided on a fresh reading of the lost node's guests, and with the nodes' memory
-   * in every scheduler mode.
-   */
-  private ReplicaPlacement replicas(List<NodeReading> nodes) throws IOException {
-    List<NodeReading> down = nodes.stream().filter(other -> !other.up()).toList();
-    down.forEach(lost -> replicaFiles.reread(lost.name()));
-    ReplicaPlacement replicas = replicaFiles.read();
-    return down.isEmpty() || replicas.guests().isEmpty()
-        ? replicas
-        : replicas.with(loads.read(SchedulerMode.STATIC, names(nodes)).memory());
-  }
-
-  private static List<NodeName> names(List<NodeReading> nodes) {
-    return nodes.stream().filter(NodeReading::up).map(NodeReading::name).toList();
-  }
-
-  private Map<NodeName, String> versions(List<NodeReading> nodes) {
-    Map<NodeName, String> versions = new TreeMap<>();
-    for (NodeReading other : nodes) {
-      node.cluster().version(other.name()).ifPresent(text -> versions.put(other.name(), text));
-    }
-    return versions;
-  }
-
   private void migrate(CrmCommand.MigrateGroups groups) throws Exception {
     node.edits()
         .hold(
@@ -353,14 +291,14 @@ final class CrmRounds implements Rounds.Round {
             });
   }
 
-  private void write(ManagerStatus status) throws IOException {
+  private void write(RecoveryBatch moves, ManagerStatus status) throws IOException {
     long now = node.monotonicMs().getAsLong();
     if (rewriting.due(
         status.withTimestamp(0),
         now,
         () -> node.cluster().show(Heartbeat.MANAGER, status.timestampSeconds()))) {
       rewriting.writing();
-      node.files().write(status);
+      moves.applyWith(status);
       rewriting.written(status.withTimestamp(0), now);
       known = status;
       watched.written(status);
@@ -401,9 +339,7 @@ final class CrmRounds implements Rounds.Round {
 
   /** Called when a file has changed. */
   void changed(String path) {
-    loads.changed(path);
-    replicaFiles.changed(path);
-    tieFiles.changed(path);
+    placementInput.changed(path);
   }
 
   /** Whether a change of this file may matter to the CRM. */

@@ -118,7 +118,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             HaNode::monotonicMs);
     this.crm = new CrmRounds(node, settings, this::leasesCount, this::wakeCrm);
     RemedyQueue remedies = new RemedyQueue();
-    this.lrm = new LrmRounds(node, settings, guests, guard, readiness, remedies, this::wakeLrm);
+    this.lrm =
+        new LrmRounds(node, settings, guests, guard, readiness, remedies, this::nextLrmRound);
     this.health =
         new HealthRounds(
             node,
@@ -287,6 +288,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   private void wakeLrm() {
+    lrm.wake();
+  }
+
+  private void nextLrmRound() {
     lrmRounds.wake();
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +16,7 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
 import org.quorate.ha.Step;
-import org.quorate.ha.files.ClusterShutdownMark;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.ha.files.Resources;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.GuestJobs;
 import org.quorate.ha.guestcalls.Guests;
@@ -32,16 +29,14 @@ import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.readiness.Readiness;
-import org.quorate.ha.round.ActiveGuests;
+import org.quorate.ha.round.StartBurst;
 import org.quorate.ha.round.StatusRewriting;
 import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
-import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
-import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.model.GuestType;
@@ -71,7 +66,8 @@ final class LrmRounds implements Rounds.Round {
   private final ArmedLock lock;
   private final StartOrders orders;
   private final StartRounds starts;
-  private final LockedGuests lockedGuests;
+  private final LrmInput input;
+  private final StartBurst burst = new StartBurst();
   private final LogOnce once = new LogOnce(LOG);
 
   /** The state machine's memory; replaced after each decision, even if a command fails. */
@@ -79,11 +75,6 @@ final class LrmRounds implements Rounds.Round {
 
   /** Finished jobs not yet passed to the state machine; cleared after its decision. */
   private final List<FinishedJob> finished = new ArrayList<>();
-
-  /**
-   * The master's status of this round, for other threads too; null = not read yet, or unreadable.
-   */
-  private volatile @Nullable ManagerStatus seen;
 
   private final StatusRewriting<LrmStatus> rewriting = new StatusRewriting<>();
 
@@ -97,6 +88,7 @@ final class LrmRounds implements Rounds.Round {
   private boolean tookOver;
 
   private final RemedyQueue remedies;
+  private final Runnable nextRound;
 
   /** Input for guest health checks; replaced by each round that reaches a decision. */
   private volatile @Nullable LastRound lastRound;
@@ -111,23 +103,24 @@ final class LrmRounds implements Rounds.Round {
       GuestGuard guard,
       Readiness readiness,
       RemedyQueue remedies,
-      Runnable wake) {
+      Runnable nextRound) {
     this.node = node;
     this.settings = settings;
     this.guests = guests;
     this.guard = guard;
     this.remedies = remedies;
     this.jobs =
-        new GuestJobs(guests, node.watchdog()::mayStart, wake, settings.run().resolve("ha-jobs"));
+        new GuestJobs(
+            guests, node.watchdog()::mayStart, nextRound, settings.run().resolve("ha-jobs"));
     this.lease =
         new OwnLease(
             node, new ProfileChooser(node.files(), node.self(), settings, node.watchdog()), once);
     this.lock = new ArmedLock(node, once);
     guard.ordersBy(jobs::cancelStarts);
-    this.orders = new StartOrders(node, readiness, wake);
-    this.starts = new StartRounds(node, guests, this::lastRound, wake, settings.period());
-    this.lockedGuests =
-        new LockedGuests(node.files(), node.self(), settings.run().resolve("ha-locks"));
+    this.orders = new StartOrders(node, readiness, this::wake);
+    this.starts = new StartRounds(node, guests, this::lastRound, this::wake, settings.period());
+    this.input = new LrmInput(node, settings, guests, orders, starts::blocked, remedies, once);
+    this.nextRound = nextRound;
   }
 
   /** A round's input and resulting memory. */
@@ -143,6 +136,12 @@ final class LrmRounds implements Rounds.Round {
     return starts;
   }
 
+  /** Asks for a round that reads its input anew. */
+  void wake() {
+    burst.inputChanged();
+    nextRound.run();
+  }
+
   /** Called when the membership has changed. */
   void membership() {
     orders.membership();
@@ -155,6 +154,7 @@ final class LrmRounds implements Rounds.Round {
 
   void shutDown(ShutdownRequest request) {
     shutdown = request;
+    burst.inputChanged();
   }
 
   /** Whether the LRM has exited; no more rounds run. */
@@ -168,22 +168,40 @@ final class LrmRounds implements Rounds.Round {
       return settings.period();
     }
     try {
+      long nowMs = node.monotonicMs().getAsLong();
+      Optional<LrmReading> reused =
+          node.quorate() && node.synced()
+              ? burst.shortRound(memory, collectFinished(), nowMs)
+              : Optional.empty();
+      if (reused.isPresent()) {
+        round(reused.get(), false);
+        return Duration.ofMillis(burst.untilFullRoundMs(node.monotonicMs().getAsLong()));
+      }
+      burst.beginFullRound(nowMs);
       boolean unknown = node.watchdog().terms().isEmpty();
       takeOver();
       lease.choose();
-      LrmReading reading = read();
+      LrmReading reading = input.read(this::collectFinished, shutdown, this::hasLeftLock);
       protect(reading);
-      round(reading);
+      round(reading, true);
       releaseInheritedWatchdog(reading);
       lease.show();
       once.over("round");
       boolean known = node.watchdog().terms().isPresent();
       return unknown && known ? AT_ONCE : node.period(settings.period());
     } catch (IOException failed) {
+      burst.inputChanged();
       once.warn(
           "round", "the LRM aborted its current work cycle and will retry: " + failed.getMessage());
       return REPEAT;
     }
+  }
+
+  private List<FinishedJob> collectFinished() {
+    List<FinishedJob> ends = jobs.takeFinished();
+    finished.addAll(ends);
+    untold.addAll(ends);
+    return List.copyOf(finished);
   }
 
   /** Takes over an earlier daemon's jobs and results, so that none is started or reported twice. */
@@ -235,69 +253,9 @@ final class LrmRounds implements Rounds.Round {
     }
   }
 
-  private LrmReading read() {
-    Reader reader = new Reader(once);
-    HaFiles files = node.files();
-    ManagerStatus status = reader.read(HaFiles.MANAGER_STATUS, files::managerStatus);
-    seen = status;
-    List<FinishedJob> ends = jobs.takeFinished();
-    finished.addAll(ends);
-    untold.addAll(ends);
-    Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
-    Set<ServiceId> known = resources == null ? Set.of() : resources.managed().keySet();
-    Set<ServiceId> running = reader.read("guests", () -> guests.running(known));
-    Set<ServiceId> active =
-        ActiveGuests.of(
-            running == null ? Set.of() : running, guests.attached(known), status, node.self());
-    Set<ServiceId> locked = reader.read("guests", () -> inOtherHands(own(resources)));
-    Integer workers = reader.read(HaFiles.DATACENTER, files::maxWorkers);
-    orders.look(
-        reader,
-        status,
-        resources == null ? Map.of() : resources.managed(),
-        running == null ? Set.of() : running);
-    Set<ServiceId> waiting = new HashSet<>(orders.waiting());
-    waiting.addAll(starts.blocked());
-    return new LrmReading(
-        node.monotonicMs().getAsLong(),
-        Instant.now().getEpochSecond(),
-        node.self(),
-        node.quorate(),
-        node.synced() && reader.fresh(),
-        status,
-        resources == null ? null : resources.managed(),
-        active,
-        List.copyOf(finished),
-        shutdown,
-        workers == null ? LrmReading.MAX_WORKERS_DEFAULT : workers,
-        node.cluster().info().filter(now -> !now.foreign()).isPresent(),
-        waiting,
-        true,
-        toldUnguarded(reader),
-        remedies.open(),
-        hasLeftLock(),
-        locked == null ? Set.of() : locked);
-  }
-
-  /** During a shutdown of the cluster quorate-api stops the guests, and they stay stopped. */
-  private Set<ServiceId> inOtherHands(Set<ServiceId> own) throws IOException {
-    return new ClusterShutdownMark(settings.run(), node.monotonicMs()).isSet()
-        ? own
-        : lockedGuests.among(own);
-  }
-
-  private Set<ServiceId> own(@Nullable Resources resources) {
-    return resources == null
-        ? Set.of()
-        : resources.managed().entrySet().stream()
-            .filter(service -> service.getValue().home().equals(node.self()))
-            .map(Map.Entry::getKey)
-            .collect(Collectors.toUnmodifiableSet());
-  }
-
   /** Called when a file has changed. */
   void changed(String path) {
-    lockedGuests.changed(path);
+    input.changed(path);
   }
 
   /**
@@ -310,13 +268,10 @@ final class LrmRounds implements Rounds.Round {
         && lock.isOwn();
   }
 
-  private boolean toldUnguarded(Reader reader) {
-    Optional<LrmStatus> own =
-        reader.read(HaFiles.lrmPath(node.self()), () -> node.files().lrmStatus(node.self()));
-    return own != null && own.filter(LrmStatus::unguarded).isPresent();
-  }
-
-  private void round(LrmReading reading) throws IOException {
+  /**
+   * @param full see {@link StartBurst}
+   */
+  private void round(LrmReading reading, boolean full) throws IOException {
     var done = Step.untilDone(answers -> Lrm.step(memory, reading, answers), this::answer);
     // The decision stands even if a command fails: the machine reissues the remaining commands from
     // its next input, and must not receive the same finished job twice.
@@ -331,7 +286,11 @@ final class LrmRounds implements Rounds.Round {
       commands.removeAll(
           List.of(new LrmCommand.CloseWatchdog(), new LrmCommand.ReleaseAgentLock()));
     }
+    if (!full) {
+      commands.removeIf(LrmCommand.WriteLrmStatus.class::isInstance);
+    }
     carryOut(commands);
+    burst.completed(reading);
   }
 
   /**
@@ -393,7 +352,7 @@ final class LrmRounds implements Rounds.Round {
   private void carryOut(LrmCommand command) throws IOException {
     switch (command) {
       case LrmCommand.StartGuest(var job) ->
-          jobs.start(job, proof(job.service()), starts::isBlocked);
+          jobs.start(job, input.proof(job.service()), starts::isBlocked);
       case LrmCommand.StopGuest(var job) -> jobs.stop(job);
       case LrmCommand.StopUnhealthy(var job) -> {
         remedies.take(job.service());
@@ -408,12 +367,6 @@ final class LrmRounds implements Rounds.Round {
       case LrmCommand.Report(HaEvent event) -> report(event);
       case LrmCommand.Exit ignored -> ended = true;
     }
-  }
-
-  private Optional<RecoveryProof> proof(ServiceId sid) {
-    ManagerStatus status = seen;
-    ServiceRecord record = status == null ? null : status.services().get(sid);
-    return record == null ? Optional.empty() : record.proof();
   }
 
   /** A failed write is not fatal: the memory holds everything, and the next round writes again. */
@@ -499,23 +452,10 @@ final class LrmRounds implements Rounds.Round {
   boolean concerns(String path) {
     return switch (path) {
       case "", HaFiles.RESOURCES, OrderFile.PATH -> true;
-      case HaFiles.MANAGER_STATUS -> hasNewOrders();
+      case HaFiles.MANAGER_STATUS -> input.hasNewOrders();
       default ->
           GuestType.isConfigOf(node.self(), path)
               || path.endsWith("/lrm_status") && !orders.waiting().isEmpty();
     };
-  }
-
-  /**
-   * The manager status changes with every job result, if only in its uids. Running a round for each
-   * change would make CRM and LRM wake each other endlessly.
-   */
-  private boolean hasNewOrders() {
-    ManagerStatus before = seen;
-    try {
-      return before == null || !node.files().managerStatus().ordersSameAs(before);
-    } catch (IOException | InvalidInput unreadable) {
-      return true;
-    }
   }
 }

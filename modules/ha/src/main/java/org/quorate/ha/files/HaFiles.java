@@ -14,10 +14,8 @@ import java.util.regex.Pattern;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.ha.CommandBatch;
-import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.probe.ProbesFile;
-import org.quorate.ha.status.GuestLock;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
@@ -26,10 +24,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.GuestConfig;
-import org.quorate.model.config.OptionLine;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.Workers;
+import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -103,9 +102,12 @@ public final class HaFiles {
   }
 
   public void write(ManagerStatus status) throws IOException {
-    tree.directories("ha");
+    write(new Batch(), status);
+  }
+
+  void write(Batch before, ManagerStatus status) throws IOException {
     String text = StatusJson.text(status);
-    tree.write(MANAGER_STATUS, text);
+    tree.apply(before.directories("ha").replace(MANAGER_STATUS, text));
     managerStatus.remember(text, status);
   }
 
@@ -120,8 +122,8 @@ public final class HaFiles {
   }
 
   public void write(NodeName node, LrmStatus status) throws IOException {
-    tree.directories("nodes/" + node);
-    tree.write(lrmPath(node), StatusJson.text(status));
+    tree.apply(
+        new Batch().directories("nodes/" + node).replace(lrmPath(node), StatusJson.text(status)));
   }
 
   public static String lrmPath(NodeName node) {
@@ -217,8 +219,10 @@ public final class HaFiles {
   }
 
   public void write(LedgerFile ledger) throws IOException {
-    tree.directories("ha/ledger");
-    tree.write(LedgerFile.path(ledger.node()), ledger.text());
+    tree.apply(
+        new Batch()
+            .directories("ha/ledger")
+            .replace(LedgerFile.path(ledger.node()), ledger.text()));
   }
 
   public boolean commandsPending() throws IOException {
@@ -283,42 +287,11 @@ public final class HaFiles {
     return tree.read(path).stream().flatMap(String::lines).filter(line -> !line.isBlank()).toList();
   }
 
-  /**
-   * Transfers a guest to another node: removes the lock of an operation that died with its node,
-   * then moves its configuration atomically. Idempotent.
-   */
+  /** Transfers one guest to another node; see {@link RecoveryBatch#move}. */
   public void moveGuest(ServiceId sid, NodeName from, NodeName to) throws IOException {
-    String source = guestPath(sid, from);
-    Optional<String> text = tree.read(source);
-    if (text.isEmpty() && tree.exists(guestPath(sid, to))) {
-      return;
-    }
-    String config =
-        text.orElseThrow(() -> new IOException("cannot move " + source + ": it does not exist"));
-    String unlocked = withoutStaleLock(config);
-    if (!unlocked.equals(config)) {
-      tree.write(source, unlocked);
-    }
-    if (!from.equals(to)) {
-      tree.directories("nodes/" + to + "/" + GUEST_DIRECTORIES.get(sid.type()));
-      tree.move(source, guestPath(sid, to));
-    }
-  }
-
-  static String withoutStaleLock(String config) {
-    StringBuilder kept = new StringBuilder();
-    boolean main = true;
-    for (String line : config.split("(?<=\n)")) {
-      main &= !OptionLine.isHeader(line);
-      boolean stale =
-          main
-              && OptionLine.read(line)
-                  .filter(option -> option.key().equals("lock"))
-                  .filter(option -> GuestLock.diesWithItsNode(option.value()))
-                  .isPresent();
-      kept.append(stale ? "" : line);
-    }
-    return kept.toString();
+    RecoveryBatch batch = new RecoveryBatch(this, Batch.Precondition.NONE);
+    batch.move(sid, from, to);
+    batch.apply();
   }
 
   public static String guestPath(ServiceId sid, NodeName node) {
@@ -329,12 +302,12 @@ public final class HaFiles {
     return "nodes/" + node + "/" + directory + "/" + sid.name() + ".conf";
   }
 
-  /** {@code max_workers} of datacenter.cfg. */
-  public int maxWorkers() throws IOException {
+  /** {@code max_workers} of datacenter.cfg, or the limits of this host. */
+  public Workers workers() throws IOException {
     return datacenter("max_workers")
         .filter(text -> text.matches("[1-9][0-9]?"))
-        .map(Integer::valueOf)
-        .orElse(LrmReading.MAX_WORKERS_DEFAULT);
+        .map(text -> Workers.of(Integer.parseInt(text)))
+        .orElseGet(Workers::ofThisHost);
   }
 
   /** {@code ha: shutdown_policy=} of datacenter.cfg; an unknown value counts as conditional. */

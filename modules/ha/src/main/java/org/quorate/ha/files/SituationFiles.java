@@ -120,7 +120,7 @@ public final class SituationFiles {
         StorageText.parse(files.tree().read("storage.cfg").orElse("")),
         OrderFile.parse(files.tree().read(OrderFile.PATH).orElse("")).rules(),
         probes(),
-        files.maxWorkers());
+        files.workers().others());
   }
 
   private Map<ServiceId, HealthCheck> probes() throws IOException {

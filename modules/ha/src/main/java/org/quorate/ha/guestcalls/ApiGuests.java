@@ -480,9 +480,11 @@ public final class ApiGuests implements Guests {
   private boolean awaitEnd(ServiceId sid, String action, String upid, Duration limit)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
+    String task = node + "/tasks/" + Upid.pathSegment(upid);
     while (System.nanoTime() < deadline) {
-      JsonNode status =
-          whenPresent("GET", node + "/tasks/" + Upid.pathSegment(upid) + "/status", Map.of());
+      long asked = System.nanoTime();
+      api.awaitTask(task);
+      JsonNode status = whenPresent("GET", task + "/status", Map.of());
       if (!status.path("status").asString("").equals("running")) {
         String end = status.path("exitstatus").asString("unexpected status");
         LOG.info("{}{}: {}", sid, action, end);
@@ -494,7 +496,7 @@ public final class ApiGuests implements Guests {
         }
         return ok;
       }
-      Thread.sleep(POLL);
+      Thread.sleep(POLL.minusNanos(System.nanoTime() - asked));
     }
     tell(sid, action, "timed out after " + limit.toSeconds() + " s");
     LOG.warn("{}{}: timed out after {} s", sid, action, limit.toSeconds());

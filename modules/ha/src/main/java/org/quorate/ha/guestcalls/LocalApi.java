@@ -29,6 +29,10 @@ public final class LocalApi {
   /** A healthy daemon accepts a connection immediately. */
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
+  /** Waits for a line that no task's log reaches. */
+  private static final Map<String, String> UNTIL_TASK_ENDS =
+      Map.of("start", Integer.toString(Integer.MAX_VALUE), "wait", "5000");
+
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final Path socket;
@@ -100,6 +104,19 @@ public final class LocalApi {
         ended.complete(null);
         guard.cancel(false);
       }
+    }
+  }
+
+  /**
+   * Returns when the task has ended, after a few seconds, or at once if the daemon cannot be asked.
+   *
+   * @param task its REST path
+   */
+  void awaitTask(String task) {
+    try {
+      var unused = call("GET", task + "/log", UNTIL_TASK_ENDS);
+    } catch (IOException unknown) {
+      // The caller asks for the task's status next, and handles the failure.
     }
   }
 

@@ -23,6 +23,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /** An LRM's queued, running and finished jobs. At most one job runs per service. */
 final class Jobs {
@@ -220,7 +221,7 @@ final class Jobs {
         Comparator.comparingInt((Job job) -> -passedOver.getOrDefault(job.service(), 0))
             .thenComparing(Job::service));
     for (Job job : waiting) {
-      if (!withinTheRound() && running.size() >= reading.maxWorkers()) {
+      if (!withinTheRound() && running.size() >= workers(job)) {
         passedOver.merge(job.service(), 1, Integer::sum);
         continue;
       }
@@ -235,8 +236,13 @@ final class Jobs {
     }
   }
 
+  private int workers(Job job) {
+    Workers limits = reading.workers();
+    return job.command() == ServiceState.STARTED ? limits.starts() : limits.others();
+  }
+
   private boolean withinTheRound() {
-    return reading.maxWorkers() == LrmReading.WITHIN_THE_ROUND;
+    return reading.workers().others() == LrmReading.WITHIN_THE_ROUND;
   }
 
   /**

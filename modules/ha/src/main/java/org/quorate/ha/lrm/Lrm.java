@@ -345,7 +345,10 @@ public final class Lrm {
   private boolean mayRecoverSoon() {
     return reading.armsFirst()
         && seen.nodes().entrySet().stream()
-            .anyMatch(node -> !node.getValue().isOperational() && seen.active(node.getKey()) > 0);
+            .filter(
+                node ->
+                    !node.getValue().isOperational() || reading.missing().contains(node.getKey()))
+            .anyMatch(node -> seen.active(node.getKey()) > 0);
   }
 
   /** The master gives this node no guests until it sees the lock refreshed. */

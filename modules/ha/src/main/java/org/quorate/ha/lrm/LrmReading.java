@@ -1,5 +1,6 @@
 package org.quorate.ha.lrm;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +11,7 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /**
  * The LRM's input for one round.
@@ -22,9 +24,8 @@ import org.quorate.model.ServiceId;
  * @param runningGuests services whose guest runs on this node now
  * @param finished jobs that finished since the last round
  * @param shutdown the pending shutdown request; null = none
- * @param maxWorkers jobs that may run at once ({@code max_workers} of datacenter.cfg); {@link
- *     #WITHIN_THE_ROUND} = jobs run sequentially within the round, and the machine requests each
- *     one
+ * @param workers jobs that may run at once; {@link #WITHIN_THE_ROUND} = jobs run sequentially
+ *     within the round, and the machine requests each one
  * @param rechecks all managers are Quorate's, so a started service is rechecked in every round
  *     without a new uid from the master, which would change {@code manager_status} and {@code
  *     lrm_status} in every round
@@ -37,6 +38,7 @@ import org.quorate.model.ServiceId;
  * @param leftLock this node's agent lock remains from an earlier life of the node, and no guest
  *     start is in progress; set for an LRM that waits for work
  * @param locked services whose guest is locked by another operation, such as a backup
+ * @param missing nodes that are not members, which the master may not have recorded yet
  */
 public record LrmReading(
     long nowMs,
@@ -49,16 +51,17 @@ public record LrmReading(
     Set<ServiceId> runningGuests,
     List<FinishedJob> finished,
     @Nullable ShutdownRequest shutdown,
-    int maxWorkers,
+    Workers workers,
     boolean rechecks,
     Set<ServiceId> waiting,
     boolean armsFirst,
     boolean toldUnguarded,
     Map<ServiceId, Remedy> unhealthy,
     boolean leftLock,
-    Set<ServiceId> locked) {
+    Set<ServiceId> locked,
+    Set<NodeName> missing) {
 
-  public static final int MAX_WORKERS_DEFAULT = 4;
+  public static final int MAX_WORKERS_DEFAULT = Workers.DEFAULT;
   public static final int WITHIN_THE_ROUND = 0;
 
   public LrmReading {
@@ -68,6 +71,7 @@ public record LrmReading(
     waiting = Set.copyOf(waiting);
     unhealthy = Map.copyOf(unhealthy);
     locked = Set.copyOf(locked);
+    missing = Set.copyOf(missing);
   }
 
   /** For callers without health probes, guest locks or stale agent locks. */
@@ -97,13 +101,40 @@ public record LrmReading(
         runningGuests,
         finished,
         shutdown,
-        maxWorkers,
+        Workers.of(maxWorkers),
         rechecks,
         waiting,
         armsFirst,
         false,
         Map.of(),
         false,
+        Set.of(),
         Set.of());
+  }
+
+  /** This input as it is later, if these successful starts are all that has happened. */
+  public LrmReading afterStarts(long laterMs, List<FinishedJob> starts) {
+    Set<ServiceId> running = new HashSet<>(runningGuests);
+    starts.forEach(start -> running.add(start.job().service()));
+    return new LrmReading(
+        laterMs,
+        wallSeconds,
+        self,
+        quorate,
+        fresh,
+        managerStatus,
+        services,
+        running,
+        starts,
+        shutdown,
+        workers,
+        rechecks,
+        waiting,
+        armsFirst,
+        toldUnguarded,
+        unhealthy,
+        leftLock,
+        locked,
+        missing);
   }
 }

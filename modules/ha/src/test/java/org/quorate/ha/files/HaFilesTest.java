@@ -24,6 +24,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 import org.quorate.model.tree.Tree;
 
 /** The HA files over a plain directory. */
@@ -208,7 +209,7 @@ class HaFilesTest {
     assertThat(directory.resolve("nodes/node2/qemu-server/100.conf"))
         .hasContent("memory: 96\n[snap]\nlock: backup\n");
     files.moveGuest(VM, NODE1, NODE2);
-    assertThat(HaFiles.withoutStaleLock("lock: create\n")).isEqualTo("lock: create\n");
+    assertThat(RecoveryBatch.withoutStaleLock("lock: create\n")).isEqualTo("lock: create\n");
     assertThatThrownBy(() -> files.moveGuest(ServiceId.parse("101"), NODE1, NODE2))
         .isInstanceOf(IOException.class);
   }
@@ -245,9 +246,9 @@ class HaFilesTest {
 
   @Test
   void settingsOfTheDatacenterHaveDefaults() throws IOException {
-    assertThat(files.maxWorkers()).isEqualTo(4);
+    assertThat(files.workers()).isEqualTo(Workers.ofThisHost());
     write("datacenter.cfg", "max_workers: 2\nha: shutdown_policy=migrate\n");
-    assertThat(files.maxWorkers()).isEqualTo(2);
+    assertThat(files.workers()).isEqualTo(new Workers(2, 2));
     assertThat(files.shutdownPolicy().name()).isEqualTo("MIGRATE");
   }
 

@@ -20,6 +20,15 @@ class LockAheadTest {
         .state();
   }
 
+  /** If the lost node was the master, nobody records its loss before the proof. */
+  @Test
+  void theMembershipSuffices() {
+    ServiceRecord guest = ServiceRecord.of(ServiceState.STARTED, OneRound.TWO, "uid");
+    OneRound round = new OneRound(NodeState.ONLINE, guest, Set.of(OneRound.TWO));
+    assertThat(round.after(LrmMemory.initial(), Map.of(), Set.of(), List.of()).memory().state())
+        .isEqualTo(LrmState.ACTIVE);
+  }
+
   @Test
   void onlyWhileThereIsSomethingToRecover() {
     assertThat(after(NodeState.UNKNOWN, ServiceState.STARTED)).isEqualTo(LrmState.ACTIVE);

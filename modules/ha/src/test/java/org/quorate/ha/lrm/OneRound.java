@@ -12,12 +12,17 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /** A round of node1's LRM with quorum, which gets its lock; node2 is the other node. */
-record OneRound(NodeState other, ServiceRecord guest) {
+record OneRound(NodeState other, ServiceRecord guest, Set<NodeName> missing) {
   static final NodeName ONE = new NodeName("node1");
   static final NodeName TWO = new NodeName("node2");
   static final ServiceId GUEST = ServiceId.parse("vm:100");
+
+  OneRound(NodeState other, ServiceRecord guest) {
+    this(other, guest, Set.of());
+  }
 
   Step.Done<LrmMemory, LrmCommand> after(
       LrmMemory memory,
@@ -45,10 +50,15 @@ record OneRound(NodeState other, ServiceRecord guest) {
             running,
             finished,
             null,
-            LrmReading.MAX_WORKERS_DEFAULT,
+            Workers.of(Workers.DEFAULT),
             false,
             Set.of(),
-            true);
+            true,
+            false,
+            Map.of(),
+            false,
+            Set.of(),
+            missing);
     return switch (Lrm.step(memory, reading, Answers.none().with(LockName.agent(ONE), true))) {
       case Step.Ask<LrmMemory, LrmCommand> ask -> throw new AssertionError(ask.question());
       case Step.Done<LrmMemory, LrmCommand> done -> done;

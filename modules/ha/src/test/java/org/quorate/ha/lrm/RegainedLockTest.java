@@ -17,6 +17,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /** An LRM that regains its lock while its guests migrate away for a shutdown keeps that lock. */
 class RegainedLockTest {
@@ -64,13 +65,14 @@ class RegainedLockTest {
             Set.of(VM),
             List.of(),
             request,
-            LrmReading.MAX_WORKERS_DEFAULT,
+            Workers.of(LrmReading.MAX_WORKERS_DEFAULT),
             true,
             Set.of(),
             true,
             false,
             Map.of(),
             false,
+            Set.of(),
             Set.of());
 
     var done =

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
@@ -12,6 +13,7 @@ import org.quorate.health.alert.Alerts;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.health.run.JsonFile;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.notifications.queue.NotificationQueue;
@@ -26,6 +28,9 @@ public final class AlertLoop {
 
   /** A failover follows the loss of a member, and the checks would compete with it for the CPU. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
+
+  /** A failover that takes longer than so many postponed rounds is worth the checks. */
+  private static final int POSTPONED_MAX = 8;
 
   /** After a boot, the other nodes get this long to join. */
   private static final Duration FIRST_QUORUM = Duration.ofMinutes(5);
@@ -43,10 +48,10 @@ public final class AlertLoop {
   /** Set when this daemon first sees quorum. */
   private boolean hadQuorum;
 
-  /** The members at the last round, and whether that round was postponed. */
+  /** The members at the last round, and how many rounds in a row were postponed. */
   private Set<NodeName> members = Set.of();
 
-  private boolean postponed;
+  private int postponed;
 
   public AlertLoop(
       NodeName node, ClusterFacts cluster, HealthMonitor monitor, NotificationQueue queue) {
@@ -63,7 +68,10 @@ public final class AlertLoop {
     scheduler.paced("health-alerts", INTERVAL, INTERVAL, this::round);
   }
 
-  /** Returns the delay before the next round. No two rounds in a row are postponed. */
+  /**
+   * Returns the delay before the next round. After the loss of a member, rounds are postponed while
+   * HA starts guests.
+   */
   public Duration round() throws IOException, InterruptedException {
     Set<NodeName> before = members;
     try {
@@ -71,12 +79,24 @@ public final class AlertLoop {
     } catch (Refused unavailable) {
       members = Set.of();
     }
-    postponed = !postponed && !members.containsAll(before);
-    if (postponed) {
+    boolean lost = !members.containsAll(before);
+    if (postponed == 0 ? lost : postponed < POSTPONED_MAX && guestsAreStarting()) {
+      postponed++;
       return SETTLING;
     }
+    postponed = 0;
     run();
     return INTERVAL;
+  }
+
+  private boolean guestsAreStarting() {
+    try {
+      return !cluster.reporting().quorate().isEmpty()
+          && cluster.ha().managerStatus().services().values().stream()
+              .anyMatch(service -> service.state() == ServiceState.STARTED && !service.running());
+    } catch (IOException | InvalidInput | Refused unknown) {
+      return false;
+    }
   }
 
   public void run() throws IOException, InterruptedException {

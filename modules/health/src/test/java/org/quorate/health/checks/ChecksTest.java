@@ -301,6 +301,20 @@ class ChecksTest {
   }
 
   @Test
+  void theChecksWaitForAFailoverButNotForEver() throws Exception {
+    Duration usual = cluster.module.alerts().round();
+    cluster.write(
+        HaFiles.MANAGER_STATUS,
+        "{\"service_status\":{\"vm:100\":{\"state\":\"started\",\"node\":\"node1\",\"uid\":\"a\"}}}");
+    cluster.host(2).member = false;
+    int postponed = 0;
+    while (!cluster.module.alerts().round().equals(usual) && postponed < 100) {
+      postponed++;
+    }
+    assertThat(postponed).isBetween(2, 10);
+  }
+
+  @Test
   void aLostNodeIsOneFindingWhateverItLastReported() throws Throwable {
     comesAndGoes(
         "nodes/offline:node2",

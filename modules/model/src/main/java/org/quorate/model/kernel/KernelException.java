@@ -37,6 +37,7 @@ public final class KernelException extends IOException {
       case ENXIO -> "no such device or address";
       case 13 -> "permission denied";
       case EBUSY -> "device or resource busy";
+      case 19 -> "no such device";
       case ENOTDIR -> "not a directory";
       case EINVAL -> "invalid argument";
       case 28 -> "no space left on device";

@@ -22,6 +22,9 @@ public final class OomScore {
   /** It takes milliseconds, unless the host is overloaded. */
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
+  /** Set once choom has worked: the daemon's privileges do not change. */
+  private static volatile boolean changeable;
+
   private OomScore() {}
 
   /**
@@ -34,7 +37,8 @@ public final class OomScore {
       throws InterruptedException {
     try {
       if (!ReadLimit.DEFAULT.readString(Path.of("/proc/self/oom_score_adj")).strip().equals("0")
-          && Program.run(throughChoom(List.of("true")), LIMIT).exitCode() == 0) {
+          && (changeable || Program.run(throughChoom(List.of("true")), LIMIT).exitCode() == 0)) {
+        changeable = true;
         return throughChoom(argv);
       }
     } catch (IOException failed) {

@@ -6,12 +6,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.PosixSpawn;
 
 /**
  * Runs a program by argument vector, with a time limit and bounded output. No shell is involved.
@@ -144,7 +146,7 @@ public final class Program {
    */
   public Result run(Duration limit) throws IOException, InterruptedException {
     String name = builder.command().getFirst();
-    Process started = endWithDaemon ? BoundProcesses.start(builder) : builder.start();
+    Process started = endWithDaemon ? BoundProcesses.start(builder) : start();
     Process process = inheritOomScore ? started : OomScore.reset(started);
     try {
       if (input.isEmpty()) {
@@ -180,6 +182,16 @@ public final class Program {
           killDescendants && process.isAlive() ? process.descendants().toList() : List.of();
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private Process start() throws IOException {
+    List<String> environment = new ArrayList<>();
+    builder.environment().forEach((name, value) -> environment.add(name + "=" + value));
+    try {
+      return PosixSpawn.start(builder.command(), environment, builder.redirectErrorStream());
+    } catch (IOException notStarted) {
+      return builder.start(); // it also runs a script without "#!", and explains any other failure
     }
   }
 

@@ -1,5 +1,6 @@
 package org.quorate.model.tree;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,32 @@ import org.quorate.model.batch.BatchStep;
  * one, so the state after each must be safe. Paths are relative, such as {@code ha/manager_status}.
  */
 public final class Batch {
+  /** What the writer must still be sure of whenever changes leave its process. */
+  @FunctionalInterface
+  public interface Precondition {
+    Precondition NONE = () -> {};
+
+    /** Throws if the remaining changes must not be made. */
+    void require() throws IOException;
+  }
+
   private final List<BatchStep> steps = new ArrayList<>();
+  private final Precondition precondition;
+
+  public Batch() {
+    this(Precondition.NONE);
+  }
+
+  /**
+   * @param precondition checked before each part that is sent, or each change that is made alone
+   */
+  public Batch(Precondition precondition) {
+    this.precondition = precondition;
+  }
+
+  Precondition precondition() {
+    return precondition;
+  }
 
   /** Creates or atomically replaces a file, in UTF-8. Its directory must exist. */
   public Batch replace(String path, String text) {

@@ -66,7 +66,7 @@ public final class ReplicatedFiles {
 
   /** Makes the changes up to the first that fails. */
   public BatchResult attempt(Batch batch) {
-    return attempt(batch.steps());
+    return attempt(batch.steps(), batch.precondition());
   }
 
   /**
@@ -80,7 +80,7 @@ public final class ReplicatedFiles {
     List<BatchResult> results = new ArrayList<>();
     while (results.size() < steps.size()) {
       List<BatchStep> rest = steps.subList(results.size(), steps.size());
-      BatchResult result = attempt(rest);
+      BatchResult result = attempt(rest, batch.precondition());
       Optional<IOException> failure = result.failure();
       boolean goesOn = result.unknown() == 0 && failure.filter(this::isRefusal).isPresent();
       for (int i = 0; i < (goesOn ? result.done() + 1 : rest.size()); i++) {
@@ -100,13 +100,18 @@ public final class ReplicatedFiles {
     return failure instanceof FileSystemException;
   }
 
-  private BatchResult attempt(List<BatchStep> steps) {
+  private BatchResult attempt(List<BatchStep> steps, Batch.Precondition precondition) {
     int done = 0;
     while (done < steps.size()) {
+      try {
+        precondition.require();
+      } catch (IOException unmet) {
+        return BatchResult.refused(unmet).after(done);
+      }
       int fitting = BatchFormat.fitting(steps.subList(done, steps.size()));
       List<BatchStep> part = steps.subList(done, done + Math.max(1, fitting));
       Optional<BatchResult> sent = fitting == 0 ? Optional.empty() : socket.send(root, part, limit);
-      BatchResult result = sent.orElseGet(() -> oneByOne(part)).after(done);
+      BatchResult result = sent.orElseGet(() -> oneByOne(part, precondition)).after(done);
       if (result.failure().isPresent()) {
         return result;
       }
@@ -115,8 +120,13 @@ public final class ReplicatedFiles {
     return BatchResult.allDone(done);
   }
 
-  private BatchResult oneByOne(List<BatchStep> steps) {
+  private BatchResult oneByOne(List<BatchStep> steps, Batch.Precondition precondition) {
     for (int i = 0; i < steps.size(); i++) {
+      try {
+        precondition.require();
+      } catch (IOException unmet) {
+        return BatchResult.refused(unmet).after(i);
+      }
       BatchStep step = steps.get(i);
       BatchResult result;
       try {

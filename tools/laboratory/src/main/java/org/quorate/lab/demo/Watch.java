@@ -72,6 +72,7 @@ final class Watch {
       survivors.forEach(this::look);
       lookAtDisk();
       if (System.nanoTime() > deadline) {
+        survivors.forEach(this::lookAtLedger);
         throw new LabFailure(
             ("Timed out after %d s waiting for guest %d to fail over; observed events:%n%s%nSee"
                     + " './lab logs %s quorate-ha'.")
@@ -80,6 +81,7 @@ final class Watch {
       Waiting.pause(PERIOD);
     }
     survivors.forEach(this::look);
+    survivors.forEach(this::lookAtLedger);
     return new Recovery(
         Objects.requireNonNull(host, "a running guest must have a node"),
         since(LOST),
@@ -99,22 +101,31 @@ final class Watch {
     return mark.atMs() - cutMs;
   }
 
+  private Optional<Path> root(LabNode survivor) {
+    return ProcessId.read(paths.pid1(survivor))
+        .map(first -> Path.of("/proc/" + first.pid() + "/root"));
+  }
+
   private void look(LabNode survivor) {
-    Optional<Path> root =
-        ProcessId.read(paths.pid1(survivor))
-            .map(first -> Path.of("/proc/" + first.pid() + "/root"));
+    Optional<Path> root = root(survivor);
     if (root.isEmpty()) {
       return;
     }
-    Members members = Members.parse(read(root.get().resolve("etc/pve/.members")));
-    if (members.quorate() && !members.online().contains(lost.name())) {
-      note(LOST, "membership lost: " + survivor.name() + " no longer sees " + lost.name());
+    if (!marks.containsKey(LOST)) {
+      Members members = Members.parse(read(root.get().resolve("etc/pve/.members")));
+      if (members.quorate() && !members.online().contains(lost.name())) {
+        note(LOST, "membership lost: " + survivor.name() + " no longer sees " + lost.name());
+      }
     }
-    Path ledger = root.get().resolve("etc/pve/ha/ledger/" + lost.name() + ".json");
-    String text = read(ledger);
+    lookForGuest(survivor, root.get());
+  }
+
+  /** Its entries carry their times, so it is not polled: that would slow the failover down. */
+  private void lookAtLedger(LabNode survivor) {
+    String ledger = "etc/pve/ha/ledger/" + lost.name() + ".json";
+    String text = root(survivor).map(root -> read(root.resolve(ledger))).orElse("");
     LedgerText.marks(text, cutMs).forEach(mark -> marks.putIfAbsent(mark.what(), mark));
     LedgerText.proof(text, cutMs).ifPresent(mark -> marks.putIfAbsent(PROVEN, mark));
-    lookForGuest(survivor, root.get());
   }
 
   private void lookForGuest(LabNode survivor, Path root) {

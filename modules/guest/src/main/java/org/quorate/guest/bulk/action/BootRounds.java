@@ -69,7 +69,7 @@ public final class BootRounds {
       SortedMap<VmId, Startup> due = due();
       blocked.clear();
       BulkRunner.run(
-          BulkScheduler.toStart(due, node.workers(GuestSelection.ALL)),
+          BulkScheduler.toStart(due, node.workers(GuestSelection.ALL).starts()),
           vmid -> turn(vmid, due),
           log);
       if (!queue.waiting().isEmpty()) {

@@ -22,14 +22,13 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.config.Workers;
 
 /**
  * Runs an action on all guests of this node in their order. HA-managed guests are skipped; if one
  * is named explicitly, the request is passed to HA.
  */
 public final class BulkActions {
-  /** The default of {@code max_workers} in datacenter.cfg. */
-  static final int WORKERS_DEFAULT = 4;
 
   private static final long POLL_MS = 50;
 
@@ -130,7 +129,7 @@ public final class BulkActions {
         }
       }
       BulkRunner.run(
-          BulkScheduler.toStart(wanted, workers(selection)),
+          BulkScheduler.toStart(wanted, workers(selection).starts()),
           vmid -> start(guests.of(vmid, local), log),
           log);
     } finally {
@@ -166,18 +165,20 @@ public final class BulkActions {
       GuestSelection selection, Optional<NodeName> target, boolean copies, Progress log)
       throws IOException, InterruptedException {
     new NodeEvacuation(guests, migrations, ha, copies)
-        .run(selection, target, workers(selection), log);
+        .run(selection, target, workers(selection).others(), log);
   }
 
-  int workers(GuestSelection selection) {
+  Workers workers(GuestSelection selection) {
     if (selection.workers() > 0) {
-      return selection.workers();
+      return Workers.of(selection.workers());
     }
     try {
       String text = GuestConfig.parse(datacenter.get()).get("max_workers", "").strip();
-      return text.matches("[1-9][0-9]{0,2}") ? Integer.parseInt(text) : WORKERS_DEFAULT;
+      return text.matches("[1-9][0-9]{0,2}")
+          ? Workers.of(Integer.parseInt(text))
+          : Workers.ofThisHost();
     } catch (Refused | InvalidInput unreadable) {
-      return WORKERS_DEFAULT;
+      return Workers.ofThisHost();
     }
   }
 
@@ -249,7 +250,7 @@ public final class BulkActions {
     SortedMap<VmId, Startup> order = new TreeMap<>();
     running.forEach((vmid, guest) -> order.put(vmid, startupOf(guest, log)));
     BulkRunner.run(
-        BulkScheduler.toShutDown(order, workers(selection)),
+        BulkScheduler.toShutDown(order, workers(selection).others()),
         vmid -> {
           BulkGuest guest = guests.of(vmid, running);
           return attempt(

@@ -24,10 +24,13 @@ import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.round.ActiveGuests;
 import org.quorate.ha.round.AgentLock;
+import org.quorate.ha.round.StartBurst;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /** Runs the LRM machine: a round every 10 s, and in the fast profile also on every event. */
 final class LrmLoop {
@@ -45,12 +48,14 @@ final class LrmLoop {
   private final List<FinishedJob> finished = new ArrayList<>();
   private final Set<Job> running = new HashSet<>();
   private final AgentLock rules = new AgentLock();
+  private final StartBurst burst = new StartBurst();
   private final SimulatedStartOrder order;
   private final HealthLoop health;
   private final StorageLoop storages;
   private final StartLoop starts;
   private LrmMemory memory = LrmMemory.initial();
   private boolean busy;
+  private boolean full;
   private boolean again;
   private boolean failed;
   private boolean ended;
@@ -109,6 +114,11 @@ final class LrmLoop {
   }
 
   void wake() {
+    burst.inputChanged();
+    nextRound();
+  }
+
+  private void nextRound() {
     if (ended) {
       return;
     }
@@ -118,6 +128,19 @@ final class LrmLoop {
     }
     busy = true;
     failed = false;
+    long nowMs = self.clock.monotonicMs();
+    Optional<LrmReading> reused =
+        process.quorate()
+            ? burst.shortRound(memory, List.copyOf(finished), nowMs)
+            : Optional.empty();
+    full = reused.isEmpty();
+    if (reused.isPresent()) {
+      world.trace(() -> self.name + " lrm short round");
+      process.later(burst.untilFullRoundMs(nowMs), this::wake);
+      process.later(0, () -> step(reused.get(), Answers.none()));
+      return;
+    }
+    burst.beginFullRound(nowMs);
     process.read(() -> think(self.tree), () -> think(null));
   }
 
@@ -151,14 +174,21 @@ final class LrmLoop {
             self.name),
         List.copyOf(finished),
         process.shutdown(),
-        LrmReading.MAX_WORKERS_DEFAULT,
+        Workers.of(LrmReading.MAX_WORKERS_DEFAULT),
         !world.around.proxmoxVe() && !self.seesForeignManagers(),
         waiting(),
         world.brokenRules.armsFirst(),
         tree != null && toldUnguarded(tree),
         remedies(),
         memory.state() == LrmState.WAIT_FOR_AGENT_LOCK && self.busy.isEmpty() && holdsLock(),
-        Set.of());
+        Set.of(),
+        missing());
+  }
+
+  private Set<NodeName> missing() {
+    Set<NodeName> missing = new TreeSet<>();
+    self.readNodes().stream().filter(one -> !one.member()).forEach(one -> missing.add(one.name()));
+    return missing;
   }
 
   private Set<ServiceId> waiting() {
@@ -199,7 +229,12 @@ final class LrmLoop {
         memory = done.memory();
         last = new Round(reading, memory);
         finished.removeAll(reading.finished());
-        carryOut(done.commands(), 0);
+        burst.completed(reading);
+        carryOut(
+            done.commands().stream()
+                .filter(command -> full || !(command instanceof LrmCommand.WriteLrmStatus))
+                .toList(),
+            0);
       }
     }
   }
@@ -354,18 +389,19 @@ final class LrmLoop {
                       + (end.deferred() ? "deferred" : end.ok()));
           running.remove(job);
           finished.add(end);
-          wake();
+          nextRound();
         });
   }
 
   private void over() {
     busy = false;
     if (failed) {
+      burst.inputChanged();
       process.later(REPEAT_MS, this::wake);
     }
     if (again) {
       again = false;
-      wake();
+      nextRound();
     }
   }
 }
