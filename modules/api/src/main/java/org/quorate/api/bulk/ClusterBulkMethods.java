@@ -106,7 +106,7 @@ public final class ClusterBulkMethods implements MethodSet {
             "max-workers",
             BulkMethods.WORKERS,
             "Maximum number of guests to process in parallel on each node (default: max_workers"
-                + " in datacenter.cfg, else 4)")
+                + " in datacenter.cfg, else 4; for starts, one for each CPU from 4 to 32)")
         .optional("maxworkers", BulkMethods.WORKERS, "Alias of max-workers");
   }
 

@@ -11,7 +11,9 @@ import java.util.ServiceLoader;
 import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.daemon.ApiSettings;
 import org.quorate.cli.Programs;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.training.ClassPreloader;
 import org.quorate.model.training.TrainingRun;
 
@@ -26,6 +28,9 @@ public final class AotTraining {
 
   /** Other threads are still loading classes; every training run must load the same set. */
   private static final Duration SETTLING = Duration.ofSeconds(3);
+
+  /** Off for a package's class archive: the classes that these runs load depend on timing. */
+  private static final String TRAINING_RUNS = "quorate.training-runs";
 
   private AotTraining() {}
 
@@ -43,7 +48,9 @@ public final class AotTraining {
     for (String program : List.of(arguments).subList(1, arguments.length)) {
       write(directory.resolve(program + ".1"), program, daemon);
     }
-    train(directory);
+    if (Boolean.getBoolean(TRAINING_RUNS)) {
+      train(directory);
+    }
     ClassPreloader.load(ClassPreloader.OURS);
     Thread.sleep(SETTLING);
     System.exit(daemon.port().isPresent() ? 0 : 1);
@@ -55,7 +62,7 @@ public final class AotTraining {
       String name = training.getClass().getSimpleName();
       try {
         training.run(Files.createDirectories(directory.resolve(name)));
-      } catch (IOException failed) {
+      } catch (IOException | InvalidInput | Refused failed) {
         System.err.println(name + ": " + failed.getMessage());
       }
     }

@@ -197,7 +197,11 @@ class ApiGuestsTest {
     ApiGuests guests = guests();
     assertThat(guests.anyStartUnderWay()).isTrue();
     assertThat(guests.move(VM, new NodeName("node2"), true)).isTrue();
-    assertThat(calls).hasSize(1).first().asString().contains("/tasks/UPID:node1:7/status");
+    assertThat(calls)
+        .as("one call waits for the task's end, and one asks for its result")
+        .satisfiesExactly(
+            waiting -> assertThat(waiting).contains("/tasks/UPID:node1:7/log", "wait"),
+            asking -> assertThat(asking).contains("/tasks/UPID:node1:7/status"));
     assertThat(guests.anyStartUnderWay()).isFalse();
   }
 
