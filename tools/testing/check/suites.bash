@@ -148,6 +148,11 @@ suite_ceph() {
   stage "an OSD on a real disk" bin/test-osd
 }
 
+suite_witness() {
+  prepare lab
+  tagged witness
+}
+
 suite_sites() {
   prepare lab ceph distance
   tagged sites

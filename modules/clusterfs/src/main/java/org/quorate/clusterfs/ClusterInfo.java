@@ -23,6 +23,7 @@ public record ClusterInfo(
     long configVersion,
     long version,
     Durability durability,
+    Continuity continuity,
     List<Node> nodes) {
 
   /**

@@ -53,7 +53,12 @@ public sealed interface Input {
    *
    * @param asked the last {@link Command.ReadVotes} issued before they were read; 0 for none
    */
-  record VotesTold(Votes votes, long asked) implements Input {}
+  record VotesTold(Votes votes, long asked, DeviceLink link) implements Input {
+    /** Without a quorum device. */
+    public VotesTold(Votes votes, long asked) {
+      this(votes, asked, new DeviceLink.NoDevice());
+    }
+  }
 
   /** Corosync's configured nodes. */
   record NodeList(String clusterName, long configVersion, List<ClusterNode> nodes)

@@ -3,6 +3,7 @@ package org.quorate.bench;
 import org.quorate.bench.failover.FailoverBench;
 import org.quorate.bench.failover.Scenario;
 import org.quorate.bench.failover.Setting;
+import org.quorate.bench.failover.TwoNodesBench;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.report.LabFailure;
 import picocli.CommandLine.Command;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Option;
       "  ./bench failover --runs 20 --token 500",
       "  ./bench failover --without-devices",
       "  ./bench failover --containers",
+      "  ./bench failover --two-nodes",
       "  ./bench failover --guests 40 --runs 3",
       "  ./bench failover --runs 1 --timeline   show the events of one failover"
     })
@@ -77,8 +79,19 @@ final class FailoverCommand extends BenchCommand {
               + ". With more than one, compare their starts with those of bare QEMUs.")
   int guests;
 
+  @Option(
+      names = "--two-nodes",
+      description =
+          "Cut the power of a node and its BMC in a cluster of two nodes and a QDevice. Of the other"
+              + " options, only --runs and --timeline apply.")
+  boolean twoNodes;
+
   @Override
   public Integer call() throws Exception {
+    if (twoNodes) {
+      new TwoNodesBench(LabPaths.fromProperties().home(), out).run(Math.max(1, runs), timeline);
+      return 0;
+    }
     if (guests < 1 || guests > GUESTS_MAX || (guests > 1 && containers)) {
       throw new LabFailure("--guests takes 1 to " + GUESTS_MAX + " VMs, and no containers.");
     }

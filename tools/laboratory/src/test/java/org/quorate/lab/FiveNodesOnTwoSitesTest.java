@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.quorate.lab.cluster.Witness;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
@@ -122,7 +123,7 @@ class FiveNodesOnTwoSitesTest {
   }
 
   private static void theGuidesCommandsBuildTheCluster() throws IOException {
-    LabWitness witness = new LabWitness(LAB, NODE1, WITNESS);
+    Witness witness = new Witness(LAB.paths, NODE1, WITNESS);
     LAB.progress.step("node6 leaves and is the witness", () -> witness.make(""));
     TypedLines.type(LAB, "two-sites.md", 28, witness::paste);
     assertThat(LAB.run(NODE1, "pveceph", "stretch", "status")).contains("Stretch mode is enabled");
@@ -159,7 +160,7 @@ class FiveNodesOnTwoSitesTest {
         NODE1,
         () -> says(NODE1, "\"quorum\":[0,1,2,3]", "ceph", "quorum_status"));
     String address = WITNESS.address(Network.STORAGE);
-    new LabWitness(LAB, NODE1, WITNESS)
+    new Witness(LAB.paths, NODE1, WITNESS)
         .paste(LAB.run(NODE1, "pveceph", "stretch", "tiebreaker", address, "--manual"));
     LAB.waitFor(
         "the new monitor",

@@ -7,6 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.quorate.lab.cluster.Witness;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
@@ -20,7 +21,7 @@ class TwoNodesAndAWitnessTest {
   private static final LabNode NODE1 = LAB.node("node1");
   private static final LabNode NODE2 = LAB.node("node2");
 
-  private static final LabWitness WITNESS = new LabWitness(LAB, NODE1, LAB.node("node3"));
+  private static final Witness WITNESS = new Witness(LAB.paths, NODE1, LAB.node("node3"));
 
   /** The witness is the server of the disks, too. */
   private static final String DISKS =

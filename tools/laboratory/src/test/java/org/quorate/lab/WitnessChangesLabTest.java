@@ -7,7 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.quorate.lab.cluster.Witness;
 import org.quorate.lab.plan.LabNode;
+import org.quorate.lab.plan.Network;
 import org.quorate.testing.Suite;
 
 /** Two nodes and a witness go through a power failure, and then lose a node permanently. */
@@ -19,14 +21,14 @@ class WitnessChangesLabTest {
   private static final LabNode NODE1 = LAB.node("node1");
   private static final LabNode NODE2 = LAB.node("node2");
   private static final LabNode HOST = LAB.node("node3");
-  private static final LabWitness WITNESS = new LabWitness(LAB, NODE1, HOST);
+  private static final Witness WITNESS = new Witness(LAB.paths, NODE1, HOST);
   private static final LabFaults FAULTS = new LabFaults(LAB);
   private static final SlowGuest GUEST = new SlowGuest(LAB, NODE1, 20);
 
   @Test
   void theGuestOutlivesEveryChangeOfTheVotes() {
     WITNESS.make("");
-    WITNESS.paste(LAB.run(NODE1, "pvecm", "qdevice", "setup", "10.70.0.3", "--manual"));
+    WITNESS.setUp(Network.LINK0);
     awaitStatus("Total votes:      3");
     GUEST.ensureRunning();
 

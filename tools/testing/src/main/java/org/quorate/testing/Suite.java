@@ -83,6 +83,9 @@ public final class Suite {
   /** Two nodes with a QDevice, and five nodes on two sites. */
   public static final String SITES = "sites";
 
+  /** Leases of two nodes with a QDevice, under faults. */
+  public static final String WITNESS = "witness";
+
   /** What needs root on a host: PAM, block devices, watchdogs; part of the suite watchdogs. */
   public static final String HOSTS = "hosts";
 

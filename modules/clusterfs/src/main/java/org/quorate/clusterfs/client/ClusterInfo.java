@@ -26,9 +26,36 @@ public record ClusterInfo(
     String cluster,
     long configVersion,
     long version,
-    List<ClusterNode> nodes) {
+    List<ClusterNode> nodes,
+    OpenEpoch epoch) {
   public ClusterInfo {
     nodes = List.copyOf(nodes);
+  }
+
+  /** From a cluster file system without epochs. */
+  public ClusterInfo(
+      NodeName node,
+      int nodeid,
+      boolean clustered,
+      boolean quorate,
+      boolean synced,
+      boolean foreign,
+      String cluster,
+      long configVersion,
+      long version,
+      List<ClusterNode> nodes) {
+    this(
+        node,
+        nodeid,
+        clustered,
+        quorate,
+        synced,
+        foreign,
+        cluster,
+        configVersion,
+        version,
+        nodes,
+        OpenEpoch.NONE);
   }
 
   /** Returns a copy without quorum. */

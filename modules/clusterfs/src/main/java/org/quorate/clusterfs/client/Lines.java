@@ -63,7 +63,11 @@ public final class Lines {
         .put("foreign", info.foreign())
         .put("cluster", info.cluster())
         .put("configVersion", info.configVersion())
-        .put("version", info.version());
+        .put("version", info.version())
+        .put("epoch", info.epoch().number())
+        .put("formingMs", info.epoch().formingMs())
+        .put("device", info.epoch().device())
+        .put("deviceGuarded", info.epoch().guarded());
     ArrayNode nodes = out.putArray("nodes");
     for (ClusterNode node : info.nodes()) {
       nodes
@@ -123,7 +127,12 @@ public final class Lines {
         text(line, "cluster"),
         number(line, "configVersion"),
         number(line, "version"),
-        nodes);
+        nodes,
+        new OpenEpoch(
+            number(line, "epoch"),
+            number(line, "formingMs"),
+            flag(line, "device"),
+            flag(line, "deviceGuarded")));
   }
 
   static Durability durability(JsonNode answer) {

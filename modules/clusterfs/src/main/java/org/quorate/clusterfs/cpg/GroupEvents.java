@@ -3,6 +3,7 @@ package org.quorate.clusterfs.cpg;
 import java.util.List;
 import java.util.Set;
 import org.quorate.clusterfs.ClusterNode;
+import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Votes;
@@ -30,7 +31,7 @@ public interface GroupEvents {
    *
    * @param asked the last request before they were read; see {@link CorosyncConnections#readVotes}
    */
-  void votes(Votes votes, long asked);
+  void votes(Votes votes, long asked, DeviceLink link);
 
   void nodes(String clusterName, long configVersion, List<ClusterNode> nodes);
 }

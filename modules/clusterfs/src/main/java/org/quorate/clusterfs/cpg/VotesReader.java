@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.cpg;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -7,11 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Votes;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.connection.PersistentConnection;
+import org.quorate.corosync.quorum.DeviceStatus;
 import org.quorate.corosync.quorum.VoteInfo;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.slf4j.Logger;
@@ -48,6 +52,9 @@ final class VotesReader implements AutoCloseable {
   private volatile long asked;
   private Optional<Votes> told = Optional.empty();
   private Optional<Votes> logged = Optional.empty();
+
+  /** The last reported connection to the quorum device; accessed only by the thread. */
+  private DeviceLink link = new DeviceLink.NoDevice();
 
   /** The source of the last reported votes; accessed only by the thread. */
   private List<CmapNode> nodes = List.of();
@@ -108,7 +115,8 @@ final class VotesReader implements AutoCloseable {
     try {
       return !told.isEmpty()
           && ++looks % LOOKS_A_READING != 0
-          && quorum.ask(votes -> members(votes, nodes)).equals(members);
+          && quorum.ask(votes -> members(votes, nodes)).equals(members)
+          && link(!(link instanceof DeviceLink.NoDevice), told.get()).equals(link);
     } catch (CorosyncUnavailable unavailable) {
       return false;
     }
@@ -122,21 +130,43 @@ final class VotesReader implements AutoCloseable {
       SortedMap<Integer, VoteInfo> present =
           quorum.ask(votes -> members(votes, configured.nodes()));
       Optional<Votes> now = Optional.of(votes(configured, present));
+      DeviceLink linkNow = link(configured.device(), now.get());
       if (before.isEmpty() || !before.equals(news.counting())) {
         return false;
       }
       news.device(before.getAsLong(), configured.device());
       nodes = configured.nodes();
       members = present;
-      if (!now.equals(told)) {
+      if (!now.equals(told) || !linkNow.equals(link)) {
         told = now;
-        events.votes(now.get(), question);
+        link = linkNow;
+        events.votes(now.get(), question, link);
         say(now);
       }
       return true;
     } catch (CorosyncUnavailable unavailable) {
       LOG.debug("cannot read the quorum votes from Corosync: {}", unavailable.getMessage());
       return false;
+    }
+  }
+
+  /** Call after the votes were read: an unchanged connection then is the one that cast the vote. */
+  private static DeviceLink link(boolean configured, Votes votes) {
+    if (!configured) {
+      return new DeviceLink.NoDevice();
+    }
+    if (votes.witness() == 0) {
+      return new DeviceLink.Down();
+    }
+    try {
+      return DeviceStatus.connectedSince(DeviceStatus.SOCKET)
+          .<DeviceLink>map(DeviceLink.Up::new)
+          .orElseGet(DeviceLink.Down::new);
+    } catch (IOException silent) {
+      LOG.debug("cannot read the status of corosync-qdevice: {}", silent.getMessage());
+      return Files.exists(DeviceStatus.SOCKET)
+          ? new DeviceLink.Down()
+          : new DeviceLink.Unreadable();
     }
   }
 

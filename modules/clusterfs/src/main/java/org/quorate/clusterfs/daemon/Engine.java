@@ -16,6 +16,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Command;
+import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FileChange;
@@ -120,8 +121,8 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   }
 
   @Override
-  public void votes(Votes votes, long asked) {
-    put(new Input.VotesTold(votes, asked));
+  public void votes(Votes votes, long asked, DeviceLink link) {
+    put(new Input.VotesTold(votes, asked, link));
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Votes;
@@ -51,7 +52,7 @@ final class TrainingRing implements AutoCloseable {
 
       @Override
       public void readVotes(long asked) {
-        engine.votes(Votes.oneEach(3, Set.of(1, 2, 3)), asked);
+        engine.votes(Votes.oneEach(3, Set.of(1, 2, 3)), asked, new DeviceLink.NoDevice());
       }
     };
   }

@@ -30,7 +30,7 @@ final class EpochLeader {
   /**
    * @param counted the votes were counted after the round began
    * @param entered the epoch was opened before, by these members
-   * @param lostQuorum this node lost quorum since the round began
+   * @param lostQuorum this node lost quorum since the round began, or may not have noticed a loss
    */
   void proceed(
       Votes votes, boolean counted, Acks acks, boolean entered, boolean lostQuorum, Now now) {

@@ -104,6 +104,9 @@ public final class Epochs implements RequestOutcomes {
    */
   private boolean unbroken;
 
+  /** Tells whether a loss of the quorum device's vote could have gone unnoticed. */
+  private final DeviceGuard device = new DeviceGuard();
+
   /** Corosync's votes; empty from a change of its members until they are reported again. */
   private Optional<Votes> votes = Optional.empty();
 
@@ -135,6 +138,10 @@ public final class Epochs implements RequestOutcomes {
 
   public EpochRecord record() {
     return record;
+  }
+
+  public DeviceGuard device() {
+    return device;
   }
 
   public Rules rules() {
@@ -425,7 +432,8 @@ public final class Epochs implements RequestOutcomes {
     } else if (!quorate) {
       leader.close(now);
     } else if (votes.isPresent()) {
-      leader.proceed(votes.get(), counted, acks, progress.entered(), lostQuorum, now);
+      boolean mayHaveLost = lostQuorum || !device.isSteady();
+      leader.proceed(votes.get(), counted, acks, progress.entered(), mayHaveLost, now);
     }
   }
 }

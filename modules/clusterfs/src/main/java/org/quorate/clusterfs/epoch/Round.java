@@ -105,7 +105,7 @@ record Round(
    * expected votes lowered by an operator, which may have reverted to the configured value.
    *
    * @param counted the votes were counted after the round began
-   * @param lost this node lost quorum since the round began
+   * @param lost this node lost quorum since the round began, or may not have noticed a loss
    */
   boolean mayAct(Votes votes, boolean counted, boolean lost) {
     Set<Integer> nodeids = nodeids(members);

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.ClusterNode;
+import org.quorate.clusterfs.Continuity;
 import org.quorate.clusterfs.Durability;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.Input;
@@ -65,6 +66,7 @@ record Cluster(
       Identity identity,
       boolean synced,
       Durability durability,
+      Continuity continuity,
       Set<Integer> online,
       StatusTable status,
       long version) {
@@ -92,6 +94,7 @@ record Cluster(
         configVersion,
         version,
         durability,
+        continuity,
         known);
   }
 

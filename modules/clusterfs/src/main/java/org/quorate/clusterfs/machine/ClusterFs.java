@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
+import org.quorate.clusterfs.Continuity;
+import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.Durability;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Group;
@@ -19,7 +21,9 @@ import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.View;
+import org.quorate.clusterfs.epoch.DeviceGuard;
 import org.quorate.clusterfs.epoch.EpochRecord;
+import org.quorate.clusterfs.epoch.FormingTime;
 import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.sync.BatchSupport;
 import org.quorate.clusterfs.sync.GroupMachine;
@@ -40,6 +44,10 @@ import org.quorate.model.batch.BatchStep;
  * <p>On a node without a cluster changes apply at once, with writer 0, by the same rules.
  */
 public final class ClusterFs implements Machine {
+  /** A request that is ordered and acknowledged like a change, but matches no lock. */
+  private static final TreeMessage NO_CHANGE =
+      new TreeMessage.Unlock(new Digest(new byte[Digest.BYTES]), "priv/lock/none");
+
   private final Identity identity;
   private final long startTime;
   private final TreeGroup tree;
@@ -47,6 +55,7 @@ public final class ClusterFs implements Machine {
   private final GroupMachine dcdb;
   private final GroupMachine kvstore;
   private final AckGroup acks;
+  private final FormingTime forming = new FormingTime();
 
   /** The space reserved for requests in flight; released when they complete. */
   private final Reservations reserved = new Reservations();
@@ -119,12 +128,22 @@ public final class ClusterFs implements Machine {
     tree.quorate(cluster.quorate());
     this.parts =
         new InfoParts(
-            cluster, !identity.clustered(), durability(), status.online(), status.table());
+            cluster,
+            !identity.clustered(),
+            durability(),
+            Continuity.NONE,
+            status.online(),
+            status.table());
     this.info = parts.info(identity, 1);
     this.view = snapshot();
   }
 
   private void emit(Command command) {
+    if (command instanceof Command.Complete(long id, Outcome outcome)
+        && id == DeviceGuard.REQUEST) {
+      tree.epochs().device().answered(outcome);
+      return;
+    }
     commands.add(command);
     if (command instanceof Command.Complete complete) {
       reserved.release(complete.id());
@@ -141,8 +160,12 @@ public final class ClusterFs implements Machine {
     now = time;
     commands = new ArrayList<>();
     switch (input) {
-      case Input.GroupChange change ->
-          in(change.group()).change(change.members(), change.joined(), now);
+      case Input.GroupChange change -> {
+        if (change.group() == Group.DCDB) {
+          forming.groupChanged(cluster.quorate(), now);
+        }
+        in(change.group()).change(change.members(), change.joined(), now);
+      }
       case Input.Delivered delivered ->
           in(delivered.group()).deliver(delivered.sender(), delivered.message(), now);
       case Input.GroupLost lost -> in(lost.group()).lost();
@@ -164,6 +187,7 @@ public final class ClusterFs implements Machine {
           if (quorum.quorate()) {
             dcdb.resume(now);
           } else {
+            forming.quorumLost();
             dcdb.suspend();
           }
         }
@@ -192,7 +216,18 @@ public final class ClusterFs implements Machine {
   private void offerVotes() {
     votes
         .filter(told -> cluster.isCountedIn(told.votes()))
-        .ifPresent(told -> tree.epochs().votes(told.votes(), told.asked(), now));
+        .ifPresent(
+            told -> {
+              tree.epochs().device().reported(told.link());
+              tree.epochs().votes(told.votes(), told.asked(), now);
+              confirmDeviceLink();
+            });
+  }
+
+  private void confirmDeviceLink() {
+    if (tree.epochs().open() && tree.epochs().device().startRequest()) {
+      send(DeviceGuard.REQUEST, NO_CHANGE);
+    }
   }
 
   @Override
@@ -235,6 +270,7 @@ public final class ClusterFs implements Machine {
       acks.tick(now);
       dcdb.tick(now);
       tree.epochs().tick(now);
+      confirmDeviceLink();
       kvstore.tick(now);
     }
   }
@@ -413,7 +449,13 @@ public final class ClusterFs implements Machine {
   private void refresh() {
     boolean synced =
         !identity.clustered() || (dcdb.mode() == Mode.SYNCED && kvstore.mode() == Mode.SYNCED);
-    InfoParts next = new InfoParts(cluster, synced, durability(), status.online(), status.table());
+    Durability durability = durability();
+    DeviceGuard device = tree.epochs().device();
+    Continuity continuity =
+        new Continuity(
+            forming.of(durability.epoch(), now), device.hasDevice(), device.isEffective());
+    InfoParts next =
+        new InfoParts(cluster, synced, durability, continuity, status.online(), status.table());
     if (!next.isSame(parts)) {
       parts = next;
       ClusterInfo same = next.info(identity, info.version());

@@ -2,6 +2,7 @@ package org.quorate.clusterfs.machine;
 
 import java.util.Set;
 import org.quorate.clusterfs.ClusterInfo;
+import org.quorate.clusterfs.Continuity;
 import org.quorate.clusterfs.Durability;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.kvstore.StatusTable;
@@ -14,6 +15,7 @@ record InfoParts(
     Cluster cluster,
     boolean synced,
     Durability durability,
+    Continuity continuity,
     Set<Integer> online,
     StatusTable table) {
   /** Compares by identity: each part is replaced as a whole when it changes. */
@@ -23,10 +25,11 @@ record InfoParts(
         && online == other.online
         && table == other.table
         && synced == other.synced
-        && durability.equals(other.durability);
+        && durability.equals(other.durability)
+        && continuity.equals(other.continuity);
   }
 
   ClusterInfo info(Identity identity, long version) {
-    return cluster.info(identity, synced, durability, online, table, version);
+    return cluster.info(identity, synced, durability, continuity, online, table, version);
   }
 }

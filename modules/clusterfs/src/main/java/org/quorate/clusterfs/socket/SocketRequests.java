@@ -16,6 +16,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.Lines;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
@@ -144,7 +145,12 @@ final class SocketRequests {
                         n.member(),
                         n.online(),
                         n.ip().orElse("")))
-            .toList());
+            .toList(),
+        new OpenEpoch(
+            info.durability().epoch(),
+            info.continuity().formingMs(),
+            info.continuity().device(),
+            info.continuity().guarded()));
   }
 
   private static ObjectNode holder(ObjectNode ok, Optional<LockHolder> holder) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Command;
+import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.DiscardedFile;
 import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.Group;
@@ -66,7 +67,7 @@ final class MountedNode implements AutoCloseable, Cluster, EngineListener {
             33);
     publication = new TreePublisher(mount);
     engine.quorum(true, Set.of(1));
-    engine.votes(Votes.oneEach(1, Set.of(1)), 0);
+    engine.votes(Votes.oneEach(1, Set.of(1)), 0, new DeviceLink.NoDevice());
     engine.nodes("demo", 3, List.of(new ClusterNode("pve1", 1), new ClusterNode("pve2", 2)));
     engine.start(this, this);
     await().pollInterval(Duration.ofMillis(5)).until(() -> engine.view().info().synced());
@@ -74,7 +75,7 @@ final class MountedNode implements AutoCloseable, Cluster, EngineListener {
 
   void quorate(boolean now) {
     engine.quorum(now, Set.of(1));
-    engine.votes(Votes.oneEach(1, Set.of(1)), 0);
+    engine.votes(Votes.oneEach(1, Set.of(1)), 0, new DeviceLink.NoDevice());
     await().pollInterval(Duration.ofMillis(1)).until(() -> engine.view().info().quorate() == now);
   }
 

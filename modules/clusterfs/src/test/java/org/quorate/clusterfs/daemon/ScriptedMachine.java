@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.quorate.clusterfs.Attributes;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
+import org.quorate.clusterfs.Continuity;
 import org.quorate.clusterfs.Durability;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
@@ -78,6 +79,7 @@ public final class ScriptedMachine implements Machine {
           3,
           version,
           new Durability(true, true, 7, new TreeSet<>(), ""),
+          Continuity.NONE,
           List.of(new ClusterInfo.Node("node1", 1, true, true, Optional.of("10.70.3.1"))));
     }
 

@@ -140,6 +140,19 @@ public record Lease(
   }
 
   /**
+   * This lease, extended so that it outlasts the wait for a quorum device's vote, during which no
+   * lock can be refreshed. Otherwise the failure of one node would stop the other's guests.
+   *
+   * @param waitMs from the failure until the device votes
+   */
+  public Lease outlasting(long waitMs) {
+    long stopMs = renewMs + waitMs + WRITE_MS;
+    return stopMs <= stopGuestsMs
+        ? this
+        : new Lease(renewMs, (renewMs + stopMs) / 2, stopMs, stopMs + STOP_MS, grantMs, pauseMs);
+  }
+
+  /**
    * This lease with enough time between the kill of the guests and the reset. Guests are killed at
    * the same age; feeding ends later, in steps and as far as the lock's lifetime allows.
    *

@@ -6,13 +6,14 @@ import org.quorate.fencing.lease.Lease;
 /**
  * A node's continuous absence from this node's quorate memberships.
  *
- * @param sinceMs monotonic; the node's last successful lock refresh began before this
+ * @param sinceMs monotonic; when the node was found missing
+ * @param leaseFromMs monotonic; the node's last successful lock refresh began before this
  * @param victimEndMs how long the node may act after the start of that refresh, according to its
  *     own promise; empty = it published no valid promise
  */
-public record Absence(long sinceMs, OptionalLong victimEndMs) {
-  Absence promised(OptionalLong promise) {
-    return new Absence(sinceMs, promise);
+public record Absence(long sinceMs, long leaseFromMs, OptionalLong victimEndMs) {
+  Absence promised(LedgerInput.Promise promise) {
+    return new Absence(sinceMs, promise.fromMs().orElse(sinceMs), promise.victimEndMs());
   }
 
   /**
@@ -21,6 +22,6 @@ public record Absence(long sinceMs, OptionalLong victimEndMs) {
   long leaseEndsAtMs() {
     return victimEndMs.isEmpty()
         ? Long.MAX_VALUE
-        : sinceMs + Lease.deadlineMs(victimEndMs.getAsLong());
+        : leaseFromMs + Lease.deadlineMs(victimEndMs.getAsLong());
   }
 }

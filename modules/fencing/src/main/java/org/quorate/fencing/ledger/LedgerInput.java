@@ -66,12 +66,19 @@ public sealed interface LedgerInput {
 
   /**
    * The lost node's lease promise, read from the current tree after its loss; meaningless while it
-   * is a member. Send it only for a node last seen in a cluster whose locks are acknowledged by a
-   * majority; otherwise the lease proves nothing.
+   * is a member. Send it only for a node last seen in a cluster in which only one partition can
+   * refresh locks; otherwise the lease proves nothing.
    *
    * @param victimEndMs how long it may act after the start of its last refresh; empty = no promise
+   * @param fromMs monotonic; that refresh began before this. Empty = before the node was found
+   *     missing
    */
-  record Promise(OptionalLong victimEndMs) implements LedgerInput {}
+  record Promise(OptionalLong victimEndMs, OptionalLong fromMs) implements LedgerInput {
+    /** A promise that counts from when the node was found missing. */
+    public Promise(OptionalLong victimEndMs) {
+      this(victimEndMs, OptionalLong.empty());
+    }
+  }
 
   /** An operator confirms that the node is off; ignored while it is a member. */
   record OperatorConfirmed(String user) implements LedgerInput {}

@@ -1,7 +1,6 @@
 package org.quorate.fencing.ledger;
 
 import java.util.List;
-import java.util.OptionalLong;
 import org.quorate.model.NodeName;
 
 /**
@@ -86,7 +85,7 @@ public final class LedgerMachine {
       case LedgerInput.AgentAnswered answer -> turn.answered(answer);
       case LedgerInput.LeaseExpired lease ->
           turn.vouched(Evidence.Kind.LEASE_EXPIRED, Proof.LEASE, lease.detail());
-      case LedgerInput.Promise(OptionalLong victimEndMs) -> turn.promised(victimEndMs);
+      case LedgerInput.Promise promise -> turn.promised(promise);
       case LedgerInput.OperatorConfirmed operator ->
           turn.vouched(Evidence.Kind.OPERATOR_CONFIRMED, Proof.OPERATOR, operator.user());
       case LedgerInput.Tick ignored -> {}

@@ -118,9 +118,9 @@ final class LedgerStep {
     return policy.timeoutMs(run.device(), off ? FenceAction.OFF : FenceAction.STATUS);
   }
 
-  void promised(OptionalLong victimEndMs) {
+  void promised(LedgerInput.Promise promise) {
     if (absence != null) {
-      absence = absence.promised(victimEndMs);
+      absence = absence.promised(promise);
     }
   }
 
@@ -275,13 +275,13 @@ final class LedgerStep {
   private String leaseStory(Absence over) {
     return "missing for %.1f s, longer than its lease of %.1f s allows"
         .formatted(
-            (now.monotonicMs() - over.sinceMs()) / 1000.0,
+            (now.monotonicMs() - over.leaseFromMs()) / 1000.0,
             over.victimEndMs().orElseThrow() / 1000.0);
   }
 
   private Phase lost() {
     lostNow = true;
-    absence = new Absence(now.monotonicMs(), OptionalLong.empty());
+    absence = new Absence(now.monotonicMs(), now.monotonicMs(), OptionalLong.empty());
     if (evidence.isEmpty()) {
       record(Evidence.Kind.MEMBERSHIP_LOST, "left Corosync's quorum membership");
     }

@@ -294,6 +294,15 @@ class LedgerMachineTest {
   }
 
   @Test
+  void aPromiseCountsFromTheTimeThatItNames() {
+    World world = new World().member().after(9_000).lost();
+    world.give(new LedgerInput.Promise(OptionalLong.of(50_000), OptionalLong.of(2_000)));
+    long deadline = Lease.deadlineMs(50_000);
+    assertThat(world.after(deadline - 8_001).phase()).isEqualTo("Waiting");
+    assertThat(world.after(1).phase()).isEqualTo("ProvenOff");
+  }
+
+  @Test
   void aPromisedLeaseProvesWhenItIsOverAndNotBefore() {
     World world = new World().member().lost().after(300);
     world.give(new LedgerInput.Promise(OptionalLong.of(50_000)));

@@ -74,22 +74,38 @@ final class ProfileChooser {
     Optional<String> foreign =
         foreignManager.or(
             () -> info.foreign() ? Optional.of("a node runs pmxcfs") : Optional.empty());
-    ProfileChoice choice =
-        ProfileChoice.of(
-            settings,
-            new ProfileChoice.Facts(
-                foreign,
-                ring,
-                multiplexer,
-                info.foreign() && foreignManager.isEmpty(),
-                watchdog.isKilledInTime() && WatchdogDevice.isFedAtOnce(Path.of(driver))));
-    choice = withTimeToFreeMemory(choice);
+    ProfileChoice.Facts facts =
+        new ProfileChoice.Facts(
+            foreign,
+            ring,
+            multiplexer,
+            info.foreign() && foreignManager.isEmpty(),
+            watchdog.isKilledInTime() && WatchdogDevice.isFedAtOnce(Path.of(driver)),
+            info.epoch().guarded());
+    ProfileChoice choice = withTimeToFreeMemory(ProfileChoice.of(settings, facts));
     say(choice);
     return new Chosen(
         choice,
         new WatchdogSettings(
             driver, settings.watchdogSeconds(), choice.lease(), choice.guestsFirst()),
-        foreign.isEmpty() && ring.majorityVotes());
+        foreign.isEmpty()
+            && facts.votingObstacle().isEmpty()
+            && (ring.voting() == RingFacts.Voting.MAJORITY || othersPromise(info)));
+  }
+
+  /**
+   * With a quorum device, any member may lead the partition that continues, so each must guard the
+   * device's vote. Only such a node publishes a promise.
+   */
+  private boolean othersPromise(ClusterInfo info) throws IOException {
+    for (ClusterNode node : info.nodes()) {
+      if (node.member()
+          && !node.name().equals(self)
+          && files.lrmStatus(node.name()).filter(told -> told.promise().isPresent()).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private ProfileSettings settings() throws IOException {

@@ -25,13 +25,29 @@ public record ProfileChoice(
    * @param managersOurs only the cluster file system is foreign: the hosts run Proxmox VE with
    *     Quorate's HA manager
    * @param killedInTime the kernel kills a daemon that could feed the watchdog late
+   * @param deviceGuarded this node's cluster file system never continues on a quorum device's vote
+   *     after another partition did
    */
   public record Facts(
       Optional<String> foreign,
       RingFacts ring,
       boolean multiplexer,
       boolean managersOurs,
-      boolean killedInTime) {}
+      boolean killedInTime,
+      boolean deviceGuarded) {
+    /** Why two partitions might both refresh their locks; empty if they cannot. */
+    public Optional<String> votingObstacle() {
+      return switch (ring.voting()) {
+        case MAJORITY -> Optional.empty();
+        case FFSPLIT ->
+            deviceGuarded
+                ? Optional.empty()
+                : Optional.of("quorate-clusterfs cannot monitor the connection to the QDevice");
+        case OTHER ->
+            Optional.of("two partitions can have quorum at once (two_node, expected_votes or lms)");
+      };
+    }
+  }
 
   /** The next refresh, and the write in flight while the membership forms. */
   private static final int BESIDE_THE_RING_MS = 10_000;
@@ -42,10 +58,11 @@ public record ProfileChoice(
   public static ProfileChoice of(ProfileSettings settings, Facts facts) {
     Lease lease =
         Lease.fast(
-            settings.leaseSeconds() * 1_000L,
-            settings.watchdogSeconds() * 1_000L,
-            facts.ring().tokenMs(),
-            facts.killedInTime());
+                settings.leaseSeconds() * 1_000L,
+                settings.watchdogSeconds() * 1_000L,
+                facts.ring().tokenMs(),
+                facts.killedInTime())
+            .outlasting(facts.ring().deviceWaitMs());
     Optional<String> obstacle =
         obstacle(settings, facts)
             .or(
@@ -54,7 +71,7 @@ public record ProfileChoice(
                         ? Optional.empty()
                         : Optional.of(
                             lease.feedMs() > settings.leaseSeconds() * 1_000L
-                                ? "Corosync's token timeout is too long for a shorter lease"
+                                ? tooLong(facts.ring()) + " is too long for a shorter lease"
                                 : "the sum of the options 'lease' and 'watchdog-timeout' is too large"));
     if (obstacle.isPresent() && isBesideProxmoxVe(settings, facts)) {
       return besideProxmoxVe(settings, facts.ring());
@@ -113,8 +130,12 @@ public record ProfileChoice(
     if (facts.multiplexer()) {
       return Optional.of("watchdog-mux is in use, which resets a host only after 70 s");
     }
-    return facts.ring().majorityVotes()
-        ? Optional.empty()
-        : Optional.of("quorum is not a plain majority of nodes (QDevice or two_node)");
+    return facts.votingObstacle();
+  }
+
+  private static String tooLong(RingFacts ring) {
+    return ring.deviceWaitMs() > TOKENS * ring.tokenMs()
+        ? "the QDevice's timeout"
+        : "Corosync's token timeout";
   }
 }

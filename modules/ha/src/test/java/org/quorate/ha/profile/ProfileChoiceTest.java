@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.fencing.lease.Lease;
+import org.quorate.ha.profile.RingFacts.Voting;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
 import org.quorate.testing.property.ForAll;
@@ -14,9 +18,9 @@ import org.quorate.testing.property.Property;
 
 /** The chosen profile is as fast as the cluster allows, and never faster. */
 class ProfileChoiceTest {
-  private static final RingFacts THREE_NODES = new RingFacts(true, 3_650);
+  private static final RingFacts THREE_NODES = new RingFacts(Voting.MAJORITY, 3_650, 0);
   private static final ProfileChoice.Facts PURE =
-      new ProfileChoice.Facts(Optional.empty(), THREE_NODES, false, false, true);
+      new ProfileChoice.Facts(Optional.empty(), THREE_NODES, false, false, true, true);
 
   private static ProfileSettings settings(String line) {
     return ProfileSettings.of(PropertyString.parse(line, "profile").asMap());
@@ -48,13 +52,19 @@ class ProfileChoiceTest {
   /** Three nodes with the timeouts of a cluster created by 'pvecm create'. */
   private static ProfileChoice.Facts ordinary(boolean killedInTime) {
     return new ProfileChoice.Facts(
-        Optional.empty(), new RingFacts(true, 1_125), false, false, killedInTime);
+        Optional.empty(),
+        new RingFacts(Voting.MAJORITY, 1_125, 0),
+        false,
+        false,
+        killedInTime,
+        true);
   }
 
   @Test
   void aForeignManagerForcesTheCompatibleProfileWhateverIsConfigured() {
     var facts =
-        new ProfileChoice.Facts(Optional.of("node3 runs pmxcfs"), THREE_NODES, false, false, true);
+        new ProfileChoice.Facts(
+            Optional.of("node3 runs pmxcfs"), THREE_NODES, false, false, true, true);
     ProfileChoice choice = ProfileChoice.of(settings("profile=fast"), facts);
     assertThat(choice.profile()).isEqualTo(Profile.COMPATIBLE);
     assertThat(choice.reason()).isEqualTo("node3 runs pmxcfs");
@@ -63,18 +73,59 @@ class ProfileChoiceTest {
     assertThat(choice.lease()).isEqualTo(Lease.compatible(10_000));
   }
 
+  private static ProfileChoice withQuorum(String quorum, boolean guarded) {
+    RingFacts ring =
+        RingFacts.of("totem {\n token: 1000\n}\nquorum {\n" + quorum.replace("; ", "\n") + "\n}");
+    return ProfileChoice.of(
+        settings("fast"),
+        new ProfileChoice.Facts(Optional.empty(), ring, false, false, true, guarded));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "two_node: 1",
+        "device {; model: net; net {; algorithm: lms; }; }",
+        "device {; model: other; }",
+        "two_node: 1; device {; model: net; }",
+        "auto_tie_breaker: 1; device {; model: net; }",
+        "last_man_standing: 1; device {; model: net; }"
+      })
+  void votesThatTwoPartitionsCanHaveGiveNoPromise(String quorum) {
+    ProfileChoice choice = withQuorum(quorum, true);
+    assertThat(choice.profile()).isEqualTo(Profile.COMPATIBLE);
+    assertThat(choice.promiseMs()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "device {; model: net; }, 19000",
+    "device {; model: net; timeout: 3000; net {; algorithm: ffsplit; }; }, 11000",
+    "device {; model: net; timeout: 20000; }, 31000",
+    "device {; model: net; heuristics {; mode: sync; }; }, 34000",
+    "device {; model: net; heuristics {; mode: on; sync_timeout: 2000; }; }, 21000"
+  })
+  void theLeaseOutlastsTheWaitForTheDevicesVote(String quorum, long stopGuestsMs) {
+    ProfileChoice choice = withQuorum(quorum, true);
+    assertThat(choice.lease().stopGuestsMs()).isEqualTo(stopGuestsMs);
+    assertThat(choice.promiseMs()).hasValue(stopGuestsMs + 11_900);
+  }
+
   @Test
-  void votesThatAreNotTheNodesAloneGiveNoPromise() {
-    for (String quorum : new String[] {"two_node: 1", "device {\n model: net\n }"}) {
-      RingFacts ring = RingFacts.of("quorum {\n provider: corosync_votequorum\n " + quorum + "\n}");
-      var facts = new ProfileChoice.Facts(Optional.empty(), ring, false, false, true);
-      assertThat(ProfileChoice.of(settings("fast"), facts).profile()).isEqualTo(Profile.COMPATIBLE);
-    }
+  void aDeviceThatIsNotGuardedOrTooSlowGivesNoPromise() {
+    assertThat(withQuorum("device {; model: net; }", false))
+        .returns(Profile.COMPATIBLE, ProfileChoice::profile)
+        .returns(
+            "quorate-clusterfs cannot monitor the connection to the QDevice",
+            ProfileChoice::reason);
+    assertThat(withQuorum("device {; model: net; timeout: 100000; }", true))
+        .returns(Profile.COMPATIBLE, ProfileChoice::profile)
+        .returns("the QDevice's timeout is too long for a shorter lease", ProfileChoice::reason);
   }
 
   @Test
   void theMultiplexerAndNoWatchdogGiveNoPromise() {
-    var behind = new ProfileChoice.Facts(Optional.empty(), THREE_NODES, true, false, true);
+    var behind = new ProfileChoice.Facts(Optional.empty(), THREE_NODES, true, false, true, true);
     assertThat(ProfileChoice.of(settings("fast"), behind).lease())
         .isEqualTo(Lease.behindMultiplexer());
     ProfileChoice without = ProfileChoice.of(settings("fast,watchdog=none"), PURE);
@@ -85,19 +136,21 @@ class ProfileChoiceTest {
   @Test
   void hostsThatKeepProxmoxVeAreFastWhenAllGaveTheirHaAway() {
     Optional<String> files = Optional.of("a node runs pmxcfs");
-    var last = new ProfileChoice.Facts(files, new RingFacts(true, 1_650), true, true, true);
+    var last =
+        new ProfileChoice.Facts(
+            files, new RingFacts(Voting.MAJORITY, 1_650, 0), true, true, true, true);
     ProfileChoice choice = ProfileChoice.of(ProfileSettings.DEFAULTS, last);
     assertThat(choice.profile()).isEqualTo(Profile.FAST);
     assertThat(choice.lease()).isEqualTo(Lease.behindMultiplexer());
     assertThat(choice.promiseMs()).as("their file system acknowledges nothing").isEmpty();
     assertThat(choice.guestsFirst()).isTrue();
-    var slow = new ProfileChoice.Facts(files, THREE_NODES, true, true, true);
+    var slow = new ProfileChoice.Facts(files, THREE_NODES, true, true, true, true);
     assertThat(ProfileChoice.of(ProfileSettings.DEFAULTS, slow).guestsFirst())
         .as("the loss of another node would stop guests")
         .isFalse();
     assertThat(ProfileChoice.of(settings("compatible"), last).profile())
         .isEqualTo(Profile.COMPATIBLE);
-    var both = new ProfileChoice.Facts(files, THREE_NODES, true, false, true);
+    var both = new ProfileChoice.Facts(files, THREE_NODES, true, false, true, true);
     assertThat(ProfileChoice.of(ProfileSettings.DEFAULTS, both).profile())
         .isEqualTo(Profile.COMPATIBLE);
   }
@@ -105,7 +158,8 @@ class ProfileChoiceTest {
   @Test
   void aRingThatReformsTooSlowlyHasTheLocksOnly() {
     var facts =
-        new ProfileChoice.Facts(Optional.empty(), new RingFacts(true, 40_000), false, false, true);
+        new ProfileChoice.Facts(
+            Optional.empty(), new RingFacts(Voting.MAJORITY, 40_000, 0), false, false, true, true);
     ProfileChoice choice = ProfileChoice.of(settings("fast"), facts);
     assertThat(choice.profile()).isEqualTo(Profile.COMPATIBLE);
     assertThat(choice.reason()).contains("token timeout is too long");
@@ -172,8 +226,8 @@ class ProfileChoiceTest {
           provider: corosync_votequorum
         }
         """;
-    assertThat(RingFacts.of(conf)).isEqualTo(new RingFacts(true, 1_200));
-    assertThat(RingFacts.of("")).isEqualTo(new RingFacts(true, 3_000));
+    assertThat(RingFacts.of(conf)).isEqualTo(new RingFacts(Voting.MAJORITY, 1_200, 0));
+    assertThat(RingFacts.of("")).isEqualTo(new RingFacts(Voting.MAJORITY, 3_000, 0));
   }
 
   @Property(tries = 300)

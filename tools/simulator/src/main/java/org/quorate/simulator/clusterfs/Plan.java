@@ -2,6 +2,7 @@ package org.quorate.simulator.clusterfs;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.quorate.simulator.clusterfs.fault.AsymmetricLinkLoss;
@@ -9,6 +10,7 @@ import org.quorate.simulator.clusterfs.fault.CorosyncRestart;
 import org.quorate.simulator.clusterfs.fault.DisturbedRing;
 import org.quorate.simulator.clusterfs.fault.FailingDisk;
 import org.quorate.simulator.clusterfs.fault.Fault;
+import org.quorate.simulator.clusterfs.fault.FrozenHost;
 import org.quorate.simulator.clusterfs.fault.LowerExpectedVotes;
 import org.quorate.simulator.clusterfs.fault.OldDatabase;
 import org.quorate.simulator.clusterfs.fault.Partition;
@@ -97,6 +99,13 @@ public record Plan(
     if (random.nextInt(100) < RESTORED_PERCENT) {
       int host = random.nextInt(1, hosts + 1);
       troubles.add(new Trouble(troubleMs / 4, troubleMs * 3L / 4, new OldDatabase(host)));
+    }
+    if (witness && random.nextBoolean()) {
+      int host = random.nextInt(1, hosts + 1);
+      int at = random.nextInt(troubleMs / 2);
+      int until = at + random.nextInt(50, troubleMs / 2);
+      troubles.add(new Trouble(at, until, new FrozenHost(host)));
+      troubles.add(new Trouble(until - 1, troubleMs, new Partition(Set.of(host))));
     }
     return new Plan(new World.Shape(hosts, witness), troubles, troubleMs, quiet, patient);
   }

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
@@ -31,6 +32,7 @@ import org.quorate.fencing.ledger.LinkReachability;
 import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.LockName;
 import org.quorate.ha.fencing.FencingDuty;
+import org.quorate.ha.fencing.LeaseStart;
 import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.device.DeviceQueue;
 import org.quorate.ha.files.FenceStates;
@@ -167,6 +169,9 @@ public final class Fencer implements AutoCloseable {
   /** The last fencing duty decision; its memory is the input of the next one. */
   private volatile FencingDuty.Decision duty = FencingDuty.Decision.initial();
 
+  /** From when leases count if there is a quorum device; replaced at the start of each round. */
+  private LeaseStart leaseStart = LeaseStart.NONE;
+
   /** Nodes proven off, for other threads. Replaced at the end of a round if the set changed. */
   private volatile Set<NodeName> provenOff = Set.of();
 
@@ -254,12 +259,18 @@ public final class Fencer implements AutoCloseable {
                 reading.leasesCount(),
                 reading.sites()));
     read = reading;
+    OpenEpoch epoch = info.map(ClusterInfo::epoch).orElse(OpenEpoch.NONE);
+    leaseStart = leaseStart.seeing(epoch.number(), epoch.formingMs(), now.monotonicMs());
     info.ifPresent(this::addNodes);
     info.filter(ClusterInfo::quorate).ifPresent(this::closeOldLosses);
     for (NodeName node : List.copyOf(ledgers.keySet())) {
       boolean member = info.flatMap(i -> i.node(node)).map(n -> n.member()).orElse(false);
       boolean known = info.flatMap(i -> i.node(node)).isPresent();
       step(node, devices(node, reading), now);
+      LostNodeFacts told = duty.byLease().contains(node) ? reading.told().get(node) : null;
+      if (epoch.device() && !member) { // first, since the view could let an outdated promise expire
+        step(node, promiseInEpoch(told), now);
+      }
       step(
           node,
           new LedgerInput.View(
@@ -270,8 +281,8 @@ public final class Fencer implements AutoCloseable {
               reading.reach(node),
               reading.states().delayMs(node)),
           now);
-      if (duty.byLease().contains(node)) {
-        promised(node, reading.told().get(node), now);
+      if (!epoch.device()) {
+        promised(node, told, now);
       }
     }
     for (Message message = inbox.poll(); message != null; message = inbox.poll()) {
@@ -314,6 +325,12 @@ public final class Fencer implements AutoCloseable {
         .filter(ledger -> ledger.provenOff().isPresent())
         .map(Ledger::node)
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private LedgerInput promiseInEpoch(@Nullable LostNodeFacts told) {
+    return told == null
+        ? new LedgerInput.Promise(OptionalLong.empty())
+        : leaseStart.promise(told.victimEndMs(), told.readAtMs());
   }
 
   /** Ignores data read before the loss: the node may have published a longer lease since. */

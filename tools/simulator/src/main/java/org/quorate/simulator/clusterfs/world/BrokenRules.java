@@ -1,5 +1,6 @@
 package org.quorate.simulator.clusterfs.world;
 
+import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.RowChange;
@@ -46,6 +47,11 @@ public interface BrokenRules {
   /** Whether the engine stores this change. */
   default boolean stores(int node, RowChange change) {
     return true;
+  }
+
+  /** A host's connection to the witness, as its process reads it. */
+  default DeviceLink link(DeviceLink really) {
+    return really;
   }
 
   /** The reading of a node's monotonic clock. */

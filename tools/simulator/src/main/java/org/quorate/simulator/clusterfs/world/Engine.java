@@ -198,7 +198,8 @@ public final class Engine {
     if (alive && heard.expected() > 0) {
       arrive(
           Source.Local.VOTES,
-          new Input.VotesTold(heard.votes(), votesAsked),
+          new Input.VotesTold(
+              heard.votes(), votesAsked, world.votes.link(host.id, heard.witness())),
           world.between(0, ARRIVAL_MAX_MS));
     }
   }

@@ -44,6 +44,10 @@ public final class Totem {
 
   private final World world;
   private final Set<Way> cut = new HashSet<>();
+
+  /** Hosts whose Corosync is paused; they stay in their ring. */
+  private final Set<Integer> frozen = new HashSet<>();
+
   private int rings;
 
   Totem(World world) {
@@ -105,7 +109,21 @@ public final class Totem {
     reform(world.between(MERGE_MIN_MS, MERGE_MAX_MS));
   }
 
+  /** Pauses the host's Corosync. */
+  public void freeze(int host) {
+    if (world.corosync(host).up && frozen.add(host)) {
+      disturb(host);
+    }
+  }
+
+  public void thaw(int host) {
+    if (frozen.remove(host)) {
+      reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
+    }
+  }
+
   void stopped(Corosync corosync) {
+    frozen.remove(corosync.host);
     lose(corosync.ring);
     reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
   }
@@ -180,7 +198,7 @@ public final class Totem {
   private List<SortedSet<Integer>> cliques() {
     List<SortedSet<Integer>> cliques = new ArrayList<>();
     for (int host : world.shuffledHosts()) {
-      if (!world.corosync(host).up) {
+      if (!world.corosync(host).up || frozen.contains(host)) {
         continue;
       }
       SortedSet<Integer> home = null;

@@ -2,23 +2,31 @@ package org.quorate.simulator.clusterfs.world;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.DeviceLink;
 
 /**
  * Votequorum. Each host has one vote, and a witness (qdevice) votes for at most one ring: the one
  * with the most hosts that reach it, then the one with the lowest host. It has one vote with an
  * even number of hosts (ffsplit), otherwise enough to keep a single host quorate (lms).
+ *
+ * <p>A new ring that needs the witness usually waits for its decision, so the survivors see no loss
+ * of quorum. Before the witness votes for a ring, it refuses every other ring that reaches it.
  */
 public final class Votes {
   /** The witness waits for heartbeats before it gives its vote to others. */
   private static final int WITNESS_MIN_MS = 50;
 
   private static final int WITNESS_MAX_MS = 2500;
+
+  private static final int WAITS_PERCENT = 80;
 
   /**
    * The quorum state reported to a host.
@@ -44,6 +52,13 @@ public final class Votes {
   private final Map<Integer, Integer> expected = new HashMap<>();
   private final Set<Integer> withoutWitness = new HashSet<>();
   private final Set<Integer> quorateOnce = new HashSet<>();
+
+  /** Rings whose hosts have not been told their quorum yet. */
+  private final Set<Ring> waiting = new LinkedHashSet<>();
+
+  /** How often each host has reconnected to the witness. */
+  private final Map<Integer, Integer> connections = new HashMap<>();
+
   private @Nullable Ring owner;
 
   Votes(World world, int hosts, boolean withWitness) {
@@ -60,7 +75,12 @@ public final class Votes {
     if (owner != null && isOver(owner)) {
       owner = null;
     }
-    tell(ring);
+    waiting.removeIf(this::isOver);
+    if (device > 0 && !quorate(ring) && reaching(ring) == present && world.chance(WAITS_PERCENT)) {
+      waiting.add(ring);
+    } else {
+      tell(ring);
+    }
     decide();
   }
 
@@ -85,16 +105,35 @@ public final class Votes {
   /** The host does not reach the witness any more. */
   public void loseWitness(int host) {
     withoutWitness.add(host);
+    Ring ring = world.corosync(host).ring;
+    if (waiting.contains(ring)) {
+      tell(ring);
+    }
     decide();
   }
 
   public void findWitness(int host) {
-    withoutWitness.remove(host);
+    if (withoutWitness.remove(host)) {
+      connections.merge(host, 1, Integer::sum);
+      world.host(host).process().ifPresent(Engine::votesChanged);
+    }
     decide();
   }
 
+  /** The host's connection to the witness, which casts these votes on it. */
+  DeviceLink link(int host, int cast) {
+    if (device == 0) {
+      return new DeviceLink.NoDevice();
+    }
+    return cast == 0 || withoutWitness.contains(host)
+        ? new DeviceLink.Down()
+        : world.brokenRules.link(new DeviceLink.Up("#" + connections.getOrDefault(host, 0)));
+  }
+
+  /** Whether no host is in the ring any more, or only hosts that do not know that it has ended. */
   private boolean isOver(Ring ring) {
-    return world.rings().stream().noneMatch(ring::equals);
+    return world.rings().stream().noneMatch(ring::equals)
+        || ring.hosts.stream().anyMatch(host -> world.corosync(host).ring != ring);
   }
 
   private void decide() {
@@ -108,10 +147,18 @@ public final class Votes {
     long bestHosts = 0;
     for (Ring ring : world.rings()) {
       long hosts = reaching(ring);
+      if (hosts > 0 && isOver(ring)) {
+        return; // the hosts' reports contradict each other until the next ring forms
+      }
       boolean lower = best != null && hosts == bestHosts && ring.hosts.first() < best.hosts.first();
       if (hosts > bestHosts || lower) {
         best = ring;
         bestHosts = hosts;
+      }
+    }
+    for (Ring ring : List.copyOf(waiting)) {
+      if (ring != best) {
+        tell(ring);
       }
     }
     Ring before = owner;
@@ -129,7 +176,9 @@ public final class Votes {
   }
 
   private long reaching(Ring ring) {
-    return ring.hosts.stream().filter(host -> !withoutWitness.contains(host)).count();
+    return ring.hosts.stream()
+        .filter(host -> !withoutWitness.contains(host) && world.corosync(host).ring == ring)
+        .count();
   }
 
   boolean quorate(Ring ring) {
@@ -148,6 +197,7 @@ public final class Votes {
   }
 
   private void tell(Ring ring) {
+    waiting.remove(ring);
     if (ring.hosts.isEmpty()) {
       return;
     }

@@ -137,6 +137,16 @@ public interface BrokenRules {
     return false;
   }
 
+  /** Whether leases are extended for the wait for the witness's vote. */
+  default boolean outlastsTheWitness() {
+    return true;
+  }
+
+  /** How long before a membership was quorate its members were known. */
+  default long formingMs(long reallyMs) {
+    return reallyMs;
+  }
+
   /** Whether nodes may have missed what others did with the witness's votes. */
   default boolean mayHaveMissed(boolean really) {
     return really;

@@ -50,6 +50,9 @@ public final class Cluster {
 
   private long messageNumber;
 
+  /** When power or links last changed. */
+  private long changedMs;
+
   Cluster(World world) {
     this.world = world;
     this.device = new QuorumDevice(world);
@@ -85,6 +88,8 @@ public final class Cluster {
 
   /** Power or links changed: a new membership forms when the token is missed. */
   void changed() {
+    changedMs = world.schedule.nowMs();
+    device.listen();
     world.schedule.after(world.between(LOSS_MIN_MS, LOSS_MAX_MS), this::form);
   }
 
@@ -107,6 +112,11 @@ public final class Cluster {
   }
 
   private void form() {
+    long waitMs = device.waitMs();
+    if (waitMs > 0) {
+      world.schedule.after(waitMs, this::form);
+      return;
+    }
     List<Set<SimNode>> groups = new ArrayList<>();
     for (SimNode node : world.nodes()) {
       if (node.on()) {
@@ -178,7 +188,8 @@ public final class Cluster {
       return;
     }
     group.forEach(node -> flush(node, group));
-    Ring ring = Ring.of(++ringId, names, quorate);
+    long formingMs = Math.max(0, world.schedule.nowMs() - changedMs - LOSS_MAX_MS);
+    Ring ring = Ring.of(++ringId, names, quorate, world.brokenRules.formingMs(formingMs));
     SimNode newest = null;
     for (SimNode node : group) {
       if (newest == null

@@ -26,6 +26,7 @@ import org.quorate.fencing.storage.Reservation;
 import org.quorate.ha.LockName;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.fencing.FencingDuty;
+import org.quorate.ha.fencing.LeaseStart;
 import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.StorageFencing;
 import org.quorate.ha.status.LrmStatus;
@@ -47,6 +48,7 @@ final class FencingLoop {
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
   private FencingDuty.Memory duty = FencingDuty.Memory.initial();
   private Set<NodeName> provenBefore = Set.of();
+  private LeaseStart leaseStart = LeaseStart.NONE;
   private long wakeAtMs = Long.MAX_VALUE;
 
   FencingLoop(HaProcess process) {
@@ -98,6 +100,11 @@ final class FencingLoop {
                 !self.seesForeigners(),
                 world.around.sites()));
     duty = decision.memory();
+    Ring ring = self.ring;
+    leaseStart =
+        ring == null || !ring.quorate()
+            ? LeaseStart.NONE
+            : leaseStart.seeing(ring.id(), ring.formingMs(), self.clock.monotonicMs());
     Set<NodeName> before = provenBefore;
     provenBefore = self.quorate() ? decision.provenBefore() : Set.of();
     if (!before.equals(provenBefore)) {
@@ -109,6 +116,11 @@ final class FencingLoop {
     for (NodeReading node : nodes) {
       if (!node.name().equals(self.name)) {
         step(node.name(), new LedgerInput.Devices(devices(world.node(node.name()))));
+        OptionalLong promise =
+            decision.byLease().contains(node.name()) ? promise(node.name()) : OptionalLong.empty();
+        if (world.around.witness() && !node.member()) {
+          step(node.name(), leaseStart.promise(promise, self.clock.monotonicMs()));
+        }
         step(
             node.name(),
             new LedgerInput.View(
@@ -117,8 +129,8 @@ final class FencingLoop {
                 decision.toSwitchOff().contains(node.name()),
                 decision.needed().contains(node.name()),
                 reach()));
-        if (decision.byLease().contains(node.name())) {
-          promised(node.name());
+        if (!world.around.witness()) {
+          promised(node.name(), promise);
         }
         step(node.name(), new LedgerInput.Tick());
       }
@@ -172,18 +184,18 @@ final class FencingLoop {
     return world.brokenRules.reservation(world.storage.reservation());
   }
 
-  /** The node's published lease time, read after it was lost. */
-  private void promised(NodeName node) {
-    Absence absence = ledgers.getOrDefault(node, Ledger.of(node)).absence();
+  private OptionalLong promise(NodeName node) {
     LrmStatus told = self.tree.lrmStatuses().get(node);
-    if (absence != null && told != null && self.clock.monotonicMs() > absence.sinceMs()) {
-      OptionalLong promise = told.promise();
-      step(
-          node,
-          new LedgerInput.Promise(
-              promise.isPresent()
-                  ? OptionalLong.of(world.brokenRules.promise(promise.getAsLong()))
-                  : promise));
+    return told == null || told.promise().isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(world.brokenRules.promise(told.promise().getAsLong()));
+  }
+
+  /** Passes on a promise that was read after the node was lost. */
+  private void promised(NodeName node, OptionalLong promise) {
+    Absence absence = ledgers.getOrDefault(node, Ledger.of(node)).absence();
+    if (absence != null && self.clock.monotonicMs() > absence.sinceMs()) {
+      step(node, new LedgerInput.Promise(promise));
     }
   }
 

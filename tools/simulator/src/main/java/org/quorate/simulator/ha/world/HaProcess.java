@@ -130,7 +130,12 @@ final class HaProcess {
     if (world.around.proxmoxVe()) {
       return node.seesForeignManagers() ? Terms.BESIDE_OTHERS : Terms.BESIDE;
     }
-    return node.seesForeigners() ? Terms.MIXED : Terms.FAST;
+    if (node.seesForeigners()) {
+      return Terms.MIXED;
+    }
+    return world.around.witness() && world.brokenRules.outlastsTheWitness()
+        ? Terms.WITH_WITNESS
+        : Terms.FAST;
   }
 
   /** Chooses the terms again; they take effect immediately, or once the others can read them. */

@@ -2,7 +2,9 @@ package org.quorate.simulator.ha.world;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.quorate.model.NodeName;
 
@@ -12,7 +14,15 @@ import org.quorate.model.NodeName;
  * between halves; with an odd number (lms) its votes keep a single node quorate.
  */
 final class QuorumDevice {
+  /** It drops a node one and a half heartbeats of 8 s after the node's last heartbeat. */
+  static final int SILENCE_MAX_MS = 12_000;
+
+  private static final int SILENCE_MIN_MS = 4_000;
+
   private final World world;
+
+  /** When it drops the clients that have fallen silent. */
+  private final Map<NodeName, Long> dropAtMs = new TreeMap<>();
 
   /** Nodes that are disconnected from the witness. */
   private final Set<NodeName> unreached = new HashSet<>();
@@ -54,6 +64,27 @@ final class QuorumDevice {
   int votes() {
     int nodes = world.nodes().size();
     return !world.around.witness() ? 0 : nodes % 2 == 0 ? 1 : nodes - 1;
+  }
+
+  /** Notes which clients have fallen silent; call whenever power or links change. */
+  void listen() {
+    for (SimNode node : world.nodes()) {
+      if (!answered.contains(node.name) || (node.on() && !unreached.contains(node.name))) {
+        dropAtMs.remove(node.name);
+      } else if (!dropAtMs.containsKey(node.name)) {
+        dropAtMs.put(
+            node.name, world.schedule.nowMs() + world.between(SILENCE_MIN_MS, SILENCE_MAX_MS));
+      }
+    }
+  }
+
+  /**
+   * The time until it decides again, because it waits for silent clients. A partition that has its
+   * votes keeps them meanwhile.
+   */
+  long waitMs() {
+    long nowMs = world.schedule.nowMs();
+    return dropAtMs.values().stream().mapToLong(atMs -> atMs - nowMs).reduce(0, Math::max);
   }
 
   /**

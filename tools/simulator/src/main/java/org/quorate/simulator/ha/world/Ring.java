@@ -12,14 +12,19 @@ import org.quorate.model.NodeName;
  * at its own pace.
  *
  * @param id higher is later
+ * @param formingMs how long its members waited for the witness
  */
-record Ring(long id, Set<NodeName> members, boolean quorate, List<Message> row) {
+record Ring(long id, Set<NodeName> members, boolean quorate, long formingMs, List<Message> row) {
 
   /** A write in flight. */
   record Message(NodeName sender, Tree.Write write, long number) {}
 
-  static Ring of(long id, Set<NodeName> members, boolean quorate) {
+  static Ring of(long id, Set<NodeName> members, boolean quorate, long formingMs) {
     return new Ring(
-        id, Collections.unmodifiableSet(new TreeSet<>(members)), quorate, new ArrayList<>());
+        id,
+        Collections.unmodifiableSet(new TreeSet<>(members)),
+        quorate,
+        formingMs,
+        new ArrayList<>());
   }
 }

@@ -23,7 +23,10 @@ record Terms(Lease lease, OptionalLong promiseMs, boolean guestsFirst) {
   /** In a cluster with foreign daemons. */
   static final Terms MIXED = new Terms(Lease.compatible(WATCHDOG_MS), OptionalLong.empty(), false);
 
-  static final Terms FAST = fast();
+  static final Terms FAST = fast(0);
+
+  /** With a witness that withdraws its vote before it gives it to another partition. */
+  static final Terms WITH_WITNESS = fast(QuorumDevice.SILENCE_MAX_MS);
 
   /** On a host that runs Proxmox VE, while foreign managers take part. */
   static final Terms BESIDE_OTHERS =
@@ -32,8 +35,8 @@ record Terms(Lease lease, OptionalLong promiseMs, boolean guestsFirst) {
   /** On such a host once all managers are Quorate's. */
   static final Terms BESIDE = new Terms(Lease.behindMultiplexer(), OptionalLong.empty(), true);
 
-  private static Terms fast() {
-    Lease lease = Lease.fast(LEASE_MS, WATCHDOG_MS, TOKEN_MS, true);
+  private static Terms fast(long witnessMs) {
+    Lease lease = Lease.fast(LEASE_MS, WATCHDOG_MS, TOKEN_MS, true).outlasting(witnessMs);
     return new Terms(lease, OptionalLong.of(lease.victimEndMs()), true);
   }
 }

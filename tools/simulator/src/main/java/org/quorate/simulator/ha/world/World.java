@@ -145,11 +145,13 @@ public final class World {
   }
 
   /**
-   * Whether daemons other than Quorate's fast ones take part, or a voter stores no data. A quorum
-   * may then lack what the previous one acknowledged.
+   * Whether daemons other than Quorate's fast ones take part, or the witness uses lms. Leases prove
+   * nothing then.
    */
   boolean mixed() {
-    return around.witness() || around.proxmoxVe() || hasForeignManagers();
+    return (around.witness() && nodes.size() % 2 != 0)
+        || around.proxmoxVe()
+        || hasForeignManagers();
   }
 
   /** Whether HA managers that are not Quorate's take part. */

@@ -1,0 +1,13 @@
+package org.quorate.clusterfs;
+
+/**
+ * What the open epoch proves about the nodes outside it (docs/internals/design/0010-leases.md).
+ *
+ * @param formingMs the time from the last change of the group until the epoch opened, or 0 if this
+ *     node lacked quorum meanwhile. No other node's later request has been acknowledged
+ * @param device a quorum device is configured
+ * @param guarded this node never continues on the device's vote after another partition did
+ */
+public record Continuity(long formingMs, boolean device, boolean guarded) {
+  public static final Continuity NONE = new Continuity(0, false, false);
+}

@@ -1,0 +1,15 @@
+package org.quorate.clusterfs.client;
+
+/**
+ * The epoch in which this node's changes are acknowledged, and what it proves about the nodes
+ * outside it.
+ *
+ * @param number 0 while none is open, and from a daemon that does not report it
+ * @param formingMs how long before it opened its members were known. No other node's later request
+ *     has been acknowledged
+ * @param device a quorum device is configured
+ * @param guarded this node never continues on the device's vote after another partition did
+ */
+public record OpenEpoch(long number, long formingMs, boolean device, boolean guarded) {
+  public static final OpenEpoch NONE = new OpenEpoch(0, 0, false, false);
+}

@@ -1,0 +1,81 @@
+package org.quorate.clusterfs.epoch;
+
+import java.util.Optional;
+import org.quorate.clusterfs.DeviceLink;
+import org.quorate.clusterfs.Outcome;
+
+/**
+ * Decides whether this node would have noticed that the quorum device voted for another partition.
+ *
+ * <p>qnetd withdraws its vote from every connected node first, and that node then loses quorum. A
+ * node that was paused is disconnected instead. It can reconnect and get the vote back before its
+ * Corosync has formed a new ring, and then never sees a loss of quorum. A connection is therefore
+ * trusted only once a request that was made during it has been acknowledged: the cluster had not
+ * continued without this node by then.
+ */
+public final class DeviceGuard {
+  /** The id of the request that confirms a connection; callers' ids are positive. */
+  public static final long REQUEST = -1;
+
+  /** The last report. */
+  private DeviceLink link = new DeviceLink.NoDevice();
+
+  /** The connection during which the unanswered request was made; empty without one. */
+  private Optional<DeviceLink> asked = Optional.empty();
+
+  /** The connection during which the last acknowledged request was made. */
+  private Optional<DeviceLink> confirmed = Optional.empty();
+
+  /** Whether the connection could not be read when the device last voted. */
+  private boolean unreadable;
+
+  /** Handles a report of the connection. */
+  public void reported(DeviceLink now) {
+    link = now;
+    if (!(now instanceof DeviceLink.Down)) {
+      unreadable = now instanceof DeviceLink.Unreadable;
+    }
+  }
+
+  /**
+   * Whether a {@link #REQUEST} is to be made now; it is then expected to be. Ask only while an
+   * epoch is open.
+   */
+  public boolean startRequest() {
+    boolean due = asked.isEmpty() && link instanceof DeviceLink.Up && !isSteady();
+    if (due) {
+      asked = Optional.of(link);
+    }
+    return due;
+  }
+
+  /** Handles the end of the {@link #REQUEST}. */
+  public void answered(Outcome outcome) {
+    if (outcome instanceof Outcome.Done) {
+      confirmed = asked;
+    }
+    asked = Optional.empty();
+  }
+
+  /**
+   * Whether the last reported vote may carry this node's partition. An unreadable connection does
+   * not stop the cluster, but see {@link #isEffective}.
+   */
+  public boolean isSteady() {
+    return switch (link) {
+      case DeviceLink.NoDevice ignored -> true;
+      case DeviceLink.Unreadable ignored -> true;
+      case DeviceLink.Down ignored -> false;
+      case DeviceLink.Up up -> confirmed.equals(Optional.of(up));
+    };
+  }
+
+  public boolean hasDevice() {
+    return !(link instanceof DeviceLink.NoDevice);
+  }
+
+  /** Whether there is a device, and its connection can be checked. */
+  public boolean isEffective() {
+    return hasDevice() && !unreadable;
+  }
+}

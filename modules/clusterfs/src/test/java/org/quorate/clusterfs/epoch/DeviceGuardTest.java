@@ -1,0 +1,58 @@
+package org.quorate.clusterfs.epoch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.quorate.clusterfs.DeviceLink;
+import org.quorate.clusterfs.Errno;
+import org.quorate.clusterfs.Outcome;
+
+class DeviceGuardTest {
+  private static final DeviceLink FIRST = new DeviceLink.Up("10:00:00");
+  private static final DeviceLink SECOND = new DeviceLink.Up("10:00:30");
+  private static final Outcome DONE = new Outcome.Done(0);
+
+  private final DeviceGuard guard = new DeviceGuard();
+
+  @Test
+  void aConnectionIsSteadyOnceARequestDuringItWasAcknowledged() {
+    guard.reported(FIRST);
+    assertThat(guard.isSteady()).isFalse();
+    assertThat(guard.startRequest()).isTrue();
+    assertThat(guard.startRequest()).as("one at a time").isFalse();
+    guard.answered(new Outcome.Failed(Errno.EIO));
+    assertThat(guard.isSteady()).isFalse();
+    assertThat(guard.startRequest()).isTrue();
+    guard.answered(DONE);
+    assertThat(guard.isSteady()).isTrue();
+    assertThat(guard.startRequest()).isFalse();
+
+    guard.reported(new DeviceLink.Down());
+    assertThat(guard.isSteady()).isFalse();
+    guard.reported(FIRST);
+    assertThat(guard.isSteady()).as("the same connection votes again").isTrue();
+  }
+
+  @Test
+  void aRequestFromBeforeAReconnectionDoesNotConfirmIt() {
+    guard.reported(FIRST);
+    assertThat(guard.startRequest()).isTrue();
+    guard.reported(SECOND);
+    guard.answered(DONE);
+    assertThat(guard.isSteady()).isFalse();
+    assertThat(guard.startRequest()).isTrue();
+  }
+
+  @Test
+  void anUnreadableConnectionStopsNothingButIsNoGuard() {
+    assertThat(guard.hasDevice()).isFalse();
+    guard.reported(new DeviceLink.Unreadable());
+    assertThat(guard.isSteady()).isTrue();
+    assertThat(guard.isEffective()).isFalse();
+    guard.reported(new DeviceLink.Down());
+    assertThat(guard.isEffective()).isFalse();
+    guard.reported(FIRST);
+    guard.reported(new DeviceLink.Down());
+    assertThat(guard.isEffective()).as("while qnetd is unreachable").isTrue();
+  }
+}

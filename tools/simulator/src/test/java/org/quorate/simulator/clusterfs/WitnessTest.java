@@ -1,0 +1,62 @@
+package org.quorate.simulator.clusterfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.quorate.clusterfs.DeviceLink;
+import org.quorate.simulator.clusterfs.fault.FrozenHost;
+import org.quorate.simulator.clusterfs.fault.Partition;
+import org.quorate.simulator.clusterfs.invariant.NoLostAcknowledgedWrite;
+import org.quorate.simulator.clusterfs.world.BrokenRules;
+import org.quorate.simulator.clusterfs.world.World;
+
+/** Only one of two hosts ever continues on the witness's vote; the leases of HA rely on that. */
+class WitnessTest {
+  private static final int SEEDS = 20;
+
+  /**
+   * Host 2 continues while host 1 is frozen. Host 1 resumes behind a partition, and the witness
+   * prefers it.
+   */
+  private static final Plan FROZEN =
+      new Plan(
+          new World.Shape(2, true),
+          List.of(
+              new Plan.Trouble(6_000, 16_000, new FrozenHost(1)),
+              new Plan.Trouble(15_000, 30_000, new Partition(Set.of(1)))),
+          30_000,
+          90,
+          true);
+
+  private static Stream<String> violations(BrokenRules rules, boolean all) {
+    return LongStream.rangeClosed(1, SEEDS)
+        .mapToObj(
+            seed -> {
+              Run.Terms terms = Run.Terms.usual().breaking(rules);
+              return Run.of(
+                  seed, FROZEN, all ? terms : terms.checkingOnly(new NoLostAcknowledgedWrite()));
+            })
+        .flatMap(report -> report.violation().stream());
+  }
+
+  @Test
+  void aHostThatWasFrozenDoesNotContinueWithTheWitnessesVote() {
+    assertThat(violations(BrokenRules.NONE, true)).isEmpty();
+  }
+
+  @Test
+  void aHostThatMissesItsReconnectionLosesTheOthersWrites() {
+    BrokenRules blind =
+        new BrokenRules() {
+          @Override
+          public DeviceLink link(DeviceLink really) {
+            return new DeviceLink.Up("always");
+          }
+        };
+    assertThat(violations(blind, false).findFirst()).isPresent();
+  }
+}
