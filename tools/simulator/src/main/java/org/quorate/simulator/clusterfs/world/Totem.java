@@ -149,6 +149,9 @@ public final class Totem {
     if (!sender.up || sender.outbox.isEmpty() || (ring.broken && ring.lastHolder != sender.host)) {
       return;
     }
+    if (world.votes.isWaiting(ring)) {
+      return; // Corosync accepts no message until the witness has decided
+    }
     ring.lastHolder = Ring.NOBODY;
     for (int i = 0; i < ITEMS_PER_VISIT && !sender.outbox.isEmpty(); i++) {
       Item item = sender.outbox.removeFirst();

@@ -191,13 +191,20 @@ public final class Votes {
     return ring.equals(owner) ? device : 0;
   }
 
+  /** Whether the ring waits for the witness's decision. */
+  boolean isWaiting(Ring ring) {
+    return waiting.contains(ring);
+  }
+
   /** Whether a ring had quorum at some time. */
   public boolean wasQuorate(int ring) {
     return quorateOnce.contains(ring);
   }
 
   private void tell(Ring ring) {
-    waiting.remove(ring);
+    if (waiting.remove(ring)) {
+      ring.hosts.forEach(host -> world.totem.wantToken(world.corosync(host)));
+    }
     if (ring.hosts.isEmpty()) {
       return;
     }
