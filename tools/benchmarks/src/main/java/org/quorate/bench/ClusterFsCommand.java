@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.quorate.bench.clusterfs.ClusterFsBench;
 import org.quorate.bench.clusterfs.ClusterFsBench.Part;
+import org.quorate.bench.clusterfs.OtherBuild;
 import org.quorate.bench.clusterfs.Report;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.report.LabFailure;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench clusterfs --quick",
+      "  ./bench clusterfs --only reads --against /usr/lib/quorate",
       "  ./bench clusterfs --only operations,memory --json result.json"
     })
 final class ClusterFsCommand extends BenchCommand {
@@ -46,6 +48,14 @@ final class ClusterFsCommand extends BenchCommand {
       description = "Also write the results to this JSON file.")
   Path json = Path.of("");
 
+  @Option(
+      names = "--against",
+      paramLabel = "BUILD",
+      description =
+          "Compare reads with this build: a git revision, or the directory of an installation"
+              + " (default: the release ${DEFAULT-VALUE}).")
+  String against = "5089ce71";
+
   @Override
   public Integer call() throws Exception {
     Requirements.checkMachine();
@@ -61,7 +71,7 @@ final class ClusterFsCommand extends BenchCommand {
                 quick,
                 only,
                 out)
-            .run();
+            .run(new OtherBuild(LabPaths.fromProperties().home(), against));
     if (wanted) {
       Files.writeString(json, report.json());
     }

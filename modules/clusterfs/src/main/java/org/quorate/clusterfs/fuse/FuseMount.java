@@ -1,74 +1,42 @@
 package org.quorate.clusterfs.fuse;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.quorate.clusterfs.Errno;
-import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.PveTree;
 import org.quorate.clusterfs.View;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A mounted {@link PveTree}. The thread that reads a request from the kernel also answers it. A
- * change blocks while the cluster orders it, so its thread first ensures that another thread is
- * reading: a stalled write never delays a read.
- */
+/** A mounted {@link PveTree}. */
 public final class FuseMount implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FuseMount.class);
 
   /** Shown by mount(8) as the source. */
   private static final String NAME = "quorate";
 
-  /** Two readers: one more than is busy on the machines of the tests. */
-  private static final int READERS = 2;
-
-  /** A thread that has answered a change exits if this many other threads are reading. */
-  private static final int READERS_MAX = 10;
-
-  /** Longer replies (large reads) are rare and get memory of their own. */
-  private static final int REPLY_MAX = 16 << 10;
-
-  private static final int REQUEST_MAX = FuseOperations.MAX_WRITE + (64 << 10);
-
-  /** The maximum number of concurrent changes, each a waiting process; further ones get EBUSY. */
-  private static final int CHANGES_MAX = 512;
-
   /** Dead mounts may be stacked if daemons were killed repeatedly. */
   private static final int DEAD_MOUNTS_MAX = 16;
 
-  private final int fd;
   private final Path target;
   private final FuseOperations operations;
-  private final KernelCache cache;
-  private final Semaphore changes = new Semaphore(CHANGES_MAX);
-
-  /** Threads that are not processing a change. */
-  private final AtomicInteger readers = new AtomicInteger();
-
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Readers readers;
   private volatile boolean closing;
 
   private FuseMount(int fd, Path target, PveTree tree, Supplier<View.Usage> usage, int gid) {
-    this.fd = fd;
     this.target = target;
     Nodes nodes = new Nodes();
-    this.cache = new KernelCache(fd, nodes);
+    KernelCache cache = new KernelCache(fd, nodes);
     this.operations = new FuseOperations(tree, usage, gid, Clock.systemUTC(), nodes, cache);
+    this.readers = new Readers(fd, operations, this::isClosing);
   }
 
   /**
@@ -89,9 +57,7 @@ public final class FuseMount implements AutoCloseable {
       throw failed;
     }
     FuseMount mount = new FuseMount(fd, target, tree, usage, gid);
-    for (int i = 0; i < READERS; i++) {
-      mount.addReader();
-    }
+    mount.readers.start();
     return mount;
   }
 
@@ -126,12 +92,12 @@ public final class FuseMount implements AutoCloseable {
 
   /** As {@link #publish}, for a change of all files' attributes. */
   public void publishAll(Runnable publish) {
-    cache.publishAll(publish);
+    operations.publishAll(publish);
   }
 
   /** Waits until requests have ended, because the mount was closed or externally unmounted. */
   public void awaitEnd() throws InterruptedException {
-    ended.await();
+    readers.ended().await();
   }
 
   /** Whether {@link #close} was called. */
@@ -176,75 +142,6 @@ public final class FuseMount implements AutoCloseable {
         .anyMatch(fields -> fields.length > 4 && fields[4].equals(wanted));
   }
 
-  private void addReader() {
-    readers.incrementAndGet();
-    Thread.ofPlatform().daemon().name("fuse-reader").start(this::serve);
-  }
-
-  private void serve() {
-    boolean needed = true;
-    try (Arena arena = Arena.ofConfined()) {
-      Kernel.Buffers buffers = Kernel.Buffers.allocate(arena, REQUEST_MAX, REPLY_MAX);
-      while (needed) {
-        int n = Kernel.read(fd, buffers);
-        if (n == -Kernel.ENODEV) {
-          return; // unmounted
-        }
-        if (n == -Kernel.EINTR || n == -Kernel.EAGAIN || n == -Kernel.ENOENT) {
-          continue; // ENOENT: the request was withdrawn (fuse(4))
-        }
-        if (n < 0) {
-          if (!closing) {
-            LOG.error("reading from /dev/fuse failed: {}", Kernel.message(-n));
-          }
-          return;
-        }
-        needed = take(buffers.in().asSlice(0, n).toArray(ValueLayout.JAVA_BYTE), buffers);
-      }
-    } finally {
-      if (needed) {
-        ended.countDown();
-      }
-    }
-  }
-
-  /** Answers the request; returns whether this thread should continue reading. */
-  private boolean take(byte[] message, Kernel.Buffers buffers) {
-    Request request;
-    try {
-      request = Request.parse(message);
-    } catch (FsException broken) {
-      LOG.error("ignoring an invalid FUSE request: the kernel sent {}", broken.getMessage());
-      return true;
-    }
-    if (!request.opcode().mayBlock()) {
-      reply(request, buffers);
-      return true;
-    }
-    if (!changes.tryAcquire()) {
-      Kernel.write(fd, Reply.error(request, Errno.EBUSY).finish());
-      return true;
-    }
-    try {
-      if (readers.decrementAndGet() == 0) {
-        addReader();
-      }
-      reply(request, buffers);
-    } finally {
-      changes.release();
-    }
-    return readers.getAndUpdate(now -> now < READERS_MAX ? now + 1 : now) < READERS_MAX;
-  }
-
-  private void reply(Request request, Kernel.Buffers buffers) {
-    try {
-      operations.answer(request).ifPresent(reply -> Kernel.write(fd, reply.finish(), buffers));
-    } catch (RuntimeException bug) {
-      LOG.error("the FUSE request {} on /etc/pve failed unexpectedly", request.opcode(), bug);
-      Kernel.write(fd, Reply.error(request, Errno.EIO).finish(), buffers);
-    }
-  }
-
   /** Unmounts, lazily if files are still open; those fail from now on. */
   @Override
   public void close() {
@@ -261,7 +158,7 @@ public final class FuseMount implements AutoCloseable {
       LOG.warn("cannot unmount {}: {}", target, Kernel.message(-result));
     }
     try {
-      var unused = ended.await(400, TimeUnit.MILLISECONDS);
+      var unused = readers.ended().await(400, TimeUnit.MILLISECONDS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

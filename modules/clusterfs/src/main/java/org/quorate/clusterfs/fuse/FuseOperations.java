@@ -1,7 +1,6 @@
 package org.quorate.clusterfs.fuse;
 
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.PveTree;
 import org.quorate.clusterfs.View;
-import org.quorate.clusterfs.tree.Path;
 import org.quorate.clusterfs.wire.RawText;
 
 /** The FUSE operations: each calls the tree and replies with the outcome. */
@@ -22,30 +20,13 @@ final class FuseOperations {
    */
   static final int MAX_WRITE = 128 << 10;
 
-  private static final int PROTOCOL_MAJOR = 7;
-  private static final int PROTOCOL_MINOR = 31;
-  private static final int INIT_REPLY = 64;
-  private static final int MAX_READAHEAD = 128 << 10;
-  private static final int BIG_WRITES = 1 << 5;
-  private static final int PARALLEL_DIROPS = 1 << 18;
-  private static final int MAX_PAGES = 1 << 22;
-
-  /**
-   * More pages than a WRITE fills; otherwise a write from a buffer that is not page-aligned is
-   * shortened.
-   */
-  private static final int REQUEST_PAGES = 64;
-
-  private static final int MAX_BACKGROUND = 64;
   private static final int ENTRY_REPLY = 128;
   private static final int ATTR_REPLY = 104;
   private static final int OPEN_REPLY = 16;
-  private static final int STATFS_REPLY = 80;
   private static final int FOPEN_DIRECT_IO = 1;
   private static final int O_EXCL = 0x80;
   private static final int O_TRUNC = 0x200;
   private static final int O_APPEND = 0x400;
-  private static final int BLOCK = 4096;
   private static final int SET_MODE = 1;
   private static final int SET_UID = 2;
   private static final int SET_GID = 4;
@@ -63,6 +44,8 @@ final class FuseOperations {
   private final KernelCache cache;
   private final Handles handles = new Handles();
   private final OpenFiles files;
+  private final Listings listings;
+  private final FileNames names;
 
   FuseOperations(
       PveTree tree,
@@ -74,10 +57,36 @@ final class FuseOperations {
     this.nodes = nodes;
     this.cache = cache;
     this.files = new OpenFiles(tree, nodes, handles);
+    this.listings = new Listings(tree, handles);
+    this.names = new FileNames(tree, nodes, cache, System::nanoTime);
     this.tree = tree;
     this.usage = usage;
     this.gid = gid;
     this.clock = clock;
+  }
+
+  /**
+   * Call first for each request.
+   *
+   * @return whether it must go through {@link #answerAfterWaiting}, which may block
+   */
+  boolean receive(Request request) {
+    names.heardFrom(request.requester());
+    return request.opcode().mayBlock()
+        || (request.opcode() == Opcode.GETATTR && names.isBlocked(request.node()));
+  }
+
+  /** As {@link #answer}, on a thread that may block. */
+  Optional<Reply> answerAfterWaiting(Request request) {
+    if (request.opcode() == Opcode.GETATTR) {
+      try {
+        names.awaitUnblocked(request.node());
+      } catch (InterruptedException stop) {
+        Thread.currentThread().interrupt();
+        return Optional.of(Reply.error(request, Errno.EIO));
+      }
+    }
+    return answer(request);
   }
 
   /** The reply; empty for requests that have none. */
@@ -90,7 +99,7 @@ final class FuseOperations {
   private Optional<Reply> answered(Request request) {
     try {
       return switch (request.opcode()) {
-        case INIT -> Optional.of(init(request));
+        case INIT -> Optional.of(Handshake.answer(request, cache));
         case LOOKUP -> Optional.of(lookup(request));
         case GETATTR -> Optional.of(attributes(request));
         case SETATTR -> Optional.of(setAttributes(request));
@@ -104,9 +113,9 @@ final class FuseOperations {
         case READ -> Optional.of(read(request));
         case WRITE -> Optional.of(write(request));
         case OPENDIR -> Optional.of(openDirectory(request));
-        case READDIR -> Optional.of(readDirectory(request));
+        case READDIR -> Optional.of(listings.read(request));
         case RELEASE, RELEASEDIR -> Optional.of(release(request));
-        case STATFS -> Optional.of(statfs(request));
+        case STATFS -> Optional.of(Reply.usage(request, usage.get()));
         case LINK -> Optional.of(Reply.error(request, Errno.EPERM));
         case SYMLINK, MKNOD, OTHER -> Optional.of(Reply.error(request, Errno.ENOSYS));
         case DESTROY -> Optional.of(Reply.done(request));
@@ -127,48 +136,34 @@ final class FuseOperations {
     return errno == Errno.ENOENT && request.opcode().isOfNode() ? Errno.ESTALE : errno;
   }
 
-  private Reply init(Request request) throws FsException {
-    int major = request.u32();
-    int minor = request.u32();
-    int readahead = request.u32();
-    int offered = request.u32();
-    if (major < PROTOCOL_MAJOR || (major == PROTOCOL_MAJOR && minor < PROTOCOL_MINOR)) {
-      throw new FsException(Errno.EINVAL, "a kernel with FUSE protocol " + major + "." + minor);
-    }
-    cache.speaks(minor);
-    return Reply.ok(request, INIT_REPLY)
-        .u32(PROTOCOL_MAJOR)
-        .u32(PROTOCOL_MINOR)
-        .u32(Math.min(readahead, MAX_READAHEAD))
-        .u32(offered & (BIG_WRITES | PARALLEL_DIROPS | MAX_PAGES))
-        .u16(MAX_BACKGROUND)
-        .u16(MAX_BACKGROUND * 3 / 4)
-        .u32(MAX_WRITE)
-        .u32(1_000_000_000)
-        .u16(REQUEST_PAGES)
-        .zeros(INIT_REPLY - 30);
-  }
-
-  private Status status(String path) throws FsException {
-    return Status.of(path, tree.attributes(path), gid);
-  }
-
   private Reply lookup(Request request) throws FsException {
     String path = nodes.child(request.node(), request.name());
-    return entry(Reply.ok(request, ENTRY_REPLY), path);
+    return entry(request, Reply.ok(request, ENTRY_REPLY), path);
   }
 
   /**
    * Replies with an entry. For a newly created inode the kernel would cache attributes that may
    * already be stale, so an unknown name gets no attribute caching and the kernel asks again.
+   * Neither does a leased name: that request tells when the lease has started.
    */
-  private Reply entry(Reply reply, String path) throws FsException {
+  private Reply entry(Request request, Reply reply, String path) throws FsException {
     int moment = cache.moment();
     Attributes now = tree.attributes(path);
     Status status = Status.of(path, now, gid);
-    int attributeSeconds = nodes.known(path) ? cache.attributeSeconds(status, moment) : 0;
-    return reply.entry(
-        nodes.looked(path, now.kind()), status, cache.nameSeconds(now.kind()), attributeSeconds);
+    boolean known = nodes.known(path);
+    long node = nodes.looked(path, now.kind());
+    if (request.opcode() == Opcode.CREATE) {
+      names.created(node);
+    } else if (now.kind() == Attributes.Kind.FILE
+        && names.lease(node, request.requester(), moment)) {
+      return reply.entry(node, status, FileNames.LEASE, 0);
+    }
+    int seconds = known ? attributeSeconds(node, status, moment) : 0;
+    return reply.entry(node, status, cache.nameLifetime(now.kind()), seconds);
+  }
+
+  private int attributeSeconds(long node, Status status, int moment) {
+    return names.isBlocked(node) ? 0 : cache.attributeSeconds(status, moment);
   }
 
   /**
@@ -192,12 +187,18 @@ final class FuseOperations {
       if (nodes.is(request.node(), now.kind())) {
         Status status = Status.of(path, now, gid);
         return Reply.ok(request, ATTR_REPLY)
-            .attributes(status, cache.attributeSeconds(status, moment));
+            .attributes(status, attributeSeconds(request.node(), status, moment));
       }
     } catch (FsException gone) {
       if (gone.errno() != Errno.ENOENT && gone.errno() != Errno.ENOTDIR) {
         throw gone;
       }
+    }
+    if (names.isReachedByName(request.node())) {
+      // A replaced file is never absent, and the kernel repeats a lookup only once.
+      String path = nodes.pathOrReplacement(request.node());
+      Attributes now = tree.attributes(standing(request.node(), path));
+      return Reply.ok(request, ATTR_REPLY).attributes(Status.of(path, now, gid), 0);
     }
     Attributes last =
         files
@@ -250,7 +251,7 @@ final class FuseOperations {
   private Reply mkdir(Request request) throws FsException {
     String path = nodes.child(request.node(), request.skip(8).name());
     tree.mkdir(path);
-    return entry(Reply.ok(request, ENTRY_REPLY), path);
+    return entry(request, Reply.ok(request, ENTRY_REPLY), path);
   }
 
   private Reply create(Request request) throws FsException {
@@ -272,7 +273,7 @@ final class FuseOperations {
     }
     long handle = files.open(path);
     try {
-      return entry(Reply.ok(request, ENTRY_REPLY + OPEN_REPLY), path)
+      return entry(request, Reply.ok(request, ENTRY_REPLY + OPEN_REPLY), path)
           .u64(handle)
           .u32(FOPEN_DIRECT_IO)
           .u32(0);
@@ -306,15 +307,20 @@ final class FuseOperations {
     String from = nodes.child(request.node(), request.name());
     String to = nodes.child(newParent, request.name());
     tree.rename(from, to);
-    nodes.renamed(from, to);
+    names.renamed(from, to);
     return Reply.done(request);
   }
 
   private Reply open(Request request) throws FsException {
-    return Reply.ok(request, OPEN_REPLY)
-        .u64(files.open(standing(request.node(), nodes.pathToOpen(request.node()))))
-        .u32(FOPEN_DIRECT_IO)
-        .u32(0);
+    long node = request.node();
+    names.opening(node);
+    try {
+      long handle = files.open(node);
+      return Reply.ok(request, OPEN_REPLY).u64(handle).u32(FOPEN_DIRECT_IO).u32(0);
+    } catch (FsException gone) {
+      names.closed(node);
+      throw gone;
+    }
   }
 
   private Reply read(Request request) throws FsException {
@@ -343,66 +349,19 @@ final class FuseOperations {
 
   private Reply openDirectory(Request request) throws FsException {
     String path = standing(request.node(), nodes.path(request.node()));
-    List<Handles.Name> names = new ArrayList<>();
-    int directory = Status.type(Attributes.Kind.DIRECTORY);
-    names.add(new Handles.Name(".", status(path).inode(), directory));
-    names.add(new Handles.Name("..", 1, directory));
-    for (String name : tree.list(path)) {
-      String child = path.isEmpty() ? name : path + '/' + name;
-      try {
-        Attributes a = tree.attributes(child);
-        names.add(new Handles.Name(name, Status.inode(child, a), Status.type(a.kind())));
-      } catch (FsException removedMeanwhile) {
-        continue;
-      }
-    }
-    return Reply.ok(request, OPEN_REPLY)
-        .u64(handles.add(new Handles.Open.Directory(List.copyOf(names))))
-        .u32(0)
-        .u32(0);
-  }
-
-  private Reply readDirectory(Request request) throws FsException {
-    long handle = request.u64();
-    long offset = request.u64();
-    int size = request.u32();
-    if (!(handles.get(handle) instanceof Handles.Open.Directory directory)) {
-      throw new FsException(Errno.EINVAL, "directory handle " + handle);
-    }
-    Reply reply = Reply.ok(request, Math.clamp(size, 0, MAX_WRITE));
-    List<Handles.Name> names = directory.names();
-    for (int i = (int) Math.clamp(offset, 0, names.size()); i < names.size(); i++) {
-      Handles.Name name = names.get(i);
-      if (!reply.entry(name.name(), name.inode(), name.type(), i + 1)) {
-        break;
-      }
-    }
-    return reply;
+    return Reply.ok(request, OPEN_REPLY).u64(listings.open(path)).u32(0).u32(0);
   }
 
   private Reply release(Request request) throws FsException {
     handles.remove(request.u64());
+    names.closed(request.node());
     return Reply.done(request);
   }
 
-  private Reply statfs(Request request) {
-    View.Usage used = usage.get();
-    long blocks = View.Usage.BYTES_MAX / BLOCK;
-    long free = Math.max(0, View.Usage.BYTES_MAX - used.bytes()) / BLOCK;
-    return Reply.ok(request, STATFS_REPLY)
-        .u64(blocks)
-        .u64(free)
-        .u64(free)
-        .u64(View.Usage.ENTRIES_MAX)
-        .u64(Math.max(0, View.Usage.ENTRIES_MAX - used.entries()))
-        .u32(BLOCK)
-        .u32(Path.NAME_BYTES_MAX)
-        .u32(BLOCK)
-        .zeros(28);
-  }
-
   private Optional<Reply> forget(long node, long lookups) {
-    nodes.forget(node, lookups);
+    if (nodes.forget(node, lookups)) {
+      names.forgotten(node);
+    }
     return Optional.empty();
   }
 
@@ -410,7 +369,7 @@ final class FuseOperations {
     int count = request.u32();
     request.skip(4);
     for (int i = 0; i < count; i++) {
-      nodes.forget(request.u64(), request.u64());
+      var unused = forget(request.u64(), request.u64());
     }
     return Optional.empty();
   }
@@ -418,7 +377,15 @@ final class FuseOperations {
   /** As {@link FuseMount#publish}. */
   void publish(Collection<String> paths, Runnable publish) {
     files.remember(paths);
-    cache.publish(paths, publish);
+    names.publish(paths, () -> cache.publish(paths, publish));
+    files.settle(paths);
+  }
+
+  /** As {@link FuseMount#publishAll}. */
+  void publishAll(Runnable publish) {
+    List<String> paths = nodes.paths();
+    files.remember(paths);
+    names.publishAll(() -> cache.publishAll(publish));
     files.settle(paths);
   }
 

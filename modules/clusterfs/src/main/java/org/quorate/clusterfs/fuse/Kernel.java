@@ -3,6 +3,7 @@ package org.quorate.clusterfs.fuse;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -28,6 +29,7 @@ final class Kernel {
   private static final int O_RDWR = 2;
   private static final int O_DIRECTORY = 0x10000;
   private static final int O_CLOEXEC = 0x80000;
+  private static final short POLLIN = 1;
   private static final long MS_NOSUID = 2;
   private static final long MS_NODEV = 4;
 
@@ -43,6 +45,8 @@ final class Kernel {
       call("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
   private static final MethodHandle WRITE =
       call("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
+  private static final MethodHandle POLL =
+      call("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
   private static final MethodHandle MOUNT =
       call("mount", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS));
   private static final MethodHandle UMOUNT =
@@ -153,6 +157,18 @@ final class Kernel {
     try {
       long n = (long) READ.invokeExact(buffers.state(), fd, in, in.byteSize());
       return n < 0 ? -errno(buffers.state()) : (int) n;
+    } catch (Throwable t) {
+      throw impossible(t);
+    }
+  }
+
+  /** Whether {@link #read} would return at once. It overwrites {@code buffers.out}. */
+  static boolean isReadable(int fd, Buffers buffers) {
+    MemorySegment pollfd = buffers.out();
+    pollfd.set(JAVA_INT, 0, fd);
+    pollfd.set(JAVA_SHORT, 4, POLLIN);
+    try {
+      return (int) POLL.invokeExact(buffers.state(), pollfd, 1L, 0) != 0;
     } catch (Throwable t) {
       throw impossible(t);
     }

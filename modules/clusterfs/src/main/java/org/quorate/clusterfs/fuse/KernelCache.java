@@ -2,6 +2,7 @@ package org.quorate.clusterfs.fuse;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.quorate.clusterfs.Attributes;
@@ -16,11 +17,11 @@ import org.quorate.clusterfs.Attributes;
  * the notification and the publication no reply is cacheable.
  *
  * <p>Directory names are cached without invalidation: the kernel requests the attributes or
- * contents of a cached directory, and then learns that it is gone. Files are looked up every time,
- * because they are created and removed constantly and an open file has attributes without a name.
- * Invalidating all names at once (FUSE_NOTIFY_INC_EPOCH) would detach everything mounted below
- * them, in every mount namespace. Invalidating a single name waits for its directory's lock, which
- * a writer holds while it waits for the publication.
+ * contents of a cached directory, and then learns that it is gone. An open file has attributes
+ * without a name, so the names of files need more: see {@link FileNames}. Invalidating all names at
+ * once (FUSE_NOTIFY_INC_EPOCH) would detach everything mounted below them, in every mount
+ * namespace. Invalidating a single name waits for its directory's lock, which a writer holds while
+ * it waits for the publication.
  */
 final class KernelCache {
   /** Bounds the staleness if a notification is ever lost. */
@@ -44,7 +45,7 @@ final class KernelCache {
 
   private volatile boolean names;
 
-  /** For a mounted descriptor; a negative one disables caching. */
+  /** For a mounted descriptor; a negative one disables the caching of attributes. */
   KernelCache(int fd, Nodes nodes) {
     this.fd = fd;
     this.nodes = nodes;
@@ -52,7 +53,7 @@ final class KernelCache {
 
   /** Records the kernel's protocol version (7.x). */
   void speaks(int minor) {
-    names = fd >= 0 && minor >= MINOR_FOR_NAMES;
+    names = minor >= MINOR_FOR_NAMES;
   }
 
   /** The current publication count; call before reading the tree for a reply. */
@@ -61,13 +62,18 @@ final class KernelCache {
   }
 
   /** Whether data read from the tree since that publication count is still current. */
-  private boolean isOfNow(int moment) {
+  boolean isOfNow(int moment) {
     return moment % 2 == 0 && moment == publications.get();
   }
 
-  /** How long a name may be cached. */
-  int nameSeconds(Attributes.Kind kind) {
-    return names && kind != Attributes.Kind.FILE ? KEEP_SECONDS : 0;
+  /** Whether this kernel may cache names at all. */
+  boolean keepsNames() {
+    return names;
+  }
+
+  /** How long a name may be cached without a lease. */
+  Duration nameLifetime(Attributes.Kind kind) {
+    return Duration.ofSeconds(names && kind != Attributes.Kind.FILE ? KEEP_SECONDS : 0);
   }
 
   /**
@@ -108,7 +114,7 @@ final class KernelCache {
    * Invalidates a node. This fails if the kernel does not know the node, in which case nothing is
    * cached.
    */
-  private void forget(long node) {
+  void forget(long node) {
     if (fd >= 0 && node != 0) {
       Kernel.write(fd, inodeNotice(node));
     }

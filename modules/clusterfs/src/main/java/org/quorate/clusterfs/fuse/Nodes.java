@@ -75,6 +75,12 @@ final class Nodes {
     return path(id);
   }
 
+  /** As {@link #path}, or where this node replaced it. */
+  synchronized String pathOrReplacement(long id) throws FsException {
+    Node node = byId.get(id);
+    return node != null && node.replacedAt != null ? node.replacedAt : path(id);
+  }
+
   String child(long parent, String name) throws FsException {
     String path = path(parent);
     return path.isEmpty() ? name : path + '/' + name;
@@ -89,6 +95,11 @@ final class Nodes {
   /** All ids that the kernel knows. */
   synchronized List<Long> ids() {
     return List.copyOf(byId.keySet());
+  }
+
+  /** All paths that the kernel knows. */
+  synchronized List<String> paths() {
+    return List.copyOf(byPath.keySet());
   }
 
   /** Whether the kernel has this path's attributes from an earlier lookup. */
@@ -124,10 +135,11 @@ final class Nodes {
     return node.id;
   }
 
-  synchronized void forget(long id, long lookups) {
+  /** Returns whether the id has ended. */
+  synchronized boolean forget(long id, long lookups) {
     Node node = byId.get(id);
     if (node == null || id == ROOT) {
-      return;
+      return false;
     }
     node.lookups -= lookups;
     if (node.lookups <= 0) {
@@ -136,6 +148,7 @@ final class Nodes {
         byPath.remove(node.path, node);
       }
     }
+    return node.lookups <= 0;
   }
 
   synchronized void removed(String path) {

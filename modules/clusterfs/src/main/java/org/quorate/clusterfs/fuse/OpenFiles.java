@@ -3,6 +3,7 @@ package org.quorate.clusterfs.fuse;
 import java.util.Collection;
 import java.util.Optional;
 import org.quorate.clusterfs.Attributes;
+import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.PveTree;
 
@@ -23,12 +24,32 @@ final class OpenFiles {
 
   /** Opens the file currently at a path, and returns the handle. */
   long open(String path) throws FsException {
+    return open(path, tree.attributes(path).inode());
+  }
+
+  /**
+   * Opens the file of a node, or its replacement, and returns the handle.
+   *
+   * @throws FsException ENOENT if it is gone or has another type
+   */
+  long open(long node) throws FsException {
+    String path = nodes.pathToOpen(node);
+    Attributes now = tree.attributes(path);
+    if (!nodes.is(node, now.kind())) {
+      throw new FsException(Errno.ENOENT, path);
+    }
+    return open(path, now.inode());
+  }
+
+  private long open(String path, long inodeBefore) throws FsException {
+    long inode = inodeBefore;
     while (true) {
-      long inode = tree.attributes(path).inode();
       byte[] content = tree.read(path);
-      if (tree.attributes(path).inode() == inode) {
+      long inodeAfter = tree.attributes(path).inode();
+      if (inodeAfter == inode) {
         return handles.add(new Handles.Open.File(inode, content));
       }
+      inode = inodeAfter;
     }
   }
 

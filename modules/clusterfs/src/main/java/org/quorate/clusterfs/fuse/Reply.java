@@ -2,13 +2,18 @@ package org.quorate.clusterfs.fuse;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import org.quorate.clusterfs.Errno;
+import org.quorate.clusterfs.View;
+import org.quorate.clusterfs.tree.Path;
 import org.quorate.clusterfs.wire.RawText;
 
 /** One reply: fuse_out_header (16 bytes: len u32, error i32, unique u64), then fields in order. */
 final class Reply {
   private static final int HEADER = 16;
   private static final int DIRENT = 24;
+  private static final int STATFS_REPLY = 80;
+  private static final int BLOCK = 4096;
 
   private final ByteBuffer out;
 
@@ -28,6 +33,22 @@ final class Reply {
 
   static Reply error(Request request, Errno errno) {
     return new Reply(request.unique(), errno.number(), 0);
+  }
+
+  /** fuse_statfs_out. */
+  static Reply usage(Request request, View.Usage used) {
+    long blocks = View.Usage.BYTES_MAX / BLOCK;
+    long free = Math.max(0, View.Usage.BYTES_MAX - used.bytes()) / BLOCK;
+    return ok(request, STATFS_REPLY)
+        .u64(blocks)
+        .u64(free)
+        .u64(free)
+        .u64(View.Usage.ENTRIES_MAX)
+        .u64(Math.max(0, View.Usage.ENTRIES_MAX - used.entries()))
+        .u32(BLOCK)
+        .u32(Path.NAME_BYTES_MAX)
+        .u32(BLOCK)
+        .zeros(28);
   }
 
   Reply u16(int value) {
@@ -56,8 +77,14 @@ final class Reply {
   }
 
   /** fuse_entry_out, with the cache timeouts of the name and the attributes. */
-  Reply entry(long node, Status status, int nameSeconds, int attributeSeconds) {
-    return u64(node).u64(0).u64(nameSeconds).u64(attributeSeconds).u32(0).u32(0).status(status);
+  Reply entry(long node, Status status, Duration name, int attributeSeconds) {
+    return u64(node)
+        .u64(0)
+        .u64(name.getSeconds())
+        .u64(attributeSeconds)
+        .u32(name.getNano())
+        .u32(0)
+        .status(status);
   }
 
   /** fuse_attr_out, with its cache timeout. */

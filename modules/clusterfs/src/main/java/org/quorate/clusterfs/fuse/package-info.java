@@ -8,7 +8,7 @@
  * configuration file, and two more messages for every node. The protocol also lets every read
  * bypass the page cache, so that a change made on another node is seen immediately. The kernel may
  * cache names and attributes, since they are invalidated before a change is published: see {@code
- * KernelCache}.
+ * KernelCache} and {@code FileNames}.
  *
  * <p>The entry point is {@link org.quorate.clusterfs.fuse.FuseMount}.
  */

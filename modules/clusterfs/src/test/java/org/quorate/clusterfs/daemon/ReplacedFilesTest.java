@@ -89,6 +89,30 @@ class ReplacedFilesTest {
     }
   }
 
+  /** The kernel caches the name of a file that is read again and again. */
+  @Test
+  void aFileThatIsReadOftenIsReplacedOrRemovedWhileItIsOpen() throws Exception {
+    for (int round = 0; round < 6; round++) {
+      Path file = Files.writeString(pve.resolve("a"), "old");
+      Path next = Files.writeString(pve.resolve("new"), "the new one");
+      for (int i = 0; i < 5; i++) {
+        assertThat(file).hasContent("old");
+      }
+      try (FileChannel open = FileChannel.open(file)) {
+        if (round % 2 == 0) {
+          Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+          assertThat(open.size()).isEqualTo(3);
+          assertThat(file).hasSize(11).hasContent("the new one");
+        } else {
+          Files.delete(file);
+          assertThat(open.size()).isEqualTo(3);
+          assertThat(file).doesNotExist();
+        }
+        assertThat(open.size()).isEqualTo(3);
+      }
+    }
+  }
+
   @Test
   void aShellReadsWhatItOpenedBeforeItWasRemoved() throws Exception {
     Path file = Files.writeString(pve.resolve("b"), "kept");

@@ -55,22 +55,9 @@ class FuseMountTest {
     return (process.waitFor() + " " + out).strip();
   }
 
-  /** A change of the tree. */
-  private interface Change {
-    void make() throws FsException;
-  }
-
   /** Another node's change arrives. */
-  private void elsewhere(Change change, String... paths) {
-    mount.publish(
-        List.of(paths),
-        () -> {
-          try {
-            change.make();
-          } catch (FsException refused) {
-            throw new AssertionError(refused);
-          }
-        });
+  private void elsewhere(MemoryTree.Change change, String... paths) {
+    mount.publish(List.of(paths), change::made);
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.quorate.clusterfs.fuse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.quorate.clusterfs.Attributes;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
@@ -11,6 +12,22 @@ import org.quorate.clusterfs.PveTree;
 /** A tree in memory with the rules the mount's tests need; not a replica of anything. */
 final class MemoryTree implements PveTree {
   private record Entry(long inode, byte[] data, boolean directory, long mtime) {}
+
+  /** A change that the tree accepts. */
+  interface Change {
+    void make() throws FsException;
+
+    default void made() {
+      try {
+        make();
+      } catch (FsException refused) {
+        throw new AssertionError(refused);
+      }
+    }
+  }
+
+  /** Counts the calls of {@link #attributes}. */
+  final AtomicInteger attributeReads = new AtomicInteger();
 
   private final TreeMap<String, Entry> entries = new TreeMap<>();
   private long last = 1;
@@ -36,6 +53,7 @@ final class MemoryTree implements PveTree {
 
   @Override
   public synchronized Attributes attributes(String path) throws FsException {
+    attributeReads.incrementAndGet();
     if (path.equals("local")) {
       return new Attributes(Attributes.Kind.LINK, 0, 0755, 11, 0);
     }

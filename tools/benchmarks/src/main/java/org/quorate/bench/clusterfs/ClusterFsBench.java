@@ -25,6 +25,7 @@ public final class ClusterFsBench {
   /** The parts that can be measured separately. */
   public enum Part {
     operations,
+    reads,
     joining,
     waiting,
     memory
@@ -44,11 +45,21 @@ public final class ClusterFsBench {
     this.report = new Report(out, Machine.here());
   }
 
-  /** Measures and prints. */
-  public Report run() throws IOException {
+  /**
+   * Measures and prints.
+   *
+   * @param other the build that reads are compared with
+   */
+  public Report run(OtherBuild other) throws IOException {
+    if (parts.contains(Part.reads)) {
+      other.check();
+    }
     report.begin(Machine.load());
     if (parts.contains(Part.operations) || parts.contains(Part.waiting)) {
       onEmptyNodes();
+    }
+    if (parts.contains(Part.reads)) {
+      new Reads(report, seconds).measure(product, other);
     }
     Joining joining = new Joining(report, this::nodes);
     if (parts.contains(Part.joining)) {

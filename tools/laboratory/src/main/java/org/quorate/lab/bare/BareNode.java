@@ -98,7 +98,12 @@ public final class BareNode {
 
   /** Starts the installed daemon; it does not wait. */
   public void startDaemon() {
-    String program = plan.product().resolve("bin/quorate-clusterfs").toString();
+    startDaemon(plan.product());
+  }
+
+  /** The same for the daemon of another installation. */
+  public void startDaemon(Path product) {
+    String program = product.resolve("bin/quorate-clusterfs").toString();
     String options = System.getenv().getOrDefault(JVM_OPTIONS, "");
     if (plan.disk() == BarePlan.Disk.SMALL && number % 2 == 1) {
       // A full disk makes these nodes read-only; the others use their reserve.
