@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -175,6 +176,13 @@ class CephOnThreeNodesTest {
     awaitHealthyCeph();
   }
 
+  private static long electionsCalled() {
+    return Stream.of(NODE1, NODE3)
+        .flatMap(node -> LAB.run(node, "cat", "/var/log/quorate/quorate-ha.log").lines())
+        .filter(line -> line.endsWith("called an election"))
+        .count();
+  }
+
   /** Whether Ceph was told that the node's OSD is dead, since that OSD last started. */
   private static boolean isDeclaredDead(LabNode node) {
     JsonNode map = CEPH.ask(NODE1, "osd", "dump");
@@ -212,6 +220,7 @@ class CephOnThreeNodesTest {
     placeGuestOn(NODE2);
     addToHa(NODE2);
     String boot = record().boot();
+    long elections = electionsCalled();
     FAULTS.cutPower(NODE2);
     LAB.waitFor(
         "the guest elsewhere",
@@ -221,7 +230,7 @@ class CephOnThreeNodesTest {
     assertThat(record().violations()).isZero();
     awaitDatagramsOf(record().boot());
     assertThat(isDeclaredDead(NODE2)).isTrue();
-    assertThat(ceph(NODE1, "log", "last", "1000", "debug", "audit")).contains("quorum enter");
+    assertThat(electionsCalled()).isGreaterThan(elections);
     LabNode host = GUEST.host().orElseThrow();
     assertThat(LAB.run(host, "grep", "-r", "former instance", "/var/log/pve/tasks"))
         .contains("removing the lock");

@@ -21,7 +21,9 @@ public final class CephRecovery {
   /** Ceph's own detection and election take 18 s at most; after that, a majority is missing. */
   static final Duration ELECTION = Duration.ofSeconds(20);
 
-  static final Duration ELECTING = Duration.ofMillis(100);
+  /** Each look at an election leaves two lines in Ceph's audit log. */
+  static final Duration ELECTING = Duration.ofMillis(200);
+
   static final Duration WATCHING = Duration.ofSeconds(1);
   static final Duration IDLE = Duration.ofSeconds(10);
 

@@ -6,11 +6,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.quorate.fencing.storage.CephCommands;
 import org.quorate.model.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tells Ceph that a host has lost its power. Ceph then stops waiting for the read leases of the
@@ -46,12 +50,11 @@ final class DeadHosts {
   HostDaemons lookUp(NodeName node) throws IOException {
     HostDaemons daemons = known.get(node);
     if (daemons == null) {
-      daemons =
-          HostDaemons.of(
-              node,
-              ceph.json("ceph", "node", "ls"),
-              ceph.json("ceph", "osd", "dump"),
-              monitors.quorum());
+      List<JsonNode> answers =
+          together(
+              List.of(List.of("node", "ls"), List.of("osd", "dump")),
+              words -> ceph.json("ceph", words));
+      daemons = HostDaemons.of(node, answers.getFirst(), answers.getLast(), monitors.quorum());
       known.put(node, daemons);
     }
     return daemons;
@@ -60,7 +63,7 @@ final class DeadHosts {
   /**
    * Declares the node's daemons dead and drops its clients. It may be repeated.
    *
-   * @param off whether the proof of the power-off still holds; asked before each command
+   * @param off whether the proof of the power-off still holds; asked before each step
    */
   void declare(NodeName node, BooleanSupplier off) throws IOException {
     HostDaemons daemons = lookUp(node);
@@ -72,27 +75,30 @@ final class DeadHosts {
       LOG.warn("{} was powered off, but {} answers: Ceph's own timeouts apply", node, alive);
       return;
     }
-    for (List<String> command : commands(daemons)) {
-      if (!off.getAsBoolean()) {
-        return;
+    // Monitors commit one OSD map a second. The OSDs come first, so that all else shares the
+    // second map, which peering needs anyway.
+    for (List<List<String>> step : List.of(osdCommands(daemons), otherCommands(daemons))) {
+      if (off.getAsBoolean()) {
+        var unused = together(step, words -> tell(node, words));
       }
-      var unused = ceph.run("ceph", command.toArray(String[]::new));
-      LOG.info("{} is powered off: ceph {}", node, String.join(" ", command));
     }
   }
 
-  /**
-   * Monitors commit one OSD map a second. The OSDs come first, so that the blocklist shares the
-   * second map, which peering needs anyway.
-   */
-  private static List<List<String>> commands(HostDaemons daemons) {
+  private String tell(NodeName node, String[] words) throws IOException {
+    String answer = ceph.run("ceph", words);
+    LOG.info("{} is powered off: ceph {}", node, String.join(" ", words));
+    return answer;
+  }
+
+  private static List<List<String>> osdCommands(HostDaemons daemons) {
+    List<String> down = new ArrayList<>(List.of("osd", "down"));
+    down.addAll(daemons.osds());
+    down.add("--definitely-dead");
+    return daemons.osds().isEmpty() ? List.of() : List.of(down);
+  }
+
+  private static List<List<String>> otherCommands(HostDaemons daemons) {
     List<List<String>> commands = new ArrayList<>();
-    if (!daemons.osds().isEmpty()) {
-      List<String> down = new ArrayList<>(List.of("osd", "down"));
-      down.addAll(daemons.osds());
-      down.add("--definitely-dead");
-      commands.add(down);
-    }
     String seconds = daemons.fileSystems() ? BLOCKLIST_WITH_CEPHFS_S : BLOCKLIST_S;
     for (Endpoint endpoint : daemons.endpoints()) {
       commands.add(List.of("osd", "blocklist", "add", endpoint.host() + ":0/0", seconds));
@@ -100,5 +106,28 @@ final class DeadHosts {
     daemons.metadataServers().forEach(id -> commands.add(List.of("mds", "fail", id)));
     daemons.managers().forEach(id -> commands.add(List.of("mgr", "fail", id)));
     return commands;
+  }
+
+  private interface Call<T> {
+    T run(String[] words) throws IOException;
+  }
+
+  /** Runs the commands in parallel; a failure is thrown when all have ended. */
+  private static <T> List<T> together(List<List<String>> commands, Call<T> call)
+      throws IOException {
+    List<Future<T>> calls = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (List<String> words : commands) {
+        calls.add(threads.submit(() -> call.run(words.toArray(String[]::new))));
+      }
+    }
+    List<T> answers = new ArrayList<>();
+    for (Future<T> one : calls) {
+      if (one.state() != Future.State.SUCCESS) {
+        throw new IOException(one.exceptionNow().getMessage(), one.exceptionNow());
+      }
+      answers.add(one.resultNow());
+    }
+    return answers;
   }
 }

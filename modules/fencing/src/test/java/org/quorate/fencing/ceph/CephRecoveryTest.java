@@ -63,6 +63,12 @@ class CephRecoveryTest implements CephRecovery.Losses {
     return pause;
   }
 
+  private static void assertDeclared(List<String> commands) {
+    assertThat(commands)
+        .startsWith(DECLARATION.getFirst())
+        .containsExactlyInAnyOrderElementsOf(DECLARATION);
+  }
+
   private void node2FallsSilent() {
     lost.add(NODE2);
     ceph.silentHosts.add("10.0.0.2");
@@ -140,7 +146,7 @@ class CephRecoveryTest implements CephRecovery.Losses {
     off.add(NODE2);
     rounds();
     assertThat(ceph.asked).isEmpty();
-    assertThat(ceph.done).isEqualTo(DECLARATION);
+    assertDeclared(ceph.done);
   }
 
   @Test
@@ -151,7 +157,8 @@ class CephRecoveryTest implements CephRecovery.Losses {
     assertThat(ceph.done).containsExactly("election");
     ceph.ranks = "0,2";
     rounds();
-    assertThat(ceph.done).containsSequence(DECLARATION).hasSize(2 + DECLARATION.size());
+    assertThat(ceph.done).startsWith("election", DISCONNECT);
+    assertDeclared(ceph.done.subList(2, ceph.done.size()));
   }
 
   @Test
@@ -160,7 +167,7 @@ class CephRecoveryTest implements CephRecovery.Losses {
     nowMs += Duration.ofHours(1).toMillis();
     off.add(NODE2);
     rounds();
-    assertThat(ceph.done).isEqualTo(DECLARATION);
+    assertDeclared(ceph.done);
   }
 
   @Test
@@ -188,14 +195,14 @@ class CephRecoveryTest implements CephRecovery.Losses {
     assertThatThrownBy(this::rounds).hasMessageContaining("timed out");
     ceph.responds = true;
     rounds();
-    assertThat(ceph.done).isEqualTo(DECLARATION);
+    assertDeclared(ceph.done);
     lost.clear();
     off.clear();
     rounds();
     theMonitorsHaveExcludedNode2();
     off.add(NODE2);
     rounds();
-    assertThat(ceph.done).isEqualTo(DECLARATION);
+    assertDeclared(ceph.done);
   }
 
   @Test
@@ -205,7 +212,7 @@ class CephRecoveryTest implements CephRecovery.Losses {
     off.add(NODE2);
     rounds();
     assertThat(ceph.done)
-        .containsSequence("osd blocklist add 10.0.0.2:0/0 30", "mds fail b")
+        .contains("osd blocklist add 10.0.0.2:0/0 30", "mds fail b")
         .doesNotContain("mds fail a");
   }
 

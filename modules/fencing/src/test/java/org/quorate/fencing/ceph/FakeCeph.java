@@ -78,7 +78,7 @@ final class FakeCeph implements Monitors, HostProbe {
         .collect(Collectors.toSet());
   }
 
-  private String run(List<String> argv) throws IOException {
+  private synchronized String run(List<String> argv) throws IOException {
     if (argv.getFirst().equals("ss")) {
       done.add(String.join(" ", argv));
       return "";
