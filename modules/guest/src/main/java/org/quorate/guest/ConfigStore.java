@@ -25,6 +25,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.io.TooLargeException;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Mount;
@@ -39,7 +40,7 @@ import org.quorate.model.tree.ReplicatedFiles;
  */
 public class ConfigStore<C extends GuestConfig> {
   /** Larger files are refused: /etc/pve holds none above 1 MiB. */
-  private static final long MAX_BYTES = 1 << 20;
+  private static final ReadLimit LIMIT = ReadLimit.mebibytes(1);
 
   /** Corosync needs a few seconds to form a new membership. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -105,11 +106,13 @@ public class ConfigStore<C extends GuestConfig> {
     return Mount.read(
         file(owner, vmid),
         file -> {
-          if (Files.size(file) > MAX_BYTES) {
+          try {
+            return parser.apply(LIMIT.readBytes(file));
+          } catch (TooLargeException large) {
             throw new IOException(
-                "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB");
+                "configuration of " + type.label(vmid) + " is larger than the limit of 1 MiB",
+                large);
           }
-          return parser.apply(ReadLimit.DEFAULT.readBytes(file));
         });
   }
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import org.quorate.api.daemon.ApiDaemon;
@@ -49,7 +50,7 @@ public final class AotTraining {
       write(directory.resolve(program + ".1"), program, daemon);
     }
     if (Boolean.getBoolean(TRAINING_RUNS)) {
-      train(directory);
+      train(directory, settings(directory, etcPve));
     }
     ClassPreloader.load(ClassPreloader.OURS);
     Thread.sleep(SETTLING);
@@ -57,13 +58,15 @@ public final class AotTraining {
   }
 
   /** A cache without one of these runs is slower in a failover, but still worth having. */
-  private static void train(Path directory) throws InterruptedException {
-    for (TrainingRun training : ServiceLoader.load(TrainingRun.class)) {
-      String name = training.getClass().getSimpleName();
+  private static void train(Path directory, ApiSettings api) throws InterruptedException {
+    List<TrainingRun> runs = new ArrayList<>();
+    ServiceLoader.load(TrainingRun.class).forEach(runs::add);
+    runs.add(_ -> StartRequests.send(api));
+    for (int index = 0; index < runs.size(); index++) {
       try {
-        training.run(Files.createDirectories(directory.resolve(name)));
+        runs.get(index).run(Files.createDirectories(directory.resolve("training" + index)));
       } catch (IOException | InvalidInput | Refused failed) {
-        System.err.println(name + ": " + failed.getMessage());
+        System.err.println("a training run failed: " + failed.getMessage());
       }
     }
   }

@@ -39,7 +39,7 @@ public final class StatusPublisher {
    */
   private static final int REST_FACTOR = 20;
 
-  private static final Duration REST_MAX = Duration.ofSeconds(1);
+  private static final Duration REST_MAX = Duration.ofSeconds(2);
 
   /** The cluster status store's limit. */
   private static final int VALUE_BYTES_MAX = 32 << 10;

@@ -9,9 +9,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
@@ -34,15 +34,18 @@ public final class ClusterFsClient implements ClusterDaemon {
    */
   public static final Duration LIMIT = Duration.ofSeconds(10);
 
+  /** As many as the guests that a small host starts at once, and a background job or two. */
+  private static final int IDLE_MAX = 6;
+
   private final Path socket;
   private final Duration limit;
 
   /**
-   * The last request's connection, kept for reuse because connecting costs more than most requests.
-   * The daemon closes an idle connection only when it exits, so a reused connection fails no more
-   * often than a new one, and no request is sent twice.
+   * The last requests' connections, kept for reuse because connecting costs more than most
+   * requests. The daemon closes an idle connection only when it exits, so a reused connection fails
+   * no more often than a new one, and no request is sent twice.
    */
-  private final AtomicReference<@Nullable Connection> idle = new AtomicReference<>();
+  private final BlockingDeque<Connection> idle = new LinkedBlockingDeque<>(IDLE_MAX);
 
   public ClusterFsClient() {
     this(SOCKET, LIMIT);
@@ -223,7 +226,7 @@ public final class ClusterFsClient implements ClusterDaemon {
     try {
       connection.send(request, limit);
       ObjectNode answer = Lines.accepted(connection.receive(limit));
-      kept = idle.compareAndSet(null, connection);
+      kept = idle.offerFirst(connection);
       return answer;
     } finally {
       if (!kept) { // also keeps a late response from reaching another request
@@ -233,8 +236,7 @@ public final class ClusterFsClient implements ClusterDaemon {
   }
 
   private Connection connection() throws IOException {
-    Connection kept = idle.getAndSet(null);
-    if (kept != null) {
+    for (Connection kept = idle.poll(); kept != null; kept = idle.poll()) {
       if (kept.isQuiet()) {
         return kept;
       }

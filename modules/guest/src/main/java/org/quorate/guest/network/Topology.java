@@ -54,6 +54,7 @@ public record Topology(Map<String, Link> links) {
         names.stream().anyMatch(VLAN.asMatchPredicate()) ? HostIsolation.addressed() : Set.of();
     for (String name : names) {
       Path link = all.resolve(name);
+      boolean port = isGuestPort(name);
       try {
         Path master = link.resolve("master");
         links.put(
@@ -63,8 +64,8 @@ public record Topology(Map<String, Link> links) {
                 Files.isSymbolicLink(master)
                     ? String.valueOf(Files.readSymbolicLink(master).getFileName())
                     : "",
-                value(link.resolve("bridge/vlan_filtering")).equals("1"),
-                value(link.resolve("ifalias")).equals(ALIAS),
+                !port && value(link.resolve("bridge/vlan_filtering")).equals("1"),
+                !port && value(link.resolve("ifalias")).equals(ALIAS),
                 addressed.contains(name) && VLAN.matcher(name).matches()));
       } catch (IOException beingDeleted) {
         links.remove(name);

@@ -29,11 +29,13 @@ public final class StartRehearsal implements TrainingRun {
   /** The JVM compiles a method after 200 calls, and the cache records what was compiled. */
   private static final int TRAINING_STARTS = 250;
 
-  /** They take about a second of CPU time, and halve that of the first twenty real starts. */
-  private static final int WARM_UP_STARTS = 25;
+  /**
+   * They take less than two seconds of CPU time, and halve that of the first twenty real starts.
+   */
+  private static final int WARM_UP_STARTS = 40;
 
   /** Leaves the CPU to the compiler and to real work. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final NodeName NODE = new NodeName("rehearsal");
@@ -95,6 +97,7 @@ public final class StartRehearsal implements TrainingRun {
       var unusedStatus = driver.list();
       var unusedIndex = new NetworkDevice("lo").index();
       var unusedResult = Program.run(List.of("true"), LIMIT);
+      RehearsalMonitor.query(directory.resolve("qmp"), LIMIT);
       try {
         driver.start(VMID, new StartOptions(true, true, true), Progress.SILENT);
       } catch (Refused expected) {

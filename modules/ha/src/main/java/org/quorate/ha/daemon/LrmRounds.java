@@ -171,7 +171,7 @@ final class LrmRounds implements Rounds.Round {
       long nowMs = node.monotonicMs().getAsLong();
       Optional<LrmReading> reused =
           node.quorate() && node.synced()
-              ? burst.shortRound(memory, collectFinished(), nowMs)
+              ? burst.shortRound(memory, collectFinished(), orders.rules(), nowMs)
               : Optional.empty();
       if (reused.isPresent()) {
         round(reused.get(), false);

@@ -54,6 +54,9 @@ final class StartOrders {
   /** Nodes that left since the last round. */
   private final Set<NodeName> left = ConcurrentHashMap.newKeySet();
 
+  /** Replaced by each round. */
+  private List<OrderRule> rules = List.of();
+
   /** The state machine's memory; replaced by each round. */
   private StartOrder.Memory memory = StartOrder.Memory.initial();
 
@@ -83,6 +86,11 @@ final class StartOrders {
     return ready;
   }
 
+  /** The rules as last read; only for the thread of the rounds. */
+  List<OrderRule> rules() {
+    return rules;
+  }
+
   /** Starts that wait. */
   Set<ServiceId> waiting() {
     return waiting.keySet();
@@ -98,7 +106,7 @@ final class StartOrders {
         reader.read(
             OrderFile.PATH,
             () -> parsed.of(node.files().tree().read(OrderFile.PATH).orElse(""), OrderFile::parse));
-    List<OrderRule> rules = file == null ? List.of() : file.rules();
+    rules = file == null ? List.of() : file.rules();
     if (file != null) {
       file.problems().forEach(problem -> once.warn(problem));
     }

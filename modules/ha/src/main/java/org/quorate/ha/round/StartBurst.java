@@ -8,6 +8,7 @@ import org.quorate.ha.lrm.FinishedJob;
 import org.quorate.ha.lrm.Job;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
+import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.ServiceState;
 
@@ -20,8 +21,11 @@ import org.quorate.ha.status.ServiceState;
  * <p>A short round refreshes the lock and checks the lease like any other.
  */
 public final class StartBurst {
-  /** The longest delay of a start's result, and the greatest age of reused input. */
-  public static final long FULL_ROUND_MS = 1_000;
+  /**
+   * The longest delay of a start's result, and the greatest age of reused input; less than the time
+   * between two idle rounds.
+   */
+  public static final long FULL_ROUND_MS = 3_000;
 
   /** Set from any thread; reset when a full round begins to read. */
   private volatile boolean changed;
@@ -58,13 +62,17 @@ public final class StartBurst {
    * The input of a short round; empty if a full round is needed.
    *
    * @param finished the jobs that have ended since the last round
+   * @param order the start order; the start of a guest that others wait for is published at once
    */
-  public Optional<LrmReading> shortRound(LrmMemory memory, List<FinishedJob> finished, long nowMs) {
+  public Optional<LrmReading> shortRound(
+      LrmMemory memory, List<FinishedJob> finished, List<OrderRule> order, long nowMs) {
     LrmReading before = last;
     if (before == null || changed || untilFullRoundMs(nowMs) == 0 || !isSteady(before, memory)) {
       return Optional.empty();
     }
-    if (finished.isEmpty() || !finished.stream().allMatch(end -> end.ok() && isStart(end.job()))) {
+    if (finished.isEmpty()
+        || !finished.stream()
+            .allMatch(end -> end.ok() && isStart(end.job()) && !isAwaited(end.job(), order))) {
       return Optional.empty();
     }
     LrmReading next = before.afterStarts(nowMs, finished);
@@ -80,6 +88,10 @@ public final class StartBurst {
         && reading.fresh()
         && reading.shutdown() == null
         && reading.unhealthy().isEmpty();
+  }
+
+  private static boolean isAwaited(Job job, List<OrderRule> order) {
+    return order.stream().anyMatch(rule -> rule.after().contains(job.service()));
   }
 
   private static boolean isStart(Job job) {

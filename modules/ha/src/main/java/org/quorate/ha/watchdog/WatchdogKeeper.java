@@ -105,6 +105,9 @@ public final class WatchdogKeeper implements AutoCloseable {
   /** Whether the device is armed and deliberately not fed; true for the duration of a drill. */
   private boolean drilling;
 
+  /** The content of the file; null = unknown. */
+  private @Nullable WatchdogRecord written;
+
   /** Set once, by {@link #close}: the loop ends. */
   private volatile boolean closed;
 
@@ -517,7 +520,12 @@ public final class WatchdogKeeper implements AutoCloseable {
   }
 
   private void write() throws IOException {
-    new WatchdogRecord(Optional.ofNullable(terms), use.beganMs()).write(record);
+    WatchdogRecord now = new WatchdogRecord(Optional.ofNullable(terms), use.beganMs());
+    if (!now.equals(written)) {
+      written = null;
+      now.write(record);
+      written = now;
+    }
   }
 
   /** Stops feeding; an armed watchdog stays armed. */

@@ -17,6 +17,8 @@ import org.quorate.ha.lrm.Lrm;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
+import org.quorate.ha.order.OrderFile;
+import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
@@ -34,6 +36,7 @@ class StartBurstTest {
 
   private final StartBurst burst = new StartBurst();
   private final List<Job> begun = new ArrayList<>();
+  private List<OrderRule> order = List.of();
   private LrmMemory memory = LrmMemory.initial();
 
   private void fullRound(ServiceState order, Workers workers) {
@@ -71,7 +74,7 @@ class StartBurstTest {
   }
 
   private Optional<LrmReading> after(int job, boolean ok, long nowMs) {
-    return burst.shortRound(memory, List.of(new FinishedJob(begun.get(job), ok)), nowMs);
+    return burst.shortRound(memory, List.of(new FinishedJob(begun.get(job), ok)), order, nowMs);
   }
 
   @Test
@@ -92,9 +95,17 @@ class StartBurstTest {
     assertThat(after(0, true, StartBurst.FULL_ROUND_MS - 1)).isPresent();
     assertThat(after(0, true, StartBurst.FULL_ROUND_MS)).isEmpty();
     assertThat(after(0, false, 1)).isEmpty();
-    assertThat(burst.shortRound(memory, List.of(), 1)).isEmpty();
+    assertThat(burst.shortRound(memory, List.of(), order, 1)).isEmpty();
     burst.inputChanged();
     assertThat(after(0, true, 1)).isEmpty();
+  }
+
+  @Test
+  void aGuestThatOthersWaitForNeedsAFullRound() {
+    order = OrderFile.parse("start-order: web\n\tresources vm:139\n\tafter vm:100\n").rules();
+    fullRound(ServiceState.STARTED, Workers.of(4));
+    assertThat(after(0, true, 1)).isEmpty();
+    assertThat(after(1, true, 1)).isPresent();
   }
 
   @Test

@@ -39,6 +39,9 @@ public final class IncidentLoop {
   /** The resolution of the guests' downtimes. */
   private static final Duration BUSY = Duration.ofMillis(500);
 
+  /** During a failover, the loop rests for this many times as long as it has worked. */
+  private static final int REST_FACTOR = 20;
+
   /** Older decisions were reported by an earlier daemon or node. */
   private static final Duration RECENT = Duration.ofMinutes(2);
 
@@ -77,7 +80,17 @@ public final class IncidentLoop {
   }
 
   public void schedule(Scheduler scheduler) {
-    scheduler.paced("incidents", IDLE, IDLE, () -> run() ? BUSY : IDLE);
+    scheduler.paced("incidents", IDLE, IDLE, this::round);
+  }
+
+  /** An observation of many guests is repeated less often: it competes with their starts. */
+  private Duration round() throws IOException {
+    long beganNanos = System.nanoTime();
+    if (!run()) {
+      return IDLE;
+    }
+    long restNanos = REST_FACTOR * (System.nanoTime() - beganNanos);
+    return Duration.ofNanos(Math.clamp(restNanos, BUSY.toNanos(), IDLE.toNanos()));
   }
 
   /** Observes once, and returns whether a failover is in progress. */

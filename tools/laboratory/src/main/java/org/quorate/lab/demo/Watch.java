@@ -27,6 +27,7 @@ final class Watch {
   private static final Duration PERIOD = Duration.ofMillis(20);
 
   private static final String LOST = "membership lost";
+  private static final String LOST_IN_LEDGER = "evidence: membership-lost";
   private static final String PROVEN = "proven off";
   private static final String STARTED = "started";
   private static final String ALIVE = "alive";
@@ -84,11 +85,21 @@ final class Watch {
     survivors.forEach(this::lookAtLedger);
     return new Recovery(
         Objects.requireNonNull(host, "a running guest must have a node"),
-        since(LOST),
+        lostMs(),
         since(PROVEN),
         since(STARTED),
         since(ALIVE),
         timeline().stream().map(mark -> mark.line(cutMs)).toList());
+  }
+
+  /**
+   * A read of the members can wait for the file system; the HA daemons' own note is earlier then.
+   */
+  private long lostMs() {
+    return marks.values().stream()
+        .filter(mark -> mark.what().startsWith(LOST_IN_LEDGER))
+        .mapToLong(mark -> mark.atMs() - cutMs)
+        .reduce(since(LOST), Math::min);
   }
 
   private long since(String key) {

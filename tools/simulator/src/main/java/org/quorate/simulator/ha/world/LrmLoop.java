@@ -131,7 +131,7 @@ final class LrmLoop {
     long nowMs = self.clock.monotonicMs();
     Optional<LrmReading> reused =
         process.quorate()
-            ? burst.shortRound(memory, List.copyOf(finished), nowMs)
+            ? burst.shortRound(memory, List.copyOf(finished), world.demands.order().rules(), nowMs)
             : Optional.empty();
     full = reused.isEmpty();
     if (reused.isPresent()) {
