@@ -134,7 +134,7 @@ class SurroundingsMutantsTest {
 
   /** The node returns before the expiry of its lease stops its guests. */
   private static final Plan.Trouble BLINK =
-      new Plan.Trouble(100_000, 108_000, new Partition(Set.of(FOUR)));
+      new Plan.Trouble(100_000, 105_000, new Partition(Set.of(FOUR)));
 
   @Test
   void aStorageThatLacksADiskOfTheGuestProvesNothing() {
