@@ -70,6 +70,7 @@ class CodingRulesTest {
           Map.entry("Osds", "a temporary file for ceph"),
           Map.entry("PauseTracker", "an empty marker in /run"),
           Map.entry("PointInTimeDisks", "a stream: the temporary copy of a disk"),
+          Map.entry("PosixSpawn", "the pipe to a program's standard input"),
           Map.entry("PreJoinConfigs", "/etc/pve: exclusive creation keeps an existing guest"),
           Map.entry("QDeviceKeys", "a temporary file for the certificate tool"),
           Map.entry("ReplicationJobs", "a log"),

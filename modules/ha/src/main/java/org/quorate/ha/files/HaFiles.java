@@ -307,7 +307,7 @@ public final class HaFiles {
     return datacenter("max_workers")
         .filter(text -> text.matches("[1-9][0-9]?"))
         .map(text -> Workers.of(Integer.parseInt(text)))
-        .orElseGet(Workers::ofThisHost);
+        .orElseGet(() -> Workers.forCpus(Runtime.getRuntime().availableProcessors()));
   }
 
   /** {@code ha: shutdown_policy=} of datacenter.cfg; an unknown value counts as conditional. */

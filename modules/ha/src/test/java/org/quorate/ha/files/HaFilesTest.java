@@ -246,7 +246,8 @@ class HaFilesTest {
 
   @Test
   void settingsOfTheDatacenterHaveDefaults() throws IOException {
-    assertThat(files.workers()).isEqualTo(Workers.ofThisHost());
+    assertThat(files.workers())
+        .isEqualTo(Workers.forCpus(Runtime.getRuntime().availableProcessors()));
     write("datacenter.cfg", "max_workers: 2\nha: shutdown_policy=migrate\n");
     assertThat(files.workers()).isEqualTo(new Workers(2, 2));
     assertThat(files.shutdownPolicy().name()).isEqualTo("MIGRATE");

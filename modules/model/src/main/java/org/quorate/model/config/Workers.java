@@ -22,9 +22,4 @@ public record Workers(int starts, int others) {
   public static Workers forCpus(int cpus) {
     return new Workers(Math.clamp(cpus, DEFAULT, STARTS_MAX), DEFAULT);
   }
-
-  /** As {@link #forCpus}, for this host. */
-  public static Workers ofThisHost() {
-    return forCpus(Runtime.getRuntime().availableProcessors());
-  }
 }

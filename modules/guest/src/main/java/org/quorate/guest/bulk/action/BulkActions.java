@@ -172,13 +172,12 @@ public final class BulkActions {
     if (selection.workers() > 0) {
       return Workers.of(selection.workers());
     }
+    Workers ofThisHost = Workers.forCpus(Runtime.getRuntime().availableProcessors());
     try {
       String text = GuestConfig.parse(datacenter.get()).get("max_workers", "").strip();
-      return text.matches("[1-9][0-9]{0,2}")
-          ? Workers.of(Integer.parseInt(text))
-          : Workers.ofThisHost();
+      return text.matches("[1-9][0-9]{0,2}") ? Workers.of(Integer.parseInt(text)) : ofThisHost;
     } catch (Refused | InvalidInput unreadable) {
-      return Workers.ofThisHost();
+      return ofThisHost;
     }
   }
 
