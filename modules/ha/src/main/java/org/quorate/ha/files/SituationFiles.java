@@ -107,7 +107,8 @@ public final class SituationFiles {
     Map<ServiceId, ServiceConfig> services = files.resources().managed();
     Votes votes = Votes.parse(files.tree().read("corosync.conf").orElse(""));
     SortedMap<NodeName, Situation.Member> members = members(votes, status, live);
-    SortedMap<ServiceId, Situation.Guest> guests = guests(status, services, live);
+    Map<String, String> configs = new HashMap<>();
+    SortedMap<ServiceId, Situation.Guest> guests = guests(status, services, live, configs);
     return new Situation(
         members,
         votes.rules().withDeviceVoting(live.witnessVotes()),
@@ -115,7 +116,7 @@ public final class SituationFiles {
         lrms(members),
         services,
         placement(loads(members, guests, services, live), absences(members.keySet(), live))
-            .with(starts(services, members.keySet(), live)),
+            .with(starts(services, members.keySet(), live, configs)),
         guests,
         StorageText.parse(files.tree().read("storage.cfg").orElse("")),
         OrderFile.parse(files.tree().read(OrderFile.PATH).orElse("")).rules(),
@@ -176,13 +177,22 @@ public final class SituationFiles {
     return lrms;
   }
 
+  /**
+   * @param configs receives the text of each configuration that exists, by its path
+   */
   private SortedMap<ServiceId, Situation.Guest> guests(
-      ManagerStatus status, Map<ServiceId, ServiceConfig> services, Live live) throws IOException {
+      ManagerStatus status,
+      Map<ServiceId, ServiceConfig> services,
+      Live live,
+      Map<String, String> configs)
+      throws IOException {
     SortedMap<ServiceId, Situation.Guest> guests = new TreeMap<>();
     for (Map.Entry<ServiceId, NodeName> entry : files.homes().entrySet()) {
       ServiceId sid = entry.getKey();
       NodeName home = entry.getValue();
-      String text = files.tree().read(HaFiles.guestPath(sid, home)).orElse("");
+      String path = HaFiles.guestPath(sid, home);
+      files.tree().read(path).ifPresent(config -> configs.put(path, config));
+      String text = configs.getOrDefault(path, "");
       boolean running =
           live.running(sid, home)
               .orElseGet(() -> seemsToRun(status.services().get(sid), services.get(sid), text));
@@ -231,10 +241,14 @@ public final class SituationFiles {
   }
 
   private StartConstraints starts(
-      Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes, Live live) throws IOException {
+      Map<ServiceId, ServiceConfig> services,
+      Set<NodeName> nodes,
+      Live live,
+      Map<String, String> configs)
+      throws IOException {
     Map<NodeName, StartReport> reports = new TreeMap<>();
     nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
-    return new StartConstraints(new TieFiles(files).read(services, home -> true), reports);
+    return new StartConstraints(new TieFiles(files, configs).read(services, home -> true), reports);
   }
 
   private PlacementReading placement(

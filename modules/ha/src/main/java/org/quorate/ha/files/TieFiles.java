@@ -42,8 +42,17 @@ public final class TieFiles {
   /** The parsed content of {@link #texts}. */
   private Map<String, Situation.Storage> storages = StorageText.parse("");
 
+  /** The texts that the caller has just read, by path. */
+  private final Map<String, String> alreadyRead;
+
   public TieFiles(HaFiles files) {
+    this(files, Map.of());
+  }
+
+  /** For one reading, which takes these texts instead of reading their files again. */
+  TieFiles(HaFiles files, Map<String, String> alreadyRead) {
     this.files = files;
+    this.alreadyRead = alreadyRead;
   }
 
   /** A file changed; any file, if the path is empty. From any thread. */
@@ -134,6 +143,7 @@ public final class TieFiles {
   }
 
   private String text(String path) throws IOException {
-    return files.tree().read(path).orElse("");
+    String known = alreadyRead.get(path);
+    return known != null ? known : files.tree().read(path).orElse("");
   }
 }

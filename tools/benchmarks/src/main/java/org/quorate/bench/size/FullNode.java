@@ -27,7 +27,7 @@ import org.quorate.model.process.HostProcess;
 /** A bare node with all three daemons, running guests, and an hour of their metric history. */
 final class FullNode implements AutoCloseable {
   private static final String SCRIPT = "full-node.sh";
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration HISTORY = Duration.ofHours(1);
 
   /** Characters of a log. */

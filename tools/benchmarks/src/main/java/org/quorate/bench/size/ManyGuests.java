@@ -9,9 +9,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.clusterfs.client.ClusterFsView;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.health.node.NodeReport;
 import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.process.Command;
@@ -26,7 +30,7 @@ import org.quorate.operations.schedule.Scheduler;
  * the cluster's health and answers all requests.
  */
 final class ManyGuests {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration ORDERS_PERIOD = Duration.ofSeconds(2);
 
   /** The rest of the heap is for requests and rounds in progress. */
@@ -86,7 +90,7 @@ final class ManyGuests {
       standIn(scheduler);
       new Waiting("HA to report all guests as running", first.daemonLog().toString(), LIMIT)
           .until(this::allRun);
-      out.printf("  %-54s %8s %8s %12s%n", "request", "first", "second", "response");
+      out.printf("  %-54s %8s %12s%n", "request", "time", "response");
       try {
         requests(node);
         COMMANDS.forEach(line -> command(node, line));
@@ -116,6 +120,10 @@ final class ManyGuests {
   private void standIn(Scheduler scheduler) {
     scheduler.every("orders", ORDERS_PERIOD, () -> orders = files.managerStatus());
     NodeName original = new NodeName(first.name());
+    ClusterView view =
+        new ClusterFsView(new ClusterFsClient(first.socket(), ClusterFsClient.LIMIT));
+    new Waiting("the first health report", first.daemonLog().toString(), LIMIT)
+        .until(() -> view.published(original, NodeReport.KEY).isPresent());
     for (BareNode other : cluster.nodes().subList(1, cluster.nodes().size())) {
       others.add(new StandInNode(other, original, inventory.on(other.number()), () -> orders));
     }
@@ -159,10 +167,8 @@ final class ManyGuests {
   private void command(FullNode node, String line) {
     Command command = node.command(List.of(line.split(" ")));
     long began = System.nanoTime();
-    var unused = output(command);
-    long between = System.nanoTime();
     int bytes = output(command).length();
-    out.println(RestRequests.row(line, between - began, System.nanoTime() - between, bytes));
+    out.println(RestRequests.row(line, System.nanoTime() - began, bytes));
   }
 
   /** The exit code of {@code quorate doctor} tells of findings, so only the output counts. */

@@ -10,8 +10,8 @@ import javax.net.ssl.HttpsURLConnection;
 import org.quorate.model.tls.UnverifiedTls;
 
 /**
- * Runs inside a node: sends a GET request for each path in its arguments, twice, and prints the
- * times and the size of the response. Its standard input is an API token.
+ * Runs inside a node: sends a GET request for each path in its arguments, and prints the time and
+ * the size of the response. Its standard input is an API token.
  */
 public final class RestRequests {
   private RestRequests() {}
@@ -21,22 +21,14 @@ public final class RestRequests {
     String token = new String(System.in.readAllBytes(), StandardCharsets.US_ASCII);
     for (String path : paths) {
       long began = System.nanoTime();
-      get(path, token);
-      long between = System.nanoTime();
       long bytes = get(path, token);
-      System.out.println(
-          row(path.replace("/api2/json", ""), between - began, System.nanoTime() - between, bytes));
+      System.out.println(row(path.replace("/api2/json", ""), System.nanoTime() - began, bytes));
     }
   }
 
-  static String row(String request, long firstNanos, long secondNanos, long bytes) {
+  static String row(String request, long nanos, long bytes) {
     return String.format(
-        Locale.ROOT,
-        "  %-54s %6.2f s %6.2f s %,8d KiB",
-        request,
-        firstNanos / 1e9,
-        secondNanos / 1e9,
-        Math.ceilDiv(bytes, 1024));
+        Locale.ROOT, "  %-54s %6.2f s %,8d KiB", request, nanos / 1e9, Math.ceilDiv(bytes, 1024));
   }
 
   private static long get(String path, String token) throws IOException {

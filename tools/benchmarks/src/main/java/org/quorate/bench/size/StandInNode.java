@@ -38,9 +38,17 @@ import org.quorate.operations.schedule.Scheduler;
 /**
  * Publishes, through a bare node's cluster file system, what its quorate-api and quorate-ha would:
  * the status of running guests, a health report, the agent lock and the results of HA's orders.
+ * Every message costs processor time on all nodes of this one machine, so its figures do not change
+ * and its signs of life are as rare as the readers allow.
  */
 final class StandInNode implements AutoCloseable {
-  private static final Duration PERIOD = Duration.ofSeconds(3);
+  private static final Duration RESULTS_PERIOD = Duration.ofSeconds(2);
+
+  /** Heartbeats and health reports count for 30 s. */
+  private static final Duration HEARTBEAT_PERIOD = Duration.ofSeconds(20);
+
+  /** A lock lasts 120 s. */
+  private static final Duration LOCK_PERIOD = Duration.ofSeconds(40);
 
   /** The status values that are the same on all healthy nodes. */
   private static final List<String> COPIED =
@@ -71,19 +79,20 @@ final class StandInNode implements AutoCloseable {
     files = new HaFiles(new Tree(node.pve(), Tree.LIMIT));
   }
 
+  /** Call when the original has published its status. */
   void start() {
+    Map<String, Object> host = new HashMap<>(published.node(original));
+    host.putAll(Map.of("maxcpu", 256, "maxmem", 1L << 40));
+    Map<VmId, Map<String, Object>> states = guests();
+    List<Map<String, Object>> storages = storages();
     var unused =
         new StatusPublisher(
             scheduler,
             client,
-            new StatusPublisher.Sources(this::host, this::guests, this::storages, List::of));
-    scheduler.every("lrm-" + name, PERIOD, this::round);
-  }
-
-  private Map<String, Object> host() {
-    Map<String, Object> host = new HashMap<>(published.node(original));
-    host.putAll(Map.of("maxcpu", 256, "maxmem", 1L << 40));
-    return host;
+            new StatusPublisher.Sources(() -> host, () -> states, () -> storages, List::of));
+    scheduler.every("lock-" + name, LOCK_PERIOD, this::holdLock);
+    scheduler.every("heartbeat-" + name, HEARTBEAT_PERIOD, this::heartbeat);
+    scheduler.every("results-" + name, RESULTS_PERIOD, () -> report(Instant.now()));
   }
 
   private List<Map<String, Object>> storages() {
@@ -113,14 +122,17 @@ final class StandInNode implements AutoCloseable {
     return states;
   }
 
-  private void round() throws IOException {
-    Instant now = Instant.now();
+  private void holdLock() throws IOException {
     String lock = "priv/lock/" + LockName.agent(name).directory();
-    if (reported.isEmpty()) {
+    if (files.tree().exists(lock)) {
+      files.tree().touch(lock, Instant.now());
+    } else {
       files.tree().directories(lock);
     }
-    files.tree().touch(lock, now);
-    report(now);
+  }
+
+  private void heartbeat() throws IOException {
+    Instant now = Instant.now();
     client.statusSet(Heartbeat.AGENT.key(), Long.toString(now.getEpochSecond()).getBytes(US_ASCII));
     for (String key : COPIED) {
       client.statusSet(key, client.statusGet(original, key).orElse(new byte[0]));
