@@ -67,7 +67,7 @@ final class LrmInput {
   }
 
   /**
-   * Reads everything anew.
+   * Reads the whole input.
    *
    * @param finished gives the jobs that have ended; asked before the guests are looked at
    * @param leftLock see {@link LrmReading}

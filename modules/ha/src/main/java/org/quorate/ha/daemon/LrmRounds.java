@@ -136,7 +136,7 @@ final class LrmRounds implements Rounds.Round {
     return starts;
   }
 
-  /** Asks for a round that reads its input anew. */
+  /** Asks for a round that reads its input again. */
   void wake() {
     burst.inputChanged();
     nextRound.run();
