@@ -116,6 +116,11 @@ public class ConfigStore<C extends GuestConfig> {
         });
   }
 
+  /** Whether the guest's file is seen on this node; false proves nothing. Cheaper than a read. */
+  public boolean isSeenHere(VmId vmid) {
+    return Files.exists(file(node, vmid));
+  }
+
   /**
    * As {@link #read(VmId)}, but also empty while /etc/pve is not mounted. Only for stopping a
    * guest, which must work then too.

@@ -61,6 +61,7 @@ public abstract class TwoNodes {
   private Guests third;
   public final Set<NodeName> offline = new HashSet<>();
   public boolean quorate = true;
+  public boolean singlePassNodes;
   public final AtomicReference<TargetNode> way = new AtomicReference<>();
   public volatile Function<Guests, ReplicaHost> replicaWay = DirectReplicas::new;
   public final List<String> log = new ArrayList<>();
@@ -132,6 +133,11 @@ public abstract class TwoNodes {
           @Override
           public Optional<String> address(NodeName of) {
             return Optional.of("127.0.0.1");
+          }
+
+          @Override
+          public boolean migratesInSinglePass(NodeName of) {
+            return singlePassNodes;
           }
 
           @Override

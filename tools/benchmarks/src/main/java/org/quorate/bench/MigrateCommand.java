@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
     name = "migrate",
     description =
         "Measure live migration between two nodes, with guests of 128 MiB and 1 GiB that are"
-            + " idle or dirty 50 MB of memory per second. Results are compared with a plain QMP"
+            + " idle or dirty 50 MB of memory per second, and one of 4 GiB with used memory."
+            + " Results are compared with a plain QMP"
             + " migration of the same QEMU and with libvirt.",
     footerHeading = "%nExamples:%n",
     footer = {
@@ -28,9 +29,18 @@ final class MigrateCommand extends BenchCommand {
   @Option(
       names = "--guests",
       paramLabel = "N",
-      defaultValue = "4",
+      defaultValue = "5",
       description = "Use only the first N guests; the small idle guest is first.")
   int guests;
+
+  @Option(names = "--skip", paramLabel = "N", description = "Leave out the first N guests.")
+  int skipped;
+
+  @Option(names = "--targets", description = "Measure only the methods that the targets compare.")
+  boolean targetsOnly;
+
+  @Option(names = "--each", description = "Also print the figures of each migration.")
+  boolean each;
 
   @Option(
       names = "--replicated",
@@ -45,7 +55,12 @@ final class MigrateCommand extends BenchCommand {
       new ReplicatedBench(LabPaths.fromProperties().home(), Math.max(1, rounds), out).run();
       return 0;
     }
-    new MigrateBench(LabPaths.fromProperties().home(), Math.max(1, rounds), guests, out).run();
+    new MigrateBench(
+            LabPaths.fromProperties().home(),
+            Math.max(1, rounds),
+            new MigrateBench.Selection(guests, skipped, targetsOnly, each),
+            out)
+        .run();
     return 0;
   }
 }

@@ -10,6 +10,7 @@ import org.quorate.api.replication.RemoteReplicas;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
@@ -73,6 +74,11 @@ public final class MigrationCluster implements Cluster {
         .flatMap(info -> info.node(node))
         .map(ClusterNode::ip)
         .filter(Predicate.not(String::isEmpty));
+  }
+
+  @Override
+  public boolean migratesInSinglePass(NodeName node) {
+    return cluster.published(node, PublishedStatus.SINGLE_PASS).isPresent();
   }
 
   @Override

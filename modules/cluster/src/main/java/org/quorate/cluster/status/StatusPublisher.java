@@ -116,6 +116,7 @@ public final class StatusPublisher {
     long beganNanos = System.nanoTime();
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
+    state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
     state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
     state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
     state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));

@@ -48,6 +48,15 @@ public final class RuntimeCleanup {
     }
   }
 
+  /** The part of {@link #afterExit} that need not wait for a QEMU whose guest runs elsewhere. */
+  public void disconnect(VmId vmid) throws InterruptedException {
+    try {
+      taps.detachAll(vmid);
+    } catch (IOException again) {
+      // afterExit repeats it, and reports the failure.
+    }
+  }
+
   /** As {@link #afterExit}, but the volumes stay active: for a start that has activated them. */
   public void removeRuntimeState(VmId vmid) throws IOException, InterruptedException {
     taps.detachAll(vmid);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.Drive;
@@ -33,6 +34,7 @@ import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
@@ -57,7 +59,11 @@ public final class LaunchPlanner {
   private final ClusterDefinitions clusterDefinitions;
   private final GuestEdit edit;
   private final VfioDevices pci;
+  private final BooleanSupplier singlePassNodes;
 
+  /**
+   * @param singlePassNodes as {@link org.quorate.guest.qemu.HostFeatures#singlePassNodes}
+   */
   public LaunchPlanner(
       VmConfigStore store,
       Storages storages,
@@ -66,7 +72,8 @@ public final class LaunchPlanner {
       HostProbe probe,
       ClusterDefinitions clusterDefinitions,
       GuestEdit edit,
-      VfioDevices pci) {
+      VfioDevices pci,
+      BooleanSupplier singlePassNodes) {
     this.store = store;
     this.storages = storages;
     this.runFiles = runFiles;
@@ -76,6 +83,7 @@ public final class LaunchPlanner {
 
     this.edit = edit;
     this.pci = pci;
+    this.singlePassNodes = singlePassNodes;
   }
 
   /**
@@ -98,7 +106,7 @@ public final class LaunchPlanner {
         requireNoBase(drive, Path.of(image.address()));
       }
     }
-    return QemuCommand.build(vmid, values, images, host(values), runFiles, arriving);
+    return QemuCommand.build(vmid, values, images, inCluster(values), runFiles, arriving);
   }
 
   /** The host requirements of a start with these resolved options; no storage is accessed. */
@@ -157,6 +165,16 @@ public final class LaunchPlanner {
     return values.keySet().stream().anyMatch(key -> key.startsWith("hostpci"))
         ? probe.host().with(hostTaps.bridges(), pci.functions(), pci.adjustable())
         : probe.host().with(hostTaps.bridges(), Set.of(), Set.of());
+  }
+
+  /** The other nodes matter only to an emulated guest. */
+  private Host inCluster(SortedMap<String, String> values)
+      throws IOException, InterruptedException {
+    Host host = host(values);
+    boolean emulated = !host.kvm() || Flag.isOff(values.getOrDefault("kvm", ""));
+    return emulated && singlePassNodes.getAsBoolean()
+        ? host.with(host.features().amongSinglePassNodes())
+        : host;
   }
 
   /** What this node lacks to run a guest of any node, a sentence each. */
@@ -218,7 +236,7 @@ public final class LaunchPlanner {
     List<String> missing = new ArrayList<>();
     SortedMap<String, String> values = nextStart(vmid, config, missing);
     Map<String, Image> images = new GuestImages(storages, true).expected(values, missing);
-    LaunchSpec launch = QemuCommand.build(vmid, values, images, host(values), runFiles);
+    LaunchSpec launch = QemuCommand.build(vmid, values, images, inCluster(values), runFiles);
     launch.taps().stream()
         .filter(tap -> !hostTaps.bridgeExists(tap.bridge()))
         .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));

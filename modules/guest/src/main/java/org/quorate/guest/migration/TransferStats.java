@@ -1,5 +1,6 @@
 package org.quorate.guest.migration;
 
+import java.time.Duration;
 import org.quorate.model.ByteSize;
 
 /**
@@ -54,6 +55,11 @@ public record TransferStats(
   /** QEMU reports no figures while it sets the stream up. */
   public boolean hasFigures() {
     return totalBytes > 0;
+  }
+
+  /** Whether the remaining memory takes at most this long at the current speed. */
+  public boolean endsWithin(Duration time) {
+    return hasFigures() && remainingBytes <= bytesPerSecond() * time.toMillis() / 1000;
   }
 
   /** The log line for a raised downtime limit. It names no cause: only the passes are counted. */

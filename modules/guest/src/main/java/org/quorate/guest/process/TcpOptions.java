@@ -92,6 +92,11 @@ public final class TcpOptions {
     return set(pid, OWN, port, AT_ONCE);
   }
 
+  /** As {@link #answerAtOnce}, for a process's connections to a port. */
+  public static boolean sendAtOnce(long pid, int port) throws IOException {
+    return set(pid, PEER, port, AT_ONCE);
+  }
+
   /**
    * @param end queries the socket endpoint that has the port
    */

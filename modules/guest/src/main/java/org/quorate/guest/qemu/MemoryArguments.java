@@ -11,12 +11,6 @@ import org.quorate.model.InvalidInput;
 
 /** The guest's memory: its size, backend and NUMA distribution. */
 final class MemoryArguments {
-  /**
-   * Before this release, migration under TCG loses guest memory when RAM is a multiple of 256 KiB.
-   */
-  private static final int TCG_MIGRATION_FIXED = 9;
-
-  private static final int ODD_KIBIBYTES = 8;
   private static final int MEBI = 1024;
 
   /** How many times memory can be plugged in before the guest has to be restarted. */
@@ -144,13 +138,14 @@ final class MemoryArguments {
   }
 
   private long odd() {
-    boolean needed = !kvm && host.version().major() < TCG_MIGRATION_FIXED && page().isEmpty();
-    return needed ? ODD_KIBIBYTES : 0;
+    boolean padded =
+        !kvm && page().isEmpty() && EmulatedMemory.isPadded(host, atStart(), options.values());
+    return padded ? EmulatedMemory.PADDING_KIBIBYTES : 0;
   }
 
   private static void requireSame(RunningHardware hardware, long mebibytes, int nodes) {
     long more = hardware.memoryKibibytes() - mebibytes * MEBI;
-    if (more != 0 && more != (long) ODD_KIBIBYTES * Math.max(1, nodes)) {
+    if (more != 0 && more != (long) EmulatedMemory.PADDING_KIBIBYTES * Math.max(1, nodes)) {
       throw new InvalidInput(
           "the VM is running with "
               + hardware.memoryKibibytes()

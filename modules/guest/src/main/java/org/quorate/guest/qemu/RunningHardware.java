@@ -126,6 +126,11 @@ public record RunningHardware(
     return mtus;
   }
 
+  /** Whether a QEMU runs without KVM; false for one that has ended. */
+  public static boolean isEmulated(List<String> argv) {
+    return argv.contains("-accel") && !after(argv, "-accel").equals("kvm");
+  }
+
   /** Whether the guest sees the host's own CPU, which differs from node to node. */
   public static boolean hostCpu(List<String> argv) {
     return after(argv, "-cpu").matches("host(,.*)?");

@@ -38,7 +38,8 @@ public final class ConfigurationWiring {
             runtime.probe,
             clusterDefinitions,
             guestEdit,
-            runtime.pci);
+            runtime.pci,
+            runtime.cluster::allMigrateInSinglePass);
     hotPlug =
         new HotPlug(
             runtime.storages, runtime.taps, runtime.processes, volumes.cdImages, launchPlanner);

@@ -9,7 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.Passes;
+import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.StreamState;
+import org.quorate.guest.migration.TransferStats;
+import org.quorate.guest.migration.nodes.StreamAddress;
+import org.quorate.guest.migration.qmp.ReceivingQemu;
+import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.process.TcpOptions;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
@@ -18,11 +27,11 @@ import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.report.LabFailure;
 import org.quorate.model.NodeName;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The baseline for a migration: the same QEMU on both nodes, commanded to send and then to quit,
- * without any failure handling. QEMU can encrypt what it sends.
+ * with the capabilities and parameters that Quorate sets but without any failure handling. QEMU can
+ * encrypt what it sends.
  */
 final class BareQemu implements Mover {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -30,6 +39,7 @@ final class BareQemu implements Mover {
   private static final MigrationOptions TERMS =
       new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
   private static final Duration POLL = Duration.ofMillis(1);
+  private static final Duration STREAM_POLL = Duration.ofMillis(20);
   private static final String FILES = "/run/bare";
 
   /**
@@ -37,9 +47,6 @@ final class BareQemu implements Mover {
    * exit.
    */
   private static final String TAP = "bare0";
-
-  private static final int PORT = 4444;
-  private static final long UNLIMITED = 1L << 45;
 
   private final LabPaths paths;
   private final List<LabNode> nodes;
@@ -128,18 +135,14 @@ final class BareQemu implements Mover {
 
   @Override
   public void move(LabNode from, LabNode to) throws IOException, InterruptedException {
-    String uri = "tcp:" + to.address(Network.MANAGEMENT) + ":" + PORT;
     List<String> waiting = new ArrayList<>(commandLine);
-    waiting.addAll(List.of("-incoming", encrypted ? "defer" : uri));
+    waiting.addAll(List.of("-incoming", "defer"));
     run(to, waiting);
-    if (encrypted) {
-      try (QmpClient qmp = qmp(to)) {
-        encrypt(to, qmp, "server");
-        qmp.execute("migrate-set-parameters", Map.of("tls-creds", "server"), LIMIT);
-        qmp.execute("migrate-incoming", Map.of("uri", uri), LIMIT);
-      }
-    }
     try (QmpClient qmp = qmp(from)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      StreamAddress address = listen(to, TERMS.stream().offeringMultifd(qemu.canUseMultifd()));
+      Passes passes = qemu.passes(RunningHardware.of(commandLine), TERMS);
+      qemu.prepare(new NodeName(to.name()), Optional.empty(), passes);
       if (encrypted) {
         encrypt(from, qmp, "client");
         qmp.execute(
@@ -147,19 +150,37 @@ final class BareQemu implements Mover {
             Map.of("tls-creds", "client", "tls-hostname", to.name()),
             LIMIT);
       }
-      qmp.execute(
-          "migrate-set-parameters",
-          Map.of("max-bandwidth", UNLIMITED, "downtime-limit", 100),
-          LIMIT);
-      qmp.execute(
-          "migrate-set-capabilities",
-          Map.of("capabilities", List.of(Map.of("capability", "auto-converge", "state", true))),
-          LIMIT);
-      qmp.execute("migrate", Map.of("uri", uri), LIMIT);
-      await(qmp);
+      qemu.send(address);
+      await(qemu, passes);
+      try (QmpClient target = qmp(to)) {
+        new ReceivingQemu(target).announce();
+      }
       qmp.execute("quit", LIMIT);
     }
     awaitEnd(from);
+  }
+
+  private StreamAddress listen(LabNode node, StreamOptions options)
+      throws IOException, InterruptedException {
+    try (QmpClient qmp = qmp(node)) {
+      StreamAddress address =
+          new ReceivingQemu(qmp)
+              .listen(node.address(Network.MANAGEMENT), Optional.empty(), options);
+      if (encrypted) {
+        encrypt(node, qmp, "server");
+        qmp.execute("migrate-set-parameters", Map.of("tls-creds", "server"), LIMIT);
+      }
+      // The node's pid file has no meaning outside its PID namespace.
+      for (ProcessHandle process :
+          ProcessHandle.of(ProcessId.read(paths.pid1(node)).orElseThrow().pid()).stream()
+              .flatMap(ProcessHandle::children)
+              .toList()) {
+        if (process.info().commandLine().orElse("").contains(FILES)) {
+          var orSlower = TcpOptions.answerAtOnce(process.pid(), address.port());
+        }
+      }
+      return address;
+    }
   }
 
   /** QEMU's pid file is removed when it exits. */
@@ -174,24 +195,24 @@ final class BareQemu implements Mover {
   /**
    * Permits the same downtime as Quorate does; otherwise a guest that writes would never converge.
    */
-  private static void await(QmpClient qmp) throws IOException, InterruptedException {
-    int allowed = TERMS.downtimeMs();
+  private static void await(SendingQemu qemu, Passes passes)
+      throws IOException, InterruptedException {
+    int allowed = passes.downtimeMs(0);
     long end = System.nanoTime() + MOVE_LIMIT.toNanos();
     while (true) {
-      JsonNode migration = qmp.execute("query-migrate", LIMIT);
-      String status = migration.path("status").asString("");
-      if (status.equals("completed")) {
+      TransferStats transfer = qemu.transfer(LIMIT);
+      if (transfer.sending() == StreamState.COMPLETED) {
         return;
       }
-      if (status.equals("failed") || System.nanoTime() - end > 0) {
-        throw new LabFailure("The bare migration failed: " + status + ".");
+      if (transfer.sending() == StreamState.FAILED || System.nanoTime() - end > 0) {
+        throw new LabFailure("The bare migration failed: " + transfer.status() + ".");
       }
-      int now = TERMS.downtimeMs(migration.path("ram").path("dirty-sync-count").asLong(0));
+      int now = passes.downtimeMs(transfer.rounds());
       if (now > allowed) {
         allowed = now;
-        qmp.execute("migrate-set-parameters", Map.of("downtime-limit", allowed), LIMIT);
+        qemu.downtime(allowed);
       }
-      Thread.sleep(POLL);
+      var paused = qemu.awaitChange(STREAM_POLL);
     }
   }
 

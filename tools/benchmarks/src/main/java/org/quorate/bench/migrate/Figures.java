@@ -11,6 +11,9 @@ import java.util.Optional;
  * @param silenceMs the downtime observed on the network
  */
 record Figures(String mover, double totalMs, double silenceMs) {
+  /** The target: what checks, the handover and the command's start may add to QEMU's own time. */
+  private static final double MORE_MAX_MS = 400;
+
   static Figures of(String mover, double[] totalsMs, double[] silencesMs) {
     return new Figures(mover, median(totalsMs), median(silencesMs));
   }
@@ -20,6 +23,36 @@ record Figures(String mover, double totalMs, double silenceMs) {
     Arrays.sort(sorted);
     int middle = sorted.length / 2;
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+  }
+
+  /** The line that compares this silence with its target, which is the peer's. */
+  String silenceAgainst(Figures peer) {
+    return String.format(
+        Locale.ROOT,
+        "  silence: %.0f ms, %s %.0f ms, ratio %.2f; target at most 1.00: %s",
+        silenceMs,
+        peer.mover,
+        peer.silenceMs,
+        silenceMs / peer.silenceMs,
+        verdict(silenceMs <= peer.silenceMs));
+  }
+
+  /** The line that compares this total time with its target, which is a little above the limit. */
+  String totalAgainst(Figures limit) {
+    return String.format(
+        Locale.ROOT,
+        "  total: %.0f ms, %s %.0f ms, ratio %.2f, %+.0f ms; target at most %+.0f ms: %s",
+        totalMs,
+        limit.mover,
+        limit.totalMs,
+        totalMs / limit.totalMs,
+        totalMs - limit.totalMs,
+        MORE_MAX_MS,
+        verdict(totalMs - limit.totalMs <= MORE_MAX_MS));
+  }
+
+  private static String verdict(boolean met) {
+    return met ? "met" : "MISSED";
   }
 
   /**

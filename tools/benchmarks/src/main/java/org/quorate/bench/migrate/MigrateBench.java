@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,12 +32,20 @@ public final class MigrateBench {
   /** Long enough for a guest to dirty its whole working set. */
   private static final Duration WARM = Duration.ofSeconds(2);
 
+  private static final Duration HEARD_LIMIT = Duration.ofSeconds(10);
+
+  private static final int HUGE = 4096;
+  private static final int HUGE_USED = 3072;
   private static final int LARGE = 1024;
   private static final int SMALL = 128;
   private static final int BUSY = 50;
   private static final List<Guest> GUESTS =
       List.of(
-          new Guest(SMALL, 0), new Guest(SMALL, BUSY), new Guest(LARGE, 0), new Guest(LARGE, BUSY));
+          new Guest(SMALL, 0),
+          new Guest(SMALL, BUSY),
+          new Guest(LARGE, 0),
+          new Guest(LARGE, BUSY),
+          new Guest(HUGE, BUSY, HUGE_USED));
 
   private static final Pattern VOTES = Pattern.compile("Total votes: *2");
   private static final Duration VOTES_LIMIT = Duration.ofSeconds(30);
@@ -44,17 +53,30 @@ public final class MigrateBench {
   private final LabPaths paths;
   private final int rounds;
   private final List<Guest> guests;
+  private final Selection selection;
   private final PrintStream out;
+
+  /**
+   * What a run measures and prints.
+   *
+   * @param guests how many of the guests, from the smallest
+   * @param skipped how many of those are left out, from the smallest
+   * @param targetsOnly whether only the methods that the targets compare are measured
+   * @param each whether each migration is printed
+   */
+  public record Selection(int guests, int skipped, boolean targetsOnly, boolean each) {}
 
   /**
    * @param home the repository's root
    * @param rounds how often each guest is migrated
-   * @param guests how many of the four
+   * @param selection what is measured
    */
-  public MigrateBench(Path home, int rounds, int guests, PrintStream out) {
+  public MigrateBench(Path home, int rounds, Selection selection, PrintStream out) {
     paths = new LabPaths(home, home.resolve("tools/benchmarks/target/migrate"));
     this.rounds = rounds;
-    this.guests = GUESTS.subList(0, Math.clamp(guests, 1, GUESTS.size()));
+    int last = Math.clamp(selection.guests(), 1, GUESTS.size());
+    this.guests = GUESTS.subList(Math.clamp(selection.skipped(), 0, last - 1), last);
+    this.selection = selection;
     this.out = out;
   }
 
@@ -87,20 +109,24 @@ public final class MigrateBench {
                 VOTES
                     .matcher(shell.command(nodes.getFirst(), "pvecm", "status").run().out())
                     .find());
-    say("");
-    say(
-        "qm list with %d VMs: %.0f ms",
-        GuestList.GUESTS, GuestList.measure(shell, nodes.getFirst()));
+    if (!selection.targetsOnly()) {
+      say("");
+      say(
+          "qm list with %d VMs: %.0f ms",
+          GuestList.GUESTS, GuestList.measure(shell, nodes.getFirst()));
+    }
     Quorate quorate = new Quorate(shell, true);
     BareQemu bare = new BareQemu(paths, nodes, quorate, false);
     BareQemu encrypted = new BareQemu(paths, nodes, quorate, true);
     List<Mover> movers =
-        new ArrayList<>(List.of(quorate, new Quorate(shell, false), encrypted, bare));
-    if (Libvirt.isInstalled()) {
-      movers.add(Libvirt.on(paths, nodes, quorate));
-    } else {
-      say("skipping libvirt: install libvirt-daemon and libvirt-clients");
-    }
+        new ArrayList<>(
+            selection.targetsOnly()
+                ? List.of(quorate, encrypted)
+                : List.of(quorate, new Quorate(shell, false), encrypted, bare));
+    Optional<Mover> libvirt =
+        Libvirt.isInstalled() ? Optional.of(Libvirt.on(paths, nodes, quorate)) : Optional.empty();
+    libvirt.ifPresentOrElse(
+        movers::add, () -> say("skipping libvirt: install libvirt-daemon and libvirt-clients"));
     say("");
     say("medians of %d migrations, each with its difference from bare QMP", rounds);
     say("  %-16s %10s  %10s  %-6s %10s  %9s", "", "total", "more", "times", "silence", "more");
@@ -117,6 +143,12 @@ public final class MigrateBench {
       }
       Optional<Figures> limit = Optional.ofNullable(figures.get(bare));
       figures.values().forEach(each -> say("%s", each.row(limit)));
+      Figures own = figures.get(quorate);
+      if (own != null) {
+        libvirt.map(figures::get).ifPresent(peer -> say("%s", own.silenceAgainst(peer)));
+        Optional.ofNullable(figures.get(encrypted))
+            .ifPresent(tls -> say("%s", own.totalAgainst(tls)));
+      }
     }
   }
 
@@ -137,9 +169,33 @@ public final class MigrateBench {
       mover.move(from, to);
       totals[round] = (System.nanoTime() - began) / 1e6;
       Thread.sleep(AFTERWARDS);
+      if (!goesOn(silence)) {
+        // Its silence would be endless, which is no figure to compare with.
+        say("  %-16s lost the guest in migration %d", mover.name(), round + 1);
+        if (round == 0 || mover instanceof Quorate) {
+          throw new LabFailure("The guest sends nothing after its migration.");
+        }
+        mover.end(to);
+        return Figures.of(
+            mover.name(), Arrays.copyOf(totals, round), Arrays.copyOf(silences, round));
+      }
       silences[round] = silence.longestMs(System.nanoTime());
+      if (selection.each()) {
+        say("    %s: total %.0f ms, silence %.0f ms", mover.name(), totals[round], silences[round]);
+      }
     }
     mover.end(nodes.get(rounds % 2));
     return Figures.of(mover.name(), totals, silences);
+  }
+
+  private static boolean goesOn(Silence silence) throws InterruptedException {
+    long now = System.nanoTime();
+    while (!silence.heardSince(now)) {
+      if (System.nanoTime() - now > HEARD_LIMIT.toNanos()) {
+        return false;
+      }
+      Thread.sleep(1);
+    }
+    return true;
   }
 }

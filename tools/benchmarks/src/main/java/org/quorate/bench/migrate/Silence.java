@@ -57,6 +57,11 @@ final class Silence implements AutoCloseable {
     return lastNanos != 0;
   }
 
+  /** Whether a datagram came after that time. */
+  synchronized boolean heardSince(long nanos) {
+    return lastNanos != 0 && lastNanos - nanos > 0;
+  }
+
   /** Starts measuring. */
   synchronized void begin() {
     longestNanos = 0;

@@ -8,6 +8,7 @@
  * Kernel command line: hb.name=NAME hb.ip=ADDRESS/PREFIX hb.udp=ADDRESS:PORT (all optional);
  * hb.memory=N writes N MB a second to 32 MiB of its memory; hb.pause=N waits N ms more after each record and datagram.
  * hb.disk=N writes N MB a second to the 128 MiB of its disk that follow the first 8.
+ * hb.used=N writes to every page of N MiB before the first record and datagram.
  * Disk, sectors of 512 bytes: 0 the newest record; 1 the last foreign record seen and, in its field errors, how many;
  * 2 how often the guest booted; 2048 + (n % 8192) a ring of records. Layout of a record: struct record, little endian.
  */
@@ -24,6 +25,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/random.h>
 #include <sys/reboot.h>
@@ -188,6 +190,18 @@ static void *write_memory(void *unused) {
     if (left_ns > 0) usleep((useconds_t)(left_ns / 1000));
   }
   return 0;
+}
+
+/* A migration sends each page that is not all zeros in full. */
+static void use_memory(void) {
+  char text[16];
+  if (!argument("hb.used", text, sizeof text)) return;
+  size_t bytes = (size_t)atoi(text) << 20;
+  if (!bytes) return;
+  uint64_t *memory = mmap(0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (memory == MAP_FAILED) abort();
+  madvise(memory, bytes, MADV_HUGEPAGE);
+  for (size_t word = 0; word < bytes / sizeof *memory; word += 4096 / sizeof *memory) memory[word] = word + 1;
 }
 
 static int open_disk(int flags) {
@@ -400,6 +414,7 @@ int main(void) {
   if (argument("hb.pause", pause_ms, sizeof pause_ms)) pause_us = (useconds_t)atoi(pause_ms) * 1000;
   choose_boot_id();
   set_up_network();
+  use_memory();
   void *(*const threads[])(void *) = {write_disk, load_disk, send_datagrams, watch_power_button, write_memory};
   for (size_t i = 0; i < sizeof threads / sizeof *threads; i++) {
     pthread_t thread;

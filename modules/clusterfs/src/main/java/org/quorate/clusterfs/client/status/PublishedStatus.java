@@ -44,6 +44,9 @@ public final class PublishedStatus {
   /** Present if the node's guest states include its containers; earlier releases omit them. */
   public static final String CONTAINERS = "quorate-containers";
 
+  /** Present if the node migrates emulated VMs in a single pass where their memory requires it. */
+  public static final String SINGLE_PASS = "quorate-single-pass";
+
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final ClusterView cluster;

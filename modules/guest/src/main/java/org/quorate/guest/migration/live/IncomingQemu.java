@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
@@ -21,6 +22,7 @@ import org.quorate.guest.migration.files.MigrationRecords.Phase;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.replication.replica.LocalReplicas;
@@ -37,13 +39,17 @@ import org.slf4j.LoggerFactory;
 public final class IncomingQemu {
   private static final Logger log = LoggerFactory.getLogger(IncomingQemu.class);
 
-  /**
-   * The source asks once its guest is paused, so only the last part of the state is outstanding.
-   */
+  /** The source asks when only the last part of the state is outstanding. */
   private static final Duration LOADED_WITHIN = Duration.ofSeconds(5);
 
   /** QEMU signals the end of the stream with an event; polling covers a missed event. */
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /**
+   * An emulated guest answers only when its new QEMU has translated its code again. The unlock,
+   * which wakes every daemon, can wait that long.
+   */
+  private static final Duration TRANSLATION = Duration.ofMillis(60);
 
   /** The subject is the VM ID. The state is the configuration's lock. */
   public static final OperationKind UNLOCK = OperationKind.persistent("migration-unlock", "locked");
@@ -132,16 +138,7 @@ public final class IncomingQemu {
     }
     boolean answers = false;
     try {
-      ReceivingQemu qemu = new ReceivingQemu(qmp);
-      long end = System.nanoTime() + LOADED_WITHIN.toNanos();
-      IncomingState.Qemu state = qemu.look();
-      while (state == IncomingState.Qemu.LOADING && System.nanoTime() < end) {
-        qemu.awaitChange(POLL);
-        state = qemu.look();
-      }
-      if (state == IncomingState.Qemu.COMPLETE) {
-        qemu.closeDisks(); // the source's QEMU may end before this node can resume the guest
-      }
+      IncomingState.Qemu state = look(new ReceivingQemu(qmp), LOADED_WITHIN);
       answers = true;
       return new Asked(state, qmp);
     } catch (IOException ended) {
@@ -152,6 +149,21 @@ public final class IncomingQemu {
       }
     }
     return new Asked(state(vmid), null);
+  }
+
+  /** Waits while QEMU is loading. The disks of one that is complete are no longer exported. */
+  static IncomingState.Qemu look(ReceivingQemu qemu, Duration limit)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    IncomingState.Qemu state = qemu.look();
+    while (state == IncomingState.Qemu.LOADING && System.nanoTime() < end) {
+      qemu.awaitChange(POLL);
+      state = qemu.look();
+    }
+    if (state == IncomingState.Qemu.COMPLETE) {
+      qemu.closeDisks(); // the source's QEMU may end before this node can resume the guest
+    }
+    return state;
   }
 
   IncomingState.Qemu state(VmId vmid) throws IOException, InterruptedException {
@@ -173,11 +185,12 @@ public final class IncomingQemu {
   Resumption run(VmId vmid, Entry mark, boolean sourceAsks)
       throws IOException, InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
+      new ReceivingQemu(qmp).closeDisks();
       return run(vmid, mark, sourceAsks, qmp);
     }
   }
 
-  /** As {@link #run(VmId, Entry, boolean)}, on an open connection. */
+  /** As {@link #run(VmId, Entry, boolean)}, on the connection of {@link #loaded}. */
   Resumption run(VmId vmid, Entry mark, boolean sourceAsks, QmpClient qmp)
       throws IOException, InterruptedException {
     QemuProcess process =
@@ -187,7 +200,6 @@ public final class IncomingQemu {
     ReceivingQemu qemu = new ReceivingQemu(qmp);
     replicas.promote(vmid); // its writes are tracked from the first one
     migrationRecords.writeIncoming(vmid, mark.in(Phase.TRIED));
-    qemu.closeDisks();
     try {
       qemu.run();
     } catch (QmpException surelyNot) {
@@ -203,27 +215,32 @@ public final class IncomingQemu {
       migrationRecords.writeIncoming(vmid, mark);
       return Resumption.NOTHING;
     }
-    runs(vmid, process, qemu);
+    announce(vmid, qemu);
+    runs(vmid, process);
     return Resumption.RUNNING;
   }
 
-  private void runs(VmId vmid, QemuProcess process, ReceivingQemu qemu)
-      throws IOException, InterruptedException {
-    migrationRecords.removeIncoming(vmid);
-    log.info("VM {} is running on this node with PID {}", vmid, process.pid());
-    arrived.accept(vmid, process);
+  private static void announce(VmId vmid, ReceivingQemu qemu) throws InterruptedException {
     try {
       qemu.announce();
     } catch (IOException quiet) { // refused or timed out: the guest runs regardless
       log.info(
           "VM {}: cannot announce its MAC addresses on the network: {}", vmid, quiet.getMessage());
     }
+  }
+
+  private void runs(VmId vmid, QemuProcess process) throws IOException {
+    migrationRecords.removeIncoming(vmid);
+    log.info("VM {} is running on this node with PID {}", vmid, process.pid());
+    arrived.accept(vmid, process);
     Thread.ofVirtual()
         .name("unlock-" + vmid)
         .start(
             () -> {
               if (followed.remove(vmid)) {
                 new PostCopy(processes, vmid).awaitArrival(process);
+              } else if (RunningHardware.isEmulated(process.argv())) {
+                LockSupport.parkNanos(TRANSLATION.toNanos());
               }
               unlock(vmid);
             });
@@ -271,6 +288,11 @@ public final class IncomingQemu {
       disks.discard(vmid);
       drop(vmid);
       return;
+    }
+    try (QmpClient qmp = processes.qmp(vmid)) { // the daemon that resumed it may have died at once
+      announce(vmid, new ReceivingQemu(qmp));
+    } catch (IOException silent) {
+      log.info("VM {}: {}", vmid, silent.getMessage());
     }
     migrationRecords.removeIncoming(vmid);
     arrived.accept(vmid, process.get());

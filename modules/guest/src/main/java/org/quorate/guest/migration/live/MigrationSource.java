@@ -22,7 +22,6 @@ import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
-import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -59,14 +58,14 @@ public final class MigrationSource {
   private final MigrationOptions terms;
   private final Progress progress;
   private final TargetHeartbeat contact;
+  private final SwitchoverQuorum quorum;
   private final OutgoingDisks disks;
   private final OutgoingMemory memory;
+  private final LeavingGuest guest;
+  private final ResumeRequest resumeRequest;
 
   /** The address of the target's QEMU, once the target has reported it. */
   private @Nullable StreamAddress streamAddress;
-
-  /** The pending response of the target, which waits for the file; set when the guest is paused. */
-  private @Nullable FutureTask<Resumption> asked;
 
   /**
    * @param hardware of the running QEMU; empty where an earlier daemon asked the target already
@@ -94,6 +93,9 @@ public final class MigrationSource {
     this.terms = terms;
     this.progress = progress;
     this.contact = new TargetHeartbeat(target, migration);
+    this.guest = new LeavingGuest(processes, vmid, progress);
+    this.resumeRequest = new ResumeRequest(target, migration);
+    this.quorum = new SwitchoverQuorum(cluster::quorate, TargetHeartbeat::now);
     ReplicaHandOver replica =
         factory.replicaHandOverFactory.create(
             vmid, there, () -> cluster.replicas(there), terms, progress);
@@ -110,7 +112,8 @@ public final class MigrationSource {
             terms,
             progress,
             disks,
-            this::askToRun);
+            resumeRequest::send,
+            quorum::look);
   }
 
   /**
@@ -159,14 +162,15 @@ public final class MigrationSource {
       case SEND ->
           memory.send(
               Objects.requireNonNull(
-                  streamAddress, "the target node did not report a migration address"));
+                  streamAddress, "the target node did not report a migration address"),
+              cluster.migratesInSinglePass(there)); // the same release introduced both
       case WATCH -> memory.watch();
       case CANCEL -> memory.cancel();
-      case CHECK -> memory.check();
+      case CHECK -> guest.check();
       case COMMIT -> commit();
       case SETTLE -> settle();
       case RECLAIM -> reclaim();
-      case CONTINUE -> memory.goOn();
+      case CONTINUE -> guest.goOn();
       case RESUME -> resume();
       case QUIT -> quit(true);
       case ABANDON -> quit(false);
@@ -183,7 +187,7 @@ public final class MigrationSource {
       if (terms.localDisks()) {
         target.allocateDisks(migration, disks.rooms());
       }
-      StreamOptions options = memory.streamOptions();
+      StreamOptions options = memory.plan(hardware.orElseThrow());
       FutureTask<StageResult> ready = new FutureTask<>(memory::prepare);
       Thread.ofVirtual().name("prepare-" + vmid).start(ready);
       streamAddress = target.prepare(migration, hardware.orElseThrow(), options);
@@ -204,23 +208,16 @@ public final class MigrationSource {
       return new StageResult(StageOutcome.UNKNOWN, String.valueOf(unknown.getMessage()));
     }
     contact.begin(asked);
+    if (memory.isSinglePass() && !cluster.migratesInSinglePass(there)) {
+      progress.line(
+          "WARN: node '%s' runs an earlier release, which can corrupt this emulated VM's memory in a live migration: upgrade that node or restart the VM before it leaves there"
+              .formatted(there));
+    }
     return StageResult.of(StageOutcome.DONE);
   }
 
-  /**
-   * Sends the resume request early. The target resumes the guest as soon as it has both the state
-   * and the file, so the request adds no downtime.
-   */
-  private void askToRun() {
-    if (asked == null || asked.isDone()) {
-      FutureTask<Resumption> waits = new FutureTask<>(() -> target.resume(migration));
-      Thread.ofVirtual().name("resume-" + vmid).start(waits);
-      asked = waits;
-    }
-  }
-
   private StageResult commit() {
-    if (!cluster.quorate()) {
+    if (!quorum.isPresent()) {
       return new StageResult(
           StageOutcome.NOT_DONE,
           "the cluster has no quorum (see 'pvecm status'): the VM stays on this node");
@@ -239,7 +236,7 @@ public final class MigrationSource {
           "node '" + there + "' is unreachable, the VM stays on this node: " + silent.getMessage());
     }
     try {
-      askToRun();
+      resumeRequest.send();
       store.handOver(vmid, there);
       progress.line("moved the VM configuration to node '" + there + "'");
       return StageResult.of(StageOutcome.DONE);
@@ -269,7 +266,7 @@ public final class MigrationSource {
           Thread.sleep(RETRY);
           return all.isEmpty()
               ? StageResult.of(StageOutcome.UNKNOWN)
-              : memory.silent(new IOException("the VM was not found on any node"));
+              : guest.silent(new IOException("the VM was not found on any node"));
         }
         StageOutcome whose = owner.equals(there) ? StageOutcome.THERE : StageOutcome.ELSEWHERE;
         return new StageResult(whose, "the VM now belongs to node '" + owner + "'");
@@ -280,7 +277,7 @@ public final class MigrationSource {
       return StageResult.of(StageOutcome.UNKNOWN);
     }
     Thread.sleep(RETRY);
-    return memory.silent(new IOException("the cluster has no quorum"));
+    return guest.silent(new IOException("the cluster has no quorum"));
   }
 
   private StageResult reclaim() throws InterruptedException {
@@ -291,13 +288,13 @@ public final class MigrationSource {
     } catch (Refused | IOException unknown) {
       progress.line("node '" + there + "' is unreachable: " + unknown.getMessage());
       Thread.sleep(RETRY);
-      return memory.silent(new IOException(unknown));
+      return guest.silent(new IOException(unknown));
     }
   }
 
   private StageResult resume() throws InterruptedException {
     try {
-      return switch (resumption()) {
+      return switch (resumeRequest.answer()) {
         case RUNNING -> StageResult.of(StageOutcome.DONE);
         case RETURNED ->
             new StageResult(StageOutcome.RETURNED, "node '" + there + "' could not resume the VM");
@@ -309,25 +306,8 @@ public final class MigrationSource {
     } catch (Refused | IOException unknown) {
       progress.line("node '" + there + "' has not resumed the VM yet: " + unknown.getMessage());
       Thread.sleep(RETRY);
-      return memory.silent(new IOException("node '" + there + "' did not respond", unknown));
+      return guest.silent(new IOException("node '" + there + "' did not respond", unknown));
     }
-  }
-
-  /** The guest is paused, so the response to the early request is used first. */
-  private Resumption resumption() throws IOException, InterruptedException {
-    FutureTask<Resumption> first = asked;
-    asked = null;
-    if (first != null) {
-      try {
-        Resumption early = first.get();
-        if (early != Resumption.NOTHING) {
-          return early;
-        }
-      } catch (ExecutionException tooEarly) {
-        // The handover was slow: the target did not see the file in time.
-      }
-    }
-    return target.resume(migration);
   }
 
   /**
@@ -348,6 +328,7 @@ public final class MigrationSource {
   private StageResult quit(boolean runs) throws InterruptedException {
     contact.end();
     try {
+      cleanup.disconnect(vmid); // mostly waits for the kernel, while the target finishes its part
       guestStop.stop(vmid, progress);
       if (runs) {
         disks.keepReplica();

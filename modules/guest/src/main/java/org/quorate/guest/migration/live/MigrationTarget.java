@@ -19,6 +19,7 @@ import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.files.MigrationRecords.Phase;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -37,7 +38,7 @@ public final class MigrationTarget {
   /** The handover is an acknowledged write, but this node may see it slightly later. */
   private static final Duration SEEN_WITHIN = Duration.ofSeconds(3);
 
-  private static final Duration POLL = Duration.ofMillis(2);
+  private static final Duration POLL = Duration.ofMillis(1);
 
   private final VmConfigStore store;
   private final GuestLocker locker;
@@ -133,11 +134,17 @@ public final class MigrationTarget {
       @Nullable QmpClient qmp,
       boolean mayRun)
       throws IOException, InterruptedException {
-    boolean here = given(vmid, mark.isPresent() ? SEEN_WITHIN : Duration.ZERO);
+    // No file follows an incomplete stream, and the source asks again.
+    boolean expected = mark.isPresent() && qemu != IncomingState.Qemu.LOADING;
+    boolean here = given(vmid, expected ? SEEN_WITHIN : Duration.ZERO);
     mark.ifPresent(known -> contact(known).hears(now()));
+    IncomingState.Qemu latest = qemu;
+    if (here && qemu == IncomingState.Qemu.LOADING && qmp != null) {
+      latest = IncomingQemu.look(new ReceivingQemu(qmp), Duration.ZERO); // it may have ended since
+    }
     IncomingState.Observation seen =
         new IncomingState.Observation(
-            qemu, now(), here ? now() : -1, false, cluster.quorate(), true);
+            latest, now(), here ? now() : -1, false, cluster.quorate(), true);
     return switch (IncomingState.asked(
         seen, mark.isPresent(), in(mark, Phase.TRIED), in(mark, Phase.RETURNED))) {
       case RUN ->
@@ -145,6 +152,9 @@ public final class MigrationTarget {
               ? run(vmid, mark.orElseThrow(), qmp)
               : awaited.release(vmid, mark.orElseThrow());
       case RUNS -> {
+        if (qmp != null) {
+          qmp.close(); // QEMU serves one connection at a time
+        }
         if (mark.isPresent()) {
           awaited.forget(vmid);
         }
@@ -175,9 +185,9 @@ public final class MigrationTarget {
 
   private boolean given(VmId vmid, Duration limit) throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    while (store.read(vmid).isEmpty()) {
+    while (!store.isSeenHere(vmid)) {
       if (System.nanoTime() >= end) {
-        return false;
+        return store.read(vmid).isPresent();
       }
       Thread.sleep(POLL);
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.Passes;
 import org.quorate.guest.migration.StageOutcome;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.TransferStats;
@@ -13,6 +14,9 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.process.TcpOptions;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -26,17 +30,13 @@ import org.quorate.model.VmId;
 /** The memory transfer of a live migration: the commands to the source's QEMU. */
 final class OutgoingMemory {
   private static final Duration POLL = Duration.ofMillis(20);
-  private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration LINE_EVERY = Duration.ofSeconds(1);
 
   /** QEMU serves one connection at a time, so it is released after this many polls. */
   private static final int LOOKS = 40;
 
-  /** The rounds in which a guest with a low dirty rate sends nearly all of its memory. */
-  private static final int FIRST_ROUNDS = 3;
-
-  /** After a failed stream QEMU needs a moment to resume the guest. */
-  private static final int RECOVERY_LOOKS = 100;
+  /** Less than the target waits for the end of the stream; see {@link IncomingQemu#loaded}. */
+  private static final Duration NEARLY_SENT = Duration.ofSeconds(3);
 
   private final GuestSettings settings;
   private final QemuProcesses processes;
@@ -47,11 +47,22 @@ final class OutgoingMemory {
   private final TargetHeartbeat contact;
   private final MigrationOptions options;
   private final Progress progress;
+  private final LeavingGuest guest;
   private final OutgoingDisks disks;
-  private final Runnable standsStill;
+  private final Runnable switchesOver;
+  private final Runnable paused;
+
+  /** Whether {@link #switchesOver} is still to be called before the guest is paused. */
+  private boolean announcesEnd;
 
   /** When the last line about the stream was written. */
   private long lineNanos;
+
+  /** A single pass, which is always safe, until {@link #plan} has asked QEMU. */
+  private Passes passes;
+
+  /** The stream's address, from its start until its connection's options are set. */
+  private Optional<StreamAddress> untuned = Optional.empty();
 
   /** The current downtime limit. */
   private int downtimeMs;
@@ -60,8 +71,9 @@ final class OutgoingMemory {
   private boolean goesOver;
 
   /**
-   * @param standsStill called when the guest is paused and only the last of its memory is in
-   *     transit
+   * @param switchesOver called when only the last of the guest's memory is in transit; possibly
+   *     several times
+   * @param paused called after that, when the guest is paused and no disks remain to be finished
    */
   OutgoingMemory(
       GuestSettings settings,
@@ -73,7 +85,8 @@ final class OutgoingMemory {
       MigrationOptions options,
       Progress progress,
       OutgoingDisks disks,
-      Runnable standsStill) {
+      Runnable switchesOver,
+      Runnable paused) {
     this.settings = settings;
     this.processes = processes;
 
@@ -84,18 +97,27 @@ final class OutgoingMemory {
     this.contact = contact;
     this.options = options;
     this.progress = progress;
+    this.guest = new LeavingGuest(processes, vmid, progress);
     this.disks = disks;
-    this.standsStill = standsStill;
-    this.downtimeMs = options.firstDowntimeMs();
+    this.switchesOver = switchesOver;
+    this.paused = paused;
+    this.passes = new Passes(options, true);
   }
 
-  /** The stream options to request from the target. */
-  StreamOptions streamOptions() throws InterruptedException {
+  /** Decides how this QEMU sends, and returns the stream options to request from the target. */
+  StreamOptions plan(RunningHardware hardware) throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
-      return options.stream().offeringMultifd(new SendingQemu(qmp).canUseMultifd());
+      SendingQemu qemu = new SendingQemu(qmp);
+      passes = qemu.passes(hardware, options);
+      downtimeMs = passes.downtimeMs(0);
+      return options.stream().offeringMultifd(qemu.canUseMultifd());
     } catch (IOException silent) {
-      return options.stream(); // prepare() reports a QEMU that does not answer
+      throw new Refused("QEMU cannot start the migration: " + silent.getMessage(), silent);
     }
+  }
+
+  boolean isSinglePass() {
+    return passes.single();
   }
 
   /** Configures everything but the destination, while the target is still preparing. */
@@ -107,11 +129,11 @@ final class OutgoingMemory {
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
       if (!encrypted) {
-        qemu.prepare(there, Optional.empty(), options);
+        qemu.prepare(there, Optional.empty(), passes);
         return StageResult.of(StageOutcome.DONE);
       }
       try (TlsDirectory identity = TlsDirectory.of(settings)) {
-        qemu.prepare(there, Optional.of(identity), options);
+        qemu.prepare(there, Optional.of(identity), passes);
       }
       return StageResult.of(StageOutcome.DONE);
     } catch (IOException no) {
@@ -120,8 +142,13 @@ final class OutgoingMemory {
     }
   }
 
-  /** Starts the memory transfer, after the local disks were copied. */
-  StageResult send(StreamAddress to) throws InterruptedException {
+  /**
+   * Starts the memory transfer, after the local disks were copied.
+   *
+   * @param targetWaits whether the target accepts a resume request while the guest still runs here
+   */
+  StageResult send(StreamAddress to, boolean targetWaits) throws InterruptedException {
+    announcesEnd = targetWaits && !options.localDisks();
     String how = to.encrypted() ? " (TLS)" : " (not encrypted)";
     progress.line("starting online/live migration on " + to.uri() + how);
     if (to.multifd()) {
@@ -133,7 +160,7 @@ final class OutgoingMemory {
         return again;
       }
     }
-    progress.line("migration downtime limit: " + options.downtimeMs() + " ms");
+    progress.line(passes.line());
     if (options.bytesPerSecond() > 0) {
       progress.line("migration speed limit: " + options.bytesPerSecond() / 1024 + " KiB/s");
     }
@@ -145,12 +172,13 @@ final class OutgoingMemory {
     }
     try (QmpClient qmp = processes.qmp(vmid)) {
       new SendingQemu(qmp).send(to);
+      untuned = Optional.of(to);
       return StageResult.of(StageOutcome.DONE);
     } catch (QmpException no) {
       return new StageResult(
           StageOutcome.NOT_DONE, "QEMU refused the migration: " + no.getMessage());
     } catch (IOException unknown) {
-      return silent(unknown);
+      return guest.silent(unknown);
     }
   }
 
@@ -180,7 +208,7 @@ final class OutgoingMemory {
       if (!disks.finish(migration, () -> !contact.isSilent(true))) {
         return new StageResult(StageOutcome.SILENT, "node '" + there + "' became unreachable");
       }
-      standsStill.run();
+      switchesOver.run();
       return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException failed) {
       return failed("cannot complete the disk mirrors: ", failed, StageOutcome.SILENT);
@@ -188,7 +216,7 @@ final class OutgoingMemory {
   }
 
   private StageResult failed(String what, Exception reason, StageOutcome answer) {
-    StageResult reply = silent(new IOException(what + reason.getMessage(), reason));
+    StageResult reply = guest.silent(new IOException(what + reason.getMessage(), reason));
     return reply.answer() == StageOutcome.ENDED ? reply : new StageResult(answer, reply.why());
   }
 
@@ -210,7 +238,15 @@ final class OutgoingMemory {
         switch (transfer.sending()) {
           case ACTIVE -> {
             show(transfer, qemu);
-            if (options.postCopy() && transfer.rounds() > 1 && !goesOver) {
+            if (announcesEnd && transfer.endsWithin(NEARLY_SENT)) {
+              announcesEnd = false;
+              switchesOver.run();
+            }
+            if (untuned.isPresent() && transfer.hasFigures()) {
+              tune(untuned.get());
+              untuned = Optional.empty();
+            }
+            if (passes.startsPostCopy(transfer) && !goesOver) {
               progress.line(
                   "switching to post-copy: the VM runs on the target while its remaining memory is transferred");
               goesOver = true;
@@ -222,6 +258,12 @@ final class OutgoingMemory {
             }
           }
           case COMPLETED -> {
+            if (passes.mayHaveLostWrites(transfer)) {
+              return new StageResult(
+                  StageOutcome.NOT_DONE,
+                  "QEMU sent the memory in several passes, which can lose writes of an emulated VM:"
+                      + " do not change the migration's parameters through the monitor");
+            }
             progress.line(transfer.summary());
             progress.line("migration status: " + transfer.status());
             return StageResult.of(StageOutcome.DONE);
@@ -233,13 +275,30 @@ final class OutgoingMemory {
         }
         // With disks to finish, the guest is paused for longer than the target would wait.
         if (qemu.awaitChange(POLL) && !options.localDisks()) {
-          standsStill.run();
+          switchesOver.run();
+          paused.run();
         }
       }
       return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
       Thread.sleep(POLL);
-      return silent(unknown);
+      return guest.silent(unknown);
+    }
+  }
+
+  /** If the kernel denies these options, QEMU is only slower. */
+  private void tune(StreamAddress to) throws IOException {
+    boolean limited = passes.single() && !options.postCopy();
+    Optional<QemuProcess> process =
+        limited || !to.encrypted() ? processes.find(vmid) : Optional.empty();
+    if (process.isPresent() && limited) {
+      // QEMU's monitor hangs while it sends the last pages, so nothing could cancel a stream whose
+      // target fails then. After a single pass, these are more than the socket buffers.
+      var unused = TcpOptions.limitSilence(process.get().pid(), to.port());
+    }
+    if (process.isPresent() && !to.encrypted()) {
+      // The last bytes would wait 40 ms. With TLS, each page's header would become a packet.
+      var unused = TcpOptions.sendAtOnce(process.get().pid(), to.port());
     }
   }
 
@@ -257,10 +316,7 @@ final class OutgoingMemory {
       lineNanos = System.nanoTime();
       progress.line(transfer.line());
     }
-    int allowed =
-        transfer.rounds() > FIRST_ROUNDS
-            ? options.downtimeMs(transfer.rounds())
-            : options.firstDowntimeMs();
+    int allowed = passes.downtimeMs(transfer.rounds());
     if (allowed > downtimeMs) {
       downtimeMs = allowed;
       if (allowed > options.downtimeMs()) {
@@ -297,55 +353,7 @@ final class OutgoingMemory {
       return StageResult.of(StageOutcome.GOING_ON);
     } catch (IOException unknown) {
       Thread.sleep(POLL);
-      return silent(unknown);
+      return guest.silent(unknown);
     }
-  }
-
-  /** Checks whether the guest is running after its stream ended. */
-  StageResult check() throws InterruptedException {
-    try (QmpClient qmp = processes.qmp(vmid)) {
-      SendingQemu qemu = new SendingQemu(qmp);
-      for (int look = 0; look < RECOVERY_LOOKS; look++) {
-        if (qemu.state().equals("running")) {
-          return StageResult.of(StageOutcome.DONE);
-        }
-        Thread.sleep(POLL);
-      }
-      return StageResult.of(StageOutcome.NOT_DONE);
-    } catch (IOException unknown) {
-      Thread.sleep(RETRY);
-      return silent(unknown);
-    }
-  }
-
-  /** Resumes the guest on this node. */
-  StageResult goOn() throws InterruptedException {
-    progress.line("resuming VM " + vmid + " on this node");
-    try (QmpClient qmp = processes.qmp(vmid)) {
-      SendingQemu qemu = new SendingQemu(qmp);
-      if (!qemu.state().equals("running")) {
-        qemu.run();
-      }
-      return StageResult.of(StageOutcome.DONE);
-    } catch (QmpException no) {
-      progress.line("cannot resume the VM yet: " + no.getMessage());
-      Thread.sleep(RETRY);
-      return new StageResult(StageOutcome.NOT_DONE, String.valueOf(no.getMessage()));
-    } catch (IOException unknown) {
-      Thread.sleep(RETRY);
-      return silent(unknown);
-    }
-  }
-
-  /** Interprets a missing response: the guest may have exited meanwhile. */
-  StageResult silent(IOException why) {
-    try {
-      if (processes.find(vmid).isEmpty()) {
-        return new StageResult(StageOutcome.ENDED, "the VM stopped during the migration");
-      }
-    } catch (IOException unreadable) {
-      why.addSuppressed(unreadable);
-    }
-    return new StageResult(StageOutcome.UNKNOWN, String.valueOf(why.getMessage()));
   }
 }

@@ -44,6 +44,20 @@ public interface Cluster {
     return online();
   }
 
+  /**
+   * Whether a node is known to send a guest's memory in a single pass where {@link
+   * org.quorate.guest.qemu.EmulatedMemory} requires it. Earlier releases do not.
+   */
+  default boolean migratesInSinglePass(NodeName node) {
+    return false;
+  }
+
+  /** Whether {@link #migratesInSinglePass} holds for all nodes; false if they are unknown. */
+  default boolean allMigrateInSinglePass() {
+    Set<NodeName> nodes = nodes();
+    return !nodes.isEmpty() && nodes.stream().allMatch(this::migratesInSinglePass);
+  }
+
   /** The address that a node announces, normally that of its host name; empty if it is unknown. */
   Optional<String> address(NodeName node);
 

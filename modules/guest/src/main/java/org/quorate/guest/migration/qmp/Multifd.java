@@ -26,9 +26,8 @@ final class Multifd {
 
   private Multifd() {}
 
-  /** Asks the running QEMU, which may be older than the installed one. */
   static boolean isReliable(QmpClient qmp) throws IOException, InterruptedException {
-    return qmp.execute("query-version", LIMIT).at("/qemu/major").asInt(0) >= FIRST_RELIABLE_MAJOR;
+    return SendingQemu.major(qmp) >= FIRST_RELIABLE_MAJOR;
   }
 
   /** Sets everything, because QEMU keeps the settings of an earlier migration. */

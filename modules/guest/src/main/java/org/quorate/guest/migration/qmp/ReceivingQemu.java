@@ -53,8 +53,11 @@ public final class ReceivingQemu {
     if (multifd || options.compressed()) {
       Multifd.enable(qmp, options.compressed());
     }
+    // QEMU would announce the guest once it is loaded, when it may yet stay on its source.
     qmp.execute(
-        "migrate-set-parameters", Map.of("tls-creds", identity.isPresent() ? TLS : ""), LIMIT);
+        "migrate-set-parameters",
+        Map.of("tls-creds", identity.isPresent() ? TLS : "", "announce-rounds", 0),
+        LIMIT);
     StreamAddress first = new StreamAddress(address, StreamAddress.FIRST_PORT);
     try {
       // QEMU searches for the port: since 10.0 it accepts this command only once.

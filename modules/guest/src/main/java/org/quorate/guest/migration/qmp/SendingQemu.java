@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.Passes;
 import org.quorate.guest.migration.TransferStats;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.tls.TlsDirectory;
+import org.quorate.guest.qemu.EmulatedMemory;
+import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
 import org.quorate.model.NodeName;
@@ -43,8 +46,9 @@ public final class SendingQemu {
    * @param identity this node's key and certificate, to send over TLS to a peer that presents the
    *     target's certificate; QEMU has read them when this returns. Empty to send unencrypted
    */
-  public void prepare(NodeName target, Optional<TlsDirectory> identity, MigrationOptions options)
+  public void prepare(NodeName target, Optional<TlsDirectory> identity, Passes passes)
       throws IOException, InterruptedException {
+    MigrationOptions options = passes.options();
     if (identity.isPresent()) {
       identity.get().offer(qmp, TLS, "client");
     }
@@ -74,11 +78,22 @@ public final class SendingQemu {
             "max-postcopy-bandwidth",
             options.bytesPerSecond(),
             "downtime-limit",
-            options.firstDowntimeMs()),
+            passes.downtimeMs(0)),
         LIMIT);
     if (options.compressed()) {
       Multifd.enable(qmp, true);
     }
+  }
+
+  /** The passes in which this QEMU can send the guest's memory intact. */
+  public Passes passes(RunningHardware hardware, MigrationOptions options)
+      throws IOException, InterruptedException {
+    return new Passes(options, EmulatedMemory.needsSinglePass(hardware, major(qmp)));
+  }
+
+  /** Asks the running QEMU, which may be older than the installed one. */
+  static int major(QmpClient qmp) throws IOException, InterruptedException {
+    return qmp.execute("query-version", LIMIT).at("/qemu/major").asInt(0);
   }
 
   /** Whether this QEMU may offer to send on several connections. */

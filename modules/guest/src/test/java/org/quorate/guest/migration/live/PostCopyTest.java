@@ -39,7 +39,7 @@ class PostCopyTest extends TwoNodes {
    * ax; or al,1; next: mov es,bx; xor di,di; mov cx,0x8000; rep stosw; add bh,0x10; cmp bh,0x90;
    * jne next; sti; hlt; jmp top}.
    */
-  private static final String FILLING = "bb0010400c018ec331ffb90080f3ab80c71080ff9075effbf4ebe5";
+  static final String FILLING = "bb0010400c018ec331ffb90080f3ab80c71080ff9075effbf4ebe5";
 
   @BeforeEach
   void aGuestThatNeverRests() throws Exception {

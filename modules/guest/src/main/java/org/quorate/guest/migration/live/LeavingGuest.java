@@ -1,0 +1,68 @@
+package org.quorate.guest.migration.live;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.quorate.guest.migration.StageOutcome;
+import org.quorate.guest.migration.qmp.SendingQemu;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.qmp.QmpException;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/** The guest on the source of a live migration, apart from its stream. */
+record LeavingGuest(QemuProcesses processes, VmId vmid, Progress progress) {
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** After a failed stream QEMU needs a moment to resume the guest. */
+  private static final int RECOVERY_LOOKS = 100;
+
+  /** Checks whether the guest is running after its stream ended. */
+  StageResult check() throws InterruptedException {
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      for (int look = 0; look < RECOVERY_LOOKS; look++) {
+        if (qemu.state().equals("running")) {
+          return StageResult.of(StageOutcome.DONE);
+        }
+        Thread.sleep(POLL);
+      }
+      return StageResult.of(StageOutcome.NOT_DONE);
+    } catch (IOException unknown) {
+      Thread.sleep(RETRY);
+      return silent(unknown);
+    }
+  }
+
+  /** Resumes the guest on this node. */
+  StageResult goOn() throws InterruptedException {
+    progress.line("resuming VM " + vmid + " on this node");
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      SendingQemu qemu = new SendingQemu(qmp);
+      if (!qemu.state().equals("running")) {
+        qemu.run();
+      }
+      return StageResult.of(StageOutcome.DONE);
+    } catch (QmpException no) {
+      progress.line("cannot resume the VM yet: " + no.getMessage());
+      Thread.sleep(RETRY);
+      return new StageResult(StageOutcome.NOT_DONE, String.valueOf(no.getMessage()));
+    } catch (IOException unknown) {
+      Thread.sleep(RETRY);
+      return silent(unknown);
+    }
+  }
+
+  /** Interprets a missing response: the guest may have exited meanwhile. */
+  StageResult silent(IOException why) {
+    try {
+      if (processes.find(vmid).isEmpty()) {
+        return new StageResult(StageOutcome.ENDED, "the VM stopped during the migration");
+      }
+    } catch (IOException unreadable) {
+      why.addSuppressed(unreadable);
+    }
+    return new StageResult(StageOutcome.UNKNOWN, String.valueOf(why.getMessage()));
+  }
+}
