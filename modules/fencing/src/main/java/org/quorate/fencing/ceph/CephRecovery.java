@@ -92,6 +92,7 @@ public final class CephRecovery {
       newsMs = nowMs;
     }
     if (nowMs - newsMs >= WATCH.toMillis()) {
+      hosts.retain(Set.of()); // by the time of a later proof, its disks may be in another host
       return IDLE;
     }
     if (monitors.look()) { // commands would wait for the election too, and then back off

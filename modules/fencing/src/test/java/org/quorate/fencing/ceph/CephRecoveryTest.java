@@ -171,6 +171,18 @@ class CephRecoveryTest implements CephRecovery.Losses {
   }
 
   @Test
+  void aLateProofDoesNotUseWhatWasLookedUpDuringAFailedFencing() throws IOException {
+    fencing.add(NODE2);
+    theMonitorsHaveExcludedNode2();
+    nowMs += CephRecovery.WATCH.toMillis();
+    rounds();
+    ceph.asked.clear();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.asked).contains("node ls --format json");
+  }
+
+  @Test
   void aHostThatAnswersIsNotDeadWhateverTheProofSays() throws IOException {
     lost.add(NODE2);
     off.add(NODE2);

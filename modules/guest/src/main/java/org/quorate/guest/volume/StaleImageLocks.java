@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
@@ -13,6 +15,7 @@ import org.quorate.storage.MountSource;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.VolumeUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,9 @@ public final class StaleImageLocks {
 
   private StaleImageLocks() {}
 
+  /** A lock that was found before the new instance started. */
+  record Listed(VolumeId volume, MountSource.RbdImage image, MountSource.RbdImage.Lock lock) {}
+
   /**
    * Lists the locks, and removes them while the VM boots. A removal names the holder that was
    * listed, so it cannot hit the new instance however late it comes. A failure only costs time.
@@ -33,6 +39,7 @@ public final class StaleImageLocks {
    */
   public static void remove(Storages storages, VmId vmid, VmConfig config, Progress progress)
       throws InterruptedException {
+    List<Listed> listed = new ArrayList<>();
     for (VolumeId volume : exclusive(vmid, config)) {
       try {
         if (isOwnCeph(storages.definition(volume.storage()))
@@ -40,12 +47,34 @@ public final class StaleImageLocks {
                 instanceof MountSource.RbdImage image) {
           for (MountSource.RbdImage.Lock lock : image.locks()) {
             progress.line("removing the lock of the VM's former instance on '" + volume + "'");
-            Thread.startVirtualThread(() -> remove(image, lock));
+            listed.add(new Listed(volume, image, lock));
           }
         }
       } catch (IOException | InvalidInput unknown) {
         progress.line("cannot list the locks of '" + volume + "': " + unknown.getMessage());
       }
+    }
+    if (!listed.isEmpty()) {
+      Thread.startVirtualThread(() -> removeUnshared(storages, vmid, listed));
+    }
+  }
+
+  /**
+   * A removal blocklists the holder, so a disk that another guest names is skipped: that guest
+   * alone may have set {@code shared=1}, and may be running.
+   */
+  static void removeUnshared(Storages storages, VmId vmid, List<Listed> listed) {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      VolumeUsage usage = storages.usage();
+      for (Listed one : listed) {
+        if (usage.first(one.volume(), reference -> reference.guest().equals(vmid)).isEmpty()) {
+          threads.execute(() -> remove(one.image(), one.lock()));
+        } else {
+          LOG.info("the lock of '{}' is left to Ceph: another guest uses it", one.volume());
+        }
+      }
+    } catch (IOException | InvalidInput unknown) {
+      LOG.info("the stale locks of VM {} are left to Ceph: {}", vmid, unknown.getMessage());
     }
   }
 

@@ -48,7 +48,7 @@ public record RingFacts(Voting voting, long tokenMs, long deviceWaitMs) {
     return new RingFacts(
         voting(quorum, votes),
         token + Math.max(0, nodes.size() - 2) * coefficient,
-        quorum.has("device") ? deviceWaitMs(quorum.section("device")) : 0);
+        quorum.has("device") ? deviceWaitMs(quorum.section("device"), nodes.size()) : 0);
   }
 
   private static Voting voting(ConfSettings quorum, int votes) {
@@ -70,8 +70,11 @@ public record RingFacts(Voting voting, long tokenMs, long deviceWaitMs) {
   /**
    * qnetd waits for a silent node for one and a half heartbeats (corosync-qnetd(8)), each of which
    * is 0.8 times the device's timeout. Heuristics run before the vote is requested.
+   *
+   * <p>More than two nodes can keep quorum if the device fails together with one of them. They wait
+   * until they notice that, which takes up to two heartbeats.
    */
-  private static long deviceWaitMs(ConfSettings device) {
+  private static long deviceWaitMs(ConfSettings device, int nodes) {
     long timeoutMs = device.number("timeout", DEVICE_TIMEOUT_DEFAULT_MS);
     long heartbeatMs = Math.clamp(timeoutMs * 8 / 10, HEARTBEAT_MIN_MS, HEARTBEAT_MAX_MS);
     ConfSettings heuristics = device.section("heuristics");
@@ -80,6 +83,6 @@ public record RingFacts(Voting voting, long tokenMs, long deviceWaitMs) {
             ? 0
             : heuristics.number(
                 "sync_timeout", device.number("sync_timeout", DEVICE_SYNC_DEFAULT_MS) / 2);
-    return heartbeatMs * 3 / 2 + heuristicsMs;
+    return (nodes > 2 ? heartbeatMs * 2 : heartbeatMs * 3 / 2) + heuristicsMs;
   }
 }

@@ -111,6 +111,14 @@ class ProfileChoiceTest {
     assertThat(choice.promiseMs()).hasValue(stopGuestsMs + 11_900);
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 12000", "4, 16000"})
+  void nodesThatCanOutliveTheDeviceAlsoWaitUntilTheyMissIt(int nodes, long waitMs) {
+    String list = "nodelist {\n" + "node {\nquorum_votes: 1\n}\n".repeat(nodes) + "}\n";
+    assertThat(RingFacts.of(list + "quorum {\ndevice {\nmodel: net\n}\n}\n").deviceWaitMs())
+        .isEqualTo(waitMs);
+  }
+
   @Test
   void aDeviceThatIsNotGuardedOrTooSlowGivesNoPromise() {
     assertThat(withQuorum("device {; model: net; }", false))
