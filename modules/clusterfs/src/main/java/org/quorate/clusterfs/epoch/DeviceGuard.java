@@ -31,9 +31,11 @@ public final class DeviceGuard {
 
   /** Handles a report of the connection. */
   public void reported(DeviceLink now) {
-    link = now;
-    if (!(now instanceof DeviceLink.Down)) {
-      unreadable = now instanceof DeviceLink.Unreadable;
+    // A socket that was there before has gone with its daemon, whose vote still counts for a while.
+    boolean gone = now instanceof DeviceLink.Unreadable && confirmed.isPresent();
+    link = gone ? new DeviceLink.Down() : now;
+    if (!(link instanceof DeviceLink.Down)) {
+      unreadable = link instanceof DeviceLink.Unreadable;
     }
   }
 

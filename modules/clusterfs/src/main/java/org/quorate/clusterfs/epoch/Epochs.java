@@ -104,6 +104,13 @@ public final class Epochs implements RequestOutcomes {
    */
   private boolean unbroken;
 
+  /**
+   * Whether the epoch opened and quorum has lasted since. A node that had lost quorum becomes
+   * {@link #unbroken} only when a majority has stored the epoch: a member that did not could return
+   * and continue its own last one.
+   */
+  private boolean joining;
+
   /** Tells whether a loss of the quorum device's vote could have gone unnoticed. */
   private final DeviceGuard device = new DeviceGuard();
 
@@ -280,7 +287,7 @@ public final class Epochs implements RequestOutcomes {
     }
     progress = progress.opened();
     owed = true;
-    unbroken = quorate;
+    joining = quorate;
     return unordered.decide(
         round,
         id ->
@@ -392,6 +399,7 @@ public final class Epochs implements RequestOutcomes {
     quorate = nowQuorate;
     if (!nowQuorate) {
       unbroken = false;
+      joining = false;
       lostQuorum = true;
       giveUp("quorum was lost before a majority of nodes had stored the change");
     }
@@ -421,6 +429,10 @@ public final class Epochs implements RequestOutcomes {
     if (progress.open() && progress.round().isPresent() && votes.isPresent()) {
       Round current = progress.round().get();
       Votes counted = votes.get();
+      if (joining && current.safeWith(acks.holders(current, 0), counted)) {
+        joining = false;
+        unbroken = true;
+      }
       unanswered.answer(wanted -> current.safeWith(acks.holders(current, wanted), counted));
     }
     progress.leading().ifPresent(leader -> lead(leader, now));

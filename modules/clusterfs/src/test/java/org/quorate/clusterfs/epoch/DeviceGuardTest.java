@@ -29,6 +29,8 @@ class DeviceGuardTest {
 
     guard.reported(new DeviceLink.Down());
     assertThat(guard.isSteady()).isFalse();
+    guard.reported(new DeviceLink.Unreadable());
+    assertThat(guard.isSteady()).as("the daemon was killed").isFalse();
     guard.reported(FIRST);
     assertThat(guard.isSteady()).as("the same connection votes again").isTrue();
   }

@@ -281,10 +281,37 @@ class EpochsTest extends EpochsStage {
   }
 
   private void twoNodesAndDevice() {
+    openWithDevice();
+    says(TWO, last, 1, 0);
+  }
+
+  private void openWithDevice() {
     quorum(withDevice(SELF, TWO));
-    RoundId round = round(SELF, TWO);
-    says(TWO, round, 1, Ack.NOTHING);
+    says(TWO, round(SELF, TWO), 1, Ack.NOTHING);
     open();
+  }
+
+  /** Node 2 could boot and continue the epoch in which it was alone. */
+  @Test
+  void aNodeThatJustJoinedDoesNotContinueAnEpochThatTheOtherHasNotStored() {
+    openWithDevice();
+    quorum(withDevice(SELF));
+    round(SELF);
+    assertThat(announced()).last().isEqualTo(EpochMessage.Kind.CLOSED);
+  }
+
+  @Test
+  void theSurvivorContinuesIfTheOtherFailsAgainWhileItJoins() {
+    twoNodesAndDevice();
+    quorum(withDevice(SELF));
+    round(SELF);
+    open();
+    quorum(withDevice(SELF, TWO));
+    says(TWO, round(SELF, TWO), epochs.record().promised(), Ack.NOTHING);
+    open();
+    quorum(withDevice(SELF));
+    round(SELF);
+    assertThat(announced()).last().isEqualTo(EpochMessage.Kind.OPEN);
   }
 
   @Test
