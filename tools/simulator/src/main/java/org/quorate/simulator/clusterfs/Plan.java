@@ -65,7 +65,7 @@ public record Plan(
           case 2, 3, 4, 5 -> 3;
           case 6 -> 4;
           case 7, 8 -> 5;
-          default -> random.nextInt(6, 8);
+          default -> random.nextInt(6, World.DRAWN_HOSTS_MAX + 1);
         };
     return random(random, hosts);
   }

@@ -22,14 +22,18 @@ public final class BoundedQueues extends Invariant {
 
   @Override
   public void passing(World world) {
+    // Every host writes, and every host acknowledges each change to all others. The real engine
+    // leaves what exceeds its queue with Corosync.
+    int scale = Math.ceilDiv(world.hosts().size(), World.DRAWN_HOSTS_MAX);
+    int inboxMax = INBOX_MAX * scale * scale;
     for (Host host : world.hosts()) {
       check(
-          host.messagesToSend() <= OUTBOX_MAX,
+          host.messagesToSend() <= OUTBOX_MAX * scale,
           () -> "host %d has %d messages to send".formatted(host.id, host.messagesToSend()));
       for (Engine process : host.process().stream().toList()) {
         check(
-            process.inboxSize() <= INBOX_MAX
-                && process.machine().queued() <= INBOX_MAX
+            process.inboxSize() <= inboxMax
+                && process.machine().queued() <= inboxMax
                 && process.requestsWaiting() <= REQUESTS_MAX,
             () ->
                 "host %d has %d inputs, %d messages and %d requests waiting"

@@ -50,6 +50,9 @@ public final class Totem {
 
   private int rings;
 
+  /** Set in a large cluster from a timer's expiry until the rings are formed. */
+  private boolean gathering;
+
   Totem(World world) {
     this.world = world;
   }
@@ -183,7 +186,26 @@ public final class Totem {
     world.schedule.after(delayMs, this::reform);
   }
 
+  /**
+   * Each cut link has its own timer, and a partition of a large cluster cuts hundreds. Corosync
+   * cannot form a ring every millisecond, so there the timers that follow closely are served
+   * together.
+   */
   private void reform() {
+    if (world.hosts().size() <= World.DRAWN_HOSTS_MAX) {
+      formRings();
+    } else if (!gathering) {
+      gathering = true;
+      world.schedule.after(
+          MERGE_MIN_MS,
+          () -> {
+            gathering = false;
+            formRings();
+          });
+    }
+  }
+
+  private void formRings() {
     for (SortedSet<Integer> together : cliques()) {
       boolean same =
           together.stream().map(host -> world.corosync(host).ring).distinct().count() == 1

@@ -18,6 +18,9 @@ import org.quorate.simulator.ha.world.Schedule;
  * The whole state of one run. All randomness comes from one seed, so a run is exactly reproducible.
  */
 public final class World {
+  /** The largest cluster that a seed draws by itself. */
+  public static final int DRAWN_HOSTS_MAX = 7;
+
   private static final long BIRTH_SECONDS = 1_800_000_000;
 
   public final Schedule schedule = new Schedule();
