@@ -13,11 +13,17 @@ import org.quorate.guest.migration.nodes.TargetNode.Resumption;
  * the guest as soon as it has both the state and the file, so the request adds no downtime.
  */
 final class ResumeRequest {
+  /** The target has answered by then, unless the network holds the answer up. */
+  private static final long STALE_MS = 5_000;
+
   private final TargetNode target;
   private final Migration migration;
 
   /** The pending response of the target; set by {@link #send}, and taken by {@link #answer}. */
   private @Nullable FutureTask<Resumption> asked;
+
+  /** When that request was sent. */
+  private long askedMs;
 
   ResumeRequest(TargetNode target, Migration migration) {
     this.target = target;
@@ -26,7 +32,8 @@ final class ResumeRequest {
 
   /** Sends it, unless the target is still waiting with an earlier one. */
   void send() {
-    if (asked == null || asked.isDone()) {
+    if (asked == null || asked.isDone() || TargetHeartbeat.now() - askedMs > STALE_MS) {
+      askedMs = TargetHeartbeat.now();
       FutureTask<Resumption> waits = new FutureTask<>(() -> target.resume(migration));
       Thread.ofVirtual().name("resume-" + migration.vmid()).start(waits);
       asked = waits;
