@@ -84,9 +84,12 @@ public final class PosixSpawn {
     }
   }
 
-  /** Java cannot take over a descriptor, but it can open the pipe again: proc_pid_fd(5). */
+  /**
+   * Java cannot take over a descriptor, but it can open the pipe again: proc_pid_fd(5). In a thread
+   * with its own descriptor table, {@code /proc/self} would name another file, and truncate it.
+   */
   private static String path(int descriptor) {
-    return "/proc/self/fd/" + descriptor;
+    return "/proc/thread-self/fd/" + descriptor;
   }
 
   private static int spawn(

@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.quorate.model.batch.ChangeAuthor;
 
 /**
@@ -21,12 +22,17 @@ import org.quorate.model.batch.ChangeAuthor;
  */
 final class TimeLimit implements AutoCloseable {
   /**
-   * The maximum number of hung accesses. Further ones are refused, because the file system is hung.
+   * The maximum number of concurrent accesses. Further ones wait for a place, unless all of these
+   * have timed out: the file system is hung then.
    */
   private static final int HANGING_MAX = 16;
 
   private final Duration limit;
-  private final Semaphore free = new Semaphore(HANGING_MAX);
+  private final Semaphore free = new Semaphore(HANGING_MAX, true);
+
+  /** The accesses that still hold a place, although their callers have given up. */
+  private final AtomicInteger abandoned = new AtomicInteger();
+
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("etc-pve-", 0).factory());
 
@@ -39,7 +45,8 @@ final class TimeLimit implements AutoCloseable {
    */
   <T> T call(String what, Callable<T> access) throws IOException {
     requireOpen(what);
-    if (!free.tryAcquire()) {
+    long deadline = System.nanoTime() + limit.toNanos();
+    if (!takePlace(what)) {
       throw new IOException(what + ": " + HANGING_MAX + " earlier requests are still blocked");
     }
     Callable<T> onBehalf = ChangeAuthor.inherited(access);
@@ -60,12 +67,13 @@ final class TimeLimit implements AutoCloseable {
             },
             threads);
     try {
-      return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException late) {
+      abandon(result);
       throw new IOException(what + ": timed out after " + limit.toMillis() + " ms", late);
     } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw new IOException(what + ": interrupted", stop);
+      abandon(result);
+      throw interrupted(what, stop);
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
         case UncheckedIOException io -> throw io.getCause();
@@ -73,6 +81,33 @@ final class TimeLimit implements AutoCloseable {
         case null, default -> throw new IOException(what, failed);
       }
     }
+  }
+
+  private boolean takePlace(String what) throws IOException {
+    try {
+      if (free.tryAcquire()) {
+        return true;
+      }
+      boolean taken =
+          abandoned.get() < HANGING_MAX && free.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS);
+      if (taken && threads.isShutdown()) {
+        free.release();
+        requireOpen(what);
+      }
+      return taken;
+    } catch (InterruptedException stop) {
+      throw interrupted(what, stop);
+    }
+  }
+
+  private void abandon(CompletableFuture<?> access) {
+    abandoned.incrementAndGet();
+    var unused = access.whenComplete((_, _) -> abandoned.decrementAndGet());
+  }
+
+  private static IOException interrupted(String what, InterruptedException stop) {
+    Thread.currentThread().interrupt();
+    return new IOException(what + ": interrupted", stop);
   }
 
   void requireOpen(String what) throws IOException {

@@ -152,6 +152,7 @@ public final class Tree implements AutoCloseable {
 
   /** See {@link ReplicatedFiles#apply}. The time limit applies to each wait for the cluster. */
   public void apply(Batch batch) throws IOException {
+    limit.requireOpen("changing " + root);
     changes.apply(batch);
   }
 

@@ -40,6 +40,20 @@ class SpawnedProgramTest {
     assertThat(run("grep", "SigBlk", "/proc/self/status").output()).matches("SigBlk:\\s+0+\n");
   }
 
+  /** {@link Program} would hide a failure here by falling back to the JDK. */
+  @Test
+  void posixSpawnItselfConnectsThePipes() throws Exception {
+    Process cat = PosixSpawn.start(List.of("cat"), List.of(), false);
+    try {
+      cat.getOutputStream().write('x');
+      cat.getOutputStream().close();
+      assertThat(cat.getInputStream()).hasContent("x");
+      assertThat(cat.waitFor()).isZero();
+    } finally {
+      cat.destroyForcibly();
+    }
+  }
+
   @Test
   void aFatalSignalShowsInTheExitCode() throws Exception {
     assertThat(run("sh", "-c", "kill -TERM $$").exitCode()).isEqualTo(143);

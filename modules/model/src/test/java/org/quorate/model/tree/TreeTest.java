@@ -2,6 +2,7 @@ package org.quorate.model.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,16 @@ class TreeTest {
       assertThatIOException().isThrownBy(() -> tree.list("nodes"));
       assertThatIOException().isThrownBy(() -> tree.remove("ha/resources.cfg"));
     }
+  }
+
+  @Test
+  void aClosedTreeSendsNoBatch() {
+    Tree tree = new Tree(root, Tree.LIMIT, root);
+    tree.close();
+    Batch sent = new Batch(() -> fail("the batch was about to be sent")).replace("file", "text");
+    assertThatIOException()
+        .isThrownBy(() -> tree.apply(sent))
+        .withMessageContaining("shutting down");
   }
 
   @Test
