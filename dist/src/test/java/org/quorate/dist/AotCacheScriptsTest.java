@@ -144,6 +144,15 @@ class AotCacheScriptsTest {
   }
 
   @Test
+  void otherAccountsCanReadACacheButNotHoldItsLock() throws Exception {
+    assertThat(run("make-cache", "daemon")).isEqualTo("0 ");
+    assertThat(Files.getPosixFilePermissions(home.resolve("cache/daemon.aot")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
+    assertThat(Files.getPosixFilePermissions(home.resolve("cache/daemon.lock")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
   void aDiskThatIsNearlyFullIsLeftAlone() throws Exception {
     freeMebibytes(1000);
     assertThat(run("make-cache")).startsWith("1 ").contains("has 1000 MiB free");

@@ -98,6 +98,7 @@ final class FileNames {
     if (!frequent
         || asking.pid() == 0
         || (name.holder != 0 && isLeased(name))
+        || (blocking.contains(name) && isLeased(name)) // renamed: a lease would prolong the block
         || !cache.keepsNames()
         || !cache.isOfNow(moment)
         || nodes.isNameless(node)) {

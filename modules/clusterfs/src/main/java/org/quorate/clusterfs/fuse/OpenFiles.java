@@ -92,7 +92,8 @@ final class OpenFiles {
         try {
           Attributes now = tree.attributes(path);
           nodes.remember(path, now);
-          if (now.kind() == Attributes.Kind.FILE) {
+          // Virtual files all have inode 0, and keep their content at open.
+          if (now.kind() == Attributes.Kind.FILE && now.inode() != 0) {
             handles.remember(now.inode(), tree.read(path));
           }
         } catch (FsException notThere) {

@@ -119,6 +119,17 @@ class CachedNamesTest {
   }
 
   @Test
+  void anOpenVirtualFileKeepsItsContentWhenQuorumChanges() throws IOException {
+    Path members = dir.resolve("pve/.members");
+    String atOpen = Files.readString(members);
+    try (FileChannel open = FileChannel.open(members)) {
+      elsewhere(() -> tree.create("d/g"));
+      mount.publishAll(() -> tree.quorate = false);
+      holds(open, atOpen);
+    }
+  }
+
+  @Test
   void aDirectoryInTheFilesPlaceCanBeEnteredAtOnce() throws IOException {
     for (int i = 0; i < ROUNDS; i++) {
       cached("old");

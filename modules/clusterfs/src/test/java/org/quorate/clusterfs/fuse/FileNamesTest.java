@@ -122,6 +122,20 @@ class FileNamesTest {
   }
 
   @Test
+  void anOpenFileThatIsReadUnderItsNewNameDoesNotProlongTheBlock() {
+    leased();
+    names.opening(file);
+    published(() -> tree.rename("f", "g"));
+    names.renamed("f", "g");
+    now += FileNames.LEASE.toNanos();
+    lookUp();
+    names.heardFrom(READER);
+    now += FileNames.SLACK.toNanos();
+    assertThat(isBlocked()).isFalse();
+    assertThat(lookUp()).isTrue();
+  }
+
+  @Test
   void anOpenFileThatThisNodeReplacesBlocksItsDirectory() {
     leased();
     names.opening(file);
