@@ -138,7 +138,7 @@ public final class IncomingState {
     /** The guest cannot run and never did: its QEMU is stopped, then the file is returned. */
     GIVE_BACK,
     GIVEN_BACK,
-    /** The guest cannot run here, but may have run: the source's memory is no longer valid. */
+    /** The guest may have run here, or was recovered here: the source's memory is not used. */
     NOTHING,
     /** The result is not known yet. */
     LATER
@@ -163,10 +163,13 @@ public final class IncomingState {
       return returned ? Asked.GIVEN_BACK : Asked.LATER;
     }
     return switch (seen.qemu()) {
-      case COMPLETE -> Asked.RUN;
+      // A request that is sent ahead of the commit can outlive its source.
+      case COMPLETE -> seen.brought() ? Asked.NOTHING : Asked.RUN;
+      case LOADING -> tried || seen.brought() ? Asked.NOTHING : Asked.GIVE_BACK;
       case RUNNING -> Asked.RUNS;
       case SILENT -> Asked.LATER;
-      case LOADING, GONE -> tried ? Asked.NOTHING : Asked.GIVE_BACK;
+      // The target itself unlocks the file when it stops a QEMU, and the source may still ask.
+      case GONE -> tried ? Asked.NOTHING : Asked.GIVE_BACK;
     };
   }
 }

@@ -77,6 +77,16 @@ class IncomingStateTest {
     assertThat(IncomingState.decide(brought, 5_000)).isEqualTo(Decision.KILL);
   }
 
+  @Test
+  void aRequestThatOutlivesItsSourceNeitherResumesNorReturnsARecoveredGuest() {
+    for (Qemu qemu : new Qemu[] {Qemu.LOADING, Qemu.COMPLETE}) {
+      Observation brought = new Observation(qemu, 0, 0, true, true, true);
+      assertThat(IncomingState.asked(brought, true, false, false))
+          .as("%s", qemu)
+          .isEqualTo(IncomingState.Asked.NOTHING);
+    }
+  }
+
   private static IncomingState.Asked asked(boolean here, boolean quorate, boolean returned) {
     Observation seen = new Observation(Qemu.GONE, 0, here ? 0 : NOT_HERE, false, quorate, true);
     return IncomingState.asked(seen, true, false, returned);

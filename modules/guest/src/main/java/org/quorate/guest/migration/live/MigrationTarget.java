@@ -142,9 +142,11 @@ public final class MigrationTarget {
     if (here && qemu == IncomingState.Qemu.LOADING && qmp != null) {
       latest = IncomingQemu.look(new ReceivingQemu(qmp), Duration.ZERO); // it may have ended since
     }
+    boolean brought =
+        here && mark.isPresent() && file(vmid, mark.get()) == IncomingState.File.BROUGHT;
     IncomingState.Observation seen =
         new IncomingState.Observation(
-            latest, now(), here ? now() : -1, false, cluster.quorate(), true);
+            latest, now(), here ? now() : -1, brought, cluster.quorate(), true);
     return switch (IncomingState.asked(
         seen, mark.isPresent(), in(mark, Phase.TRIED), in(mark, Phase.RETURNED))) {
       case RUN ->

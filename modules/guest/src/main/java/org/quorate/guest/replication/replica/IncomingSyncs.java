@@ -335,9 +335,10 @@ final class IncomingSyncs {
     }
     // The QEMU and the TPM of an incoming migration have the files open.
     boolean inUse = integrity.isInUse(guest);
+    boolean receiving = kept.replica().phase() == Phase.WRITING;
     List<ReplicaDisk> intact = new ArrayList<>();
     for (ReplicaDisk disk : kept.disks()) {
-      if (inUse || integrity.isIntact(guest, whole.get(), disk)) {
+      if (inUse || integrity.isIntact(guest, whole.get(), disk, receiving)) {
         intact.add(disk);
       } else {
         log.warn("VM {}: its replica '{}' is missing or was modified", guest, disk.volume());

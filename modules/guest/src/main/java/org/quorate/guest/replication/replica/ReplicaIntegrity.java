@@ -31,8 +31,14 @@ record ReplicaIntegrity(
     return QemuProcess.find(new RunFiles(settings.run().toString()), guest).isPresent();
   }
 
-  /** Whether the volume still exists, is large enough and, if a file, was not written to. */
-  boolean isIntact(VmId guest, SyncPoint whole, ReplicaDisk disk) throws IOException {
+  /**
+   * Whether the volume still exists, is large enough and, if a file, was not written to.
+   *
+   * @param receiving whether the record lists an incomplete point. An undo image counts only then:
+   *     nothing rolls back one that was left because its storage was away
+   */
+  boolean isIntact(VmId guest, SyncPoint whole, ReplicaDisk disk, boolean receiving)
+      throws IOException {
     VolumeId volume = disk.volume();
     if (!files.isAvailable(disk)) {
       return storages.config().storage(volume.storage()).isPresent(); // disabled, not lost
@@ -41,7 +47,7 @@ record ReplicaIntegrity(
     boolean unchanged =
         !(file.isPresent()
                 && still.isModified(guest, whole, volume, file.get())
-                && !files.hasUndoImage(disk))
+                && !(receiving && files.hasUndoImage(disk)))
             && storages
                 .find(volume)
                 .filter(found -> found.size().bytes() >= disk.bytes())

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +18,7 @@ import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.RunningHardware;
+import org.quorate.model.Refused;
 import org.quorate.testing.Suite;
 
 /** The target may be asked to resume a guest that still runs on its source. */
@@ -48,6 +54,31 @@ class EarlyResumeTest extends TwoNodes {
 
     assertThat(state(destination)).isEqualTo("running");
     assertThat(source.driver().running(VM)).isFalse();
+  }
+
+  @Test
+  void aRequestOfAFailedSourceDoesNotReturnARecoveredGuestToIt() throws Exception {
+    Path left = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Path recovered = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
+    List<TargetNode.Resumption> answers = new ArrayList<>();
+    beforeTheStream(
+        migration -> {
+          try {
+            Files.writeString(left, Files.readString(left).replace("lock: migrate\n", ""));
+            Files.move(left, recovered);
+            answers.add(new Direct(destination).resume(migration));
+          } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+          }
+          throw new Refused("the source has failed");
+        });
+
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("the source has failed");
+
+    assertThat(answers).containsExactly(TargetNode.Resumption.NOTHING);
+    assertThat(recovered).exists();
+    assertThat(destination.driver().running(VM)).isFalse();
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaRecords;
+import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
@@ -72,7 +74,7 @@ class MirroredReplicaTest extends ReplicaScenario {
   }
 
   /** Falls silent once the mirrors have ended, as a source that fails would. */
-  private final class Vanishing extends Recorded {
+  private class Vanishing extends Recorded {
     private final boolean confirms;
 
     Vanishing(Guests there, boolean confirms) {
@@ -184,6 +186,30 @@ class MirroredReplicaTest extends ReplicaScenario {
 
     holds(file(NODE2, disk), "-P 1 0 2M", "-P 0 2M 2M");
     assertThat(files(NODE2)).containsExactly(disk);
+  }
+
+  @Test
+  void aReplicaWhoseStorageMissedTheRollbackIsNoRecoveryPoint() throws Exception {
+    runningWith("raw");
+    Path storages = dir.resolve("pve/" + NODE2 + ".cfg");
+    String enabled = Files.readString(storages);
+    AtomicReference<SyncPoint> mirrored = new AtomicReference<>();
+    replicaWay =
+        there ->
+            new Vanishing(there, false) {
+              @Override
+              public void keep(VmId guest, SyncPoint point) {
+                mirrored.set(point);
+              }
+            };
+    migrationFails();
+    ReplicaHost host = new DirectReplicas(destination);
+
+    Files.writeString(storages, enabled.replace("dir: own\n", "dir: own\n\tdisable 1\n"));
+    host.keep(VM, mirrored.get());
+    Files.writeString(storages, enabled);
+
+    assertThat(host.holding(VM).disks()).isEmpty();
   }
 
   @ParameterizedTest
