@@ -105,6 +105,7 @@ class ArchitectureTest {
                   "model",
                   "corosync",
                   "clusterfs",
+                  "fencing",
                   "ha",
                   "storage",
                   "guest",

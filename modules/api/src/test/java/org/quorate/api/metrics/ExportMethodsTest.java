@@ -112,8 +112,8 @@ class ExportMethodsTest {
 
       assertThatThrownBy(() -> export.points(new MetricExport.Query(true, false, Set.of(), 0)))
           .hasMessageContaining(
-              "cannot export 60 minutes of metric history: one response holds 27");
-      assertThat(export.points(new MetricExport.Query(true, false, Set.of(), NOW - 27 * 60)))
+              "cannot export 60 minutes of metric history: one response holds 52");
+      assertThat(export.points(new MetricExport.Query(true, false, Set.of(), NOW - 52 * 60)))
           .containsExactly("what node2 said");
       assertThat(export.points(new MetricExport.Query(true, true, Set.of(), 0))).isEmpty();
     }

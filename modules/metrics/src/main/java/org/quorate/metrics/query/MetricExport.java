@@ -23,10 +23,10 @@ public final class MetricExport {
   private static final long PATIENCE_SECONDS = 10;
 
   /**
-   * The history in one response, which is built in memory; this much takes about 150 MiB. A data
+   * The history in one response, which is built in memory; more would not fit into the heap. A data
    * point of another node counts twice, because that node's response is parsed first.
    */
-  private static final long POINTS_MAX = 400_000;
+  private static final long POINTS_MAX = 750_000;
 
   /** Counters, which only increase until they are reset; all other metrics are gauges. */
   private static final Set<String> COUNTERS = Set.of("netin", "netout", "diskread", "diskwrite");

@@ -17,6 +17,9 @@ public final class BoundedQueues extends Invariant {
    */
   static final int OUTBOX_MAX = 1000;
 
+  /** Below the 100,000 messages at which the state machine leaves its group. */
+  static final int QUEUED_MAX = 90_000;
+
   /** The users of one host, and the workload's own requests. */
   static final int REQUESTS_MAX = 12;
 
@@ -33,7 +36,7 @@ public final class BoundedQueues extends Invariant {
       for (Engine process : host.process().stream().toList()) {
         check(
             process.inboxSize() <= inboxMax
-                && process.machine().queued() <= inboxMax
+                && process.machine().queued() <= Math.min(inboxMax, QUEUED_MAX)
                 && process.requestsWaiting() <= REQUESTS_MAX,
             () ->
                 "host %d has %d inputs, %d messages and %d requests waiting"
