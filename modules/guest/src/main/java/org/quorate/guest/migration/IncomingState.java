@@ -148,7 +148,7 @@ public final class IncomingState {
    * Decides the response to the source's request.
    *
    * @param marked whether the migration is known and unfinished
-   * @param tried whether the guest may have run here
+   * @param tried whether the guest may have run here, or is known to have been recovered here
    * @param returned whether the return of the file has begun
    */
   public static Asked asked(Observation seen, boolean marked, boolean tried, boolean returned) {

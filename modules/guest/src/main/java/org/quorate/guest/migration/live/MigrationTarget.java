@@ -112,12 +112,13 @@ public final class MigrationTarget {
         }
         return Resumption.NOTHING;
       }
+      boolean wasHere = store.isSeenHere(vmid);
       // The guest is paused, so first check what does not depend on the file's arrival.
       if (mark.isEmpty()) {
-        return resume(vmid, mark, awaited.state(vmid), null, mayRun);
+        return resume(vmid, mark, awaited.state(vmid), null, mayRun, wasHere);
       }
       try (IncomingQemu.Asked asked = awaited.loaded(vmid)) {
-        return resume(vmid, mark, asked.state(), asked.qmp(), mayRun);
+        return resume(vmid, mark, asked.state(), asked.qmp(), mayRun, wasHere);
       }
     }
   }
@@ -126,13 +127,15 @@ public final class MigrationTarget {
    * Call with the guest's lock held.
    *
    * @param qmp a connection to its QEMU that is open; null for none
+   * @param wasHere whether the file was here when the lock was taken
    */
   private Resumption resume(
       VmId vmid,
       Optional<Entry> mark,
       IncomingState.Qemu qemu,
       @Nullable QmpClient qmp,
-      boolean mayRun)
+      boolean mayRun,
+      boolean wasHere)
       throws IOException, InterruptedException {
     // No file follows an incomplete stream, and the source asks again.
     boolean expected = mark.isPresent() && qemu != IncomingState.Qemu.LOADING;
@@ -147,8 +150,10 @@ public final class MigrationTarget {
     IncomingState.Observation seen =
         new IncomingState.Observation(
             latest, now(), here ? now() : -1, brought, cluster.quorate(), true);
+    // This node unlocks the file only under the guest's lock, so this one came from a recovery.
+    boolean outdated = in(mark, Phase.TRIED) || (brought && !wasHere);
     return switch (IncomingState.asked(
-        seen, mark.isPresent(), in(mark, Phase.TRIED), in(mark, Phase.RETURNED))) {
+        seen, mark.isPresent(), outdated, in(mark, Phase.RETURNED))) {
       case RUN ->
           mayRun || in(mark, Phase.TRIED)
               ? run(vmid, mark.orElseThrow(), qmp)

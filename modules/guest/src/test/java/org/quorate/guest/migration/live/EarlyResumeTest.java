@@ -1,7 +1,9 @@
 package org.quorate.guest.migration.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.TwoNodes;
@@ -79,6 +83,42 @@ class EarlyResumeTest extends TwoNodes {
     assertThat(answers).containsExactly(TargetNode.Resumption.NOTHING);
     assertThat(recovered).exists();
     assertThat(destination.driver().running(VM)).isFalse();
+  }
+
+  @Test
+  void aGuestThatIsRecoveredWhileARequestWaitsWithoutAQemuStaysHere() {
+    Path left = dir.resolve("pve/nodes/node1/qemu-server/100.conf");
+    Path recovered = dir.resolve("pve/nodes/node2/qemu-server/100.conf");
+    List<TargetNode.Resumption> answers = new ArrayList<>();
+    beforeTheStream(
+        migration -> {
+          assertThatCode(
+                  () -> {
+                    String pid = Files.readString(dir.resolve("run2/qemu-server/100.pid")).strip();
+                    ProcessHandle qemu = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+                    qemu.destroyForcibly();
+                    await().atMost(LIMIT).until(() -> !qemu.isAlive());
+                    Files.writeString(left, Files.readString(left).replace("lock: migrate\n", ""));
+                    FutureTask<TargetNode.Resumption> request =
+                        new FutureTask<>(() -> new Direct(destination).resume(migration));
+                    Thread asking = Thread.ofPlatform().start(request);
+                    await().atMost(LIMIT).until(() -> waitsForTheFile(asking));
+                    Files.move(left, recovered);
+                    answers.add(request.get());
+                  })
+              .doesNotThrowAnyException();
+          throw new Refused("the source has failed");
+        });
+
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("the source has failed");
+
+    assertThat(answers).containsExactly(TargetNode.Resumption.NOTHING);
+    assertThat(recovered).exists();
+  }
+
+  private static boolean waitsForTheFile(Thread thread) {
+    return Stream.of(thread.getStackTrace()).anyMatch(call -> call.getMethodName().equals("given"));
   }
 
   @Test
