@@ -166,7 +166,8 @@ public final class Replicas {
     return placed;
   }
 
-  private static boolean contains(List<ReplicaDisk> disks, VolumeId volume) {
+  /** Whether one of the disks has this volume. */
+  public static boolean contains(List<ReplicaDisk> disks, VolumeId volume) {
     return disks.stream().anyMatch(disk -> disk.volume().equals(volume));
   }
 
@@ -198,10 +199,14 @@ public final class Replicas {
         why);
   }
 
-  /** Discards the incoming data, except for these disks. */
+  /**
+   * Discards the incoming data, except for these disks.
+   *
+   * @throws InvalidInput if a storage is not {@link #isAvailable}
+   */
   public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> but)
       throws IOException, InterruptedException {
-    for (ReplicaDisk disk : available(sent(arriving))) {
+    for (ReplicaDisk disk : sent(arriving)) {
       boolean kept =
           but.stream()
               .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == SyncBase.REST);

@@ -91,13 +91,18 @@ final class IncomingSyncs {
     }
     files.requireReplaceable(guest, arrival.disks());
     endWriting(guest);
-    rollBack(guest, before);
+    List<ReplicaDisk> known = new ArrayList<>(before.disks());
+    for (ReplicaDisk torn : rollBack(guest, before, arrival.disks())) {
+      if (Replicas.contains(arrival.disks(), torn.volume())) {
+        throw new Refused(
+            "storage '%s' is not available on node '%s'"
+                .formatted(torn.volume().storage(), settings.node()));
+      }
+      known.removeIf(disk -> disk.volume().equals(torn.volume())); // it is no longer replicated
+    }
     Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
-    List<ReplicaDisk> known = before.disks();
-    // Before any write: a crash from here on invalidates the data kept from the earlier round.
     replicaRecords.write(
         guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
-    files.drop(before.arriving(), arrival.disks());
   }
 
   /** Listens for the volumes of a container. */
@@ -186,14 +191,15 @@ final class IncomingSyncs {
     return true;
   }
 
-  /** Discards an incomplete sync. */
+  /** Discards an incomplete sync. It stays in the record while a disk awaits its rollback. */
   void drop(VmId guest) throws IOException, InterruptedException {
     endWriting(guest);
     ReplicaInventory kept = replicaRecords.read(guest);
     if (kept.replica().phase() != Phase.COMPLETE) {
-      rollBack(guest, kept);
-      files.drop(kept.arriving(), List.of());
-      note(guest, kept.with(kept.replica().step(Input.DROP, Optional.empty())));
+      List<ReplicaDisk> torn = rollBack(guest, kept, List.of());
+      Replica next =
+          torn.isEmpty() ? kept.replica().step(Input.DROP, Optional.empty()) : reopened(kept);
+      note(guest, new ReplicaInventory(kept.job(), next, kept.disks(), torn));
     }
   }
 
@@ -210,15 +216,36 @@ final class IncomingSyncs {
     return replica.phase() == Phase.WRITING && replica.arriving().equals(Optional.of(point));
   }
 
-  /** Undoes the mirrors' writes to files, which must not count as a modification afterwards. */
-  private void rollBack(VmId guest, ReplicaInventory kept)
+  /** The incoming point, in the phase in which it can neither be resumed nor be forgotten. */
+  private static Replica reopened(ReplicaInventory kept) {
+    return kept.replica().step(Input.OPEN, kept.replica().arriving());
+  }
+
+  /**
+   * Returns the disks to the complete point. The record must list the incoming point until then:
+   * nothing else says that a volume is torn.
+   *
+   * @param next the disks of the next round, which may resume what was received
+   * @return the disks that may still be torn, because their storage is unavailable
+   */
+  private List<ReplicaDisk> rollBack(VmId guest, ReplicaInventory kept, List<ReplicaDisk> next)
       throws IOException, InterruptedException {
-    for (ReplicaDisk disk : files.available(Replicas.sent(kept.arriving()))) {
-      if (files.hasUndoImage(disk)) {
+    if (kept.replica().phase() == Phase.RESTING) {
+      // Before any write: a crash from here on invalidates the data kept from the earlier round.
+      replicaRecords.write(guest, kept.with(reopened(kept)));
+    }
+    List<ReplicaDisk> sent = Replicas.sent(kept.arriving());
+    List<ReplicaDisk> available = files.available(sent);
+    for (ReplicaDisk disk : available) {
+      if (files.hasUndoImage(disk)) { // its rollback must not count as a modification
         SyncPoint whole = kept.replica().whole().orElseThrow();
         files.rollBack(disk, () -> integrity.noteFiles(guest, whole, List.of(disk)));
       }
     }
+    files.drop(available, next);
+    return sent.stream()
+        .filter(disk -> !available.contains(disk) && disk.basis() != SyncBase.NOTHING)
+        .toList();
   }
 
   /** Keeps the received data of an interrupted sync. Mirrors cannot be resumed. */
@@ -319,7 +346,7 @@ final class IncomingSyncs {
       }
       ReplicaInventory now = replicaRecords.read(guest);
       replicaRecords.write(
-          guest, new ReplicaInventory(now.job(), now.replica(), intact, List.of()));
+          guest, new ReplicaInventory(now.job(), now.replica(), intact, now.arriving()));
     }
   }
 

@@ -35,7 +35,7 @@ record ReplicaIntegrity(
    * Whether the volume still exists, is large enough and, if a file, was not written to.
    *
    * @param receiving whether the record lists an incomplete point. An undo image counts only then:
-   *     nothing rolls back one that was left because its storage was away
+   *     nothing rolls back any other
    */
   boolean isIntact(VmId guest, SyncPoint whole, ReplicaDisk disk, boolean receiving)
       throws IOException {

@@ -93,7 +93,7 @@ record ReplicaTakeover(
       replicaRecords.remove(guest);
       return;
     }
-    if (!migrated && arrived && lacksDisk(guest, disks, listed)) {
+    if (!migrated && arrived && lacksDisk(guest, disks, listed, kept.arriving())) {
       return;
     }
     List<ReplicaDisk> continued = new ArrayList<>();
@@ -165,13 +165,14 @@ record ReplicaTakeover(
     }
   }
 
-  /** Whether a drive's volume is missing here; the catalog then says so, too. */
-  private boolean lacksDisk(VmId guest, LocalDisks disks, Optional<RecoveryPoint> listed)
+  /** Whether a drive's volume is missing here or awaits a rollback; the catalog then says so. */
+  private boolean lacksDisk(
+      VmId guest, LocalDisks disks, Optional<RecoveryPoint> listed, List<ReplicaDisk> torn)
       throws IOException {
     Set<String> present = new HashSet<>();
     boolean lacks = false;
     for (LocalDisks.Disk disk : disks.disks()) {
-      if (exists(disk.volume())) {
+      if (exists(disk.volume()) && !Replicas.contains(torn, VolumeId.parse(disk.volume()))) {
         present.add(disk.volume());
       } else if (disk.use() == LocalDisks.Use.DRIVE) {
         log.warn(

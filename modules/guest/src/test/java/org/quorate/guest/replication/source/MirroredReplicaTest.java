@@ -189,8 +189,8 @@ class MirroredReplicaTest extends ReplicaScenario {
   }
 
   @Test
-  void aReplicaWhoseStorageMissedTheRollbackIsNoRecoveryPoint() throws Exception {
-    runningWith("raw");
+  void aRollbackThatItsStorageMissedPrecedesTheFailover() throws Exception {
+    String disk = runningWith("raw");
     Path storages = dir.resolve("pve/" + NODE2 + ".cfg");
     String enabled = Files.readString(storages);
     AtomicReference<SyncPoint> mirrored = new AtomicReference<>();
@@ -209,7 +209,12 @@ class MirroredReplicaTest extends ReplicaScenario {
     host.keep(VM, mirrored.get());
     Files.writeString(storages, enabled);
 
-    assertThat(host.holding(VM).disks()).isEmpty();
+    assertThat(host.holding(VM).disks()).hasSize(1);
+    source.driver().stop(VM, false, Progress.SILENT);
+    giveToNode2();
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+
+    holds(file(NODE2, disk), "-P 1 0 2M", "-P 0 2M 2M");
   }
 
   @ParameterizedTest
