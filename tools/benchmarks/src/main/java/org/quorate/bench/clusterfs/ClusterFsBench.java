@@ -26,6 +26,7 @@ public final class ClusterFsBench {
   public enum Part {
     operations,
     reads,
+    etcd,
     joining,
     waiting,
     memory
@@ -60,6 +61,12 @@ public final class ClusterFsBench {
     }
     if (parts.contains(Part.reads)) {
       new Reads(report, seconds).measure(product, other);
+    }
+    if (parts.contains(Part.etcd)) {
+      try (BareCluster nodes = nodes()) {
+        nodes.start();
+        new BesideEtcd(report, nodes).measure(2 * seconds);
+      }
     }
     Joining joining = new Joining(report, this::nodes);
     if (parts.contains(Part.joining)) {

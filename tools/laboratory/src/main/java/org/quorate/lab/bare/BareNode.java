@@ -49,6 +49,11 @@ public final class BareNode {
     return number;
   }
 
+  /** Its address on the first link. */
+  public String address() {
+    return BarePlan.address(number, 0);
+  }
+
   /** The node's root directory as the host sees it. */
   public Path root() {
     return Path.of("/proc/" + holder.pid() + "/root");
