@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
 public final class ApiDaemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApiDaemon.class);
 
+  /** The changes that {@link #onEvent} needs at once: permissions, keys and this node's guests. */
+  private static final List<String> URGENT = List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "local/*.conf");
+
   /** Helidon logs through java.util.logging; a logger without a reference loses its level. */
   private static final java.util.logging.Logger HELIDON =
       java.util.logging.Logger.getLogger("io.helidon");
@@ -181,6 +184,7 @@ public final class ApiDaemon implements AutoCloseable {
     watch =
         node.clusterFs()
             .watch(
+                URGENT,
                 event -> {
                   onEvent(event);
                   cluster.changes().see(event);

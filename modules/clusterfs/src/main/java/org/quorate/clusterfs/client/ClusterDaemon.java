@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.client;
 
+import java.util.List;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,6 +24,17 @@ public interface ClusterDaemon {
    * and should return within milliseconds.
    */
   Events watch(Consumer<ClusterEvent> listener);
+
+  /**
+   * As {@link #watch(Consumer)}, for a listener that needs only some changes at once. The others
+   * are still reported, in order: with the next urgent event, or after 0.1 s.
+   *
+   * @param urgent paths in which one {@code *} stands for any text, including slashes, and a leading
+   *     {@code local/} for this node's directory; temporary files never match
+   */
+  default Events watch(List<String> urgent, Consumer<ClusterEvent> listener) {
+    return watch(listener);
+  }
 
   /** Publishes a value of this node to all nodes; an empty value removes it. At most 32 KiB. */
   void statusSet(String key, byte[] value) throws IOException;

@@ -20,7 +20,8 @@ public sealed interface ClusterEvent {
   record Info(ClusterInfo info) implements ClusterEvent {}
 
   /**
-   * A change in the tree was applied, whoever made it.
+   * A change in the tree was applied, whoever made it. Changes of one path in quick succession may
+   * be reported as one.
    *
    * @param path below {@code /etc/pve}, without a leading slash; empty when everything may have
    *     changed (after a state transfer)

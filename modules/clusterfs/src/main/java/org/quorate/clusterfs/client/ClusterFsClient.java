@@ -77,7 +77,12 @@ public final class ClusterFsClient implements ClusterDaemon {
    */
   @Override
   public Watch watch(Consumer<ClusterEvent> listener) {
-    return new Watch(socket, listener).start();
+    return watch(List.of(), listener);
+  }
+
+  @Override
+  public Watch watch(List<String> urgent, Consumer<ClusterEvent> listener) {
+    return new Watch(socket, urgent, listener).start();
   }
 
   /** Publishes a value of this node to all nodes; an empty value removes it. At most 32 KiB. */

@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.client;
 
+import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.file.Path;
@@ -24,12 +26,17 @@ public final class Watch implements ClusterDaemon.Events {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
   private final Path socket;
+  private final ObjectNode request = Lines.object().put("op", "watch");
   private final Consumer<ClusterEvent> listener;
   private final Thread thread;
   private volatile boolean closed;
   private volatile @Nullable Connection connection;
 
-  Watch(Path socket, Consumer<ClusterEvent> listener) {
+  /** Without urgent paths, every change is urgent. */
+  Watch(Path socket, List<String> urgent, Consumer<ClusterEvent> listener) {
+    if (!urgent.isEmpty()) {
+      urgent.forEach(request.putArray("urgent")::add);
+    }
     this.socket = socket;
     this.listener = listener;
     this.thread = Thread.ofPlatform().daemon().name("clusterfs-watch").unstarted(this::run);
@@ -64,7 +71,7 @@ public final class Watch implements ClusterDaemon.Events {
   /** Runs one connection, and returns why it ended. */
   private String stream() {
     try (Connection opened = Connection.open(socket)) {
-      opened.send(Lines.object().put("op", "watch"), ANSWER_LIMIT);
+      opened.send(request, ANSWER_LIMIT);
       Lines.accepted(opened.receive(ANSWER_LIMIT));
       connection = opened;
       tell(new ClusterEvent.Connected());

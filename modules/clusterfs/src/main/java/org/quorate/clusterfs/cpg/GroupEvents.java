@@ -14,7 +14,14 @@ import org.quorate.clusterfs.Votes;
  * which identifies the events of a connection that has since been left.
  */
 public interface GroupEvents {
+  /** A message; it may stay queued until {@link #drained} or the next other event. */
   void delivered(Group group, long connection, Member sender, byte[] message);
+
+  /**
+   * The group has no more messages at the moment. The receiver may use the calling thread to
+   * process those it has queued.
+   */
+  void drained(Group group);
 
   void membership(
       Group group, long connection, List<Member> members, List<Member> joined, List<Member> left);

@@ -174,6 +174,11 @@ final class GroupLink implements AutoCloseable {
       }
 
       @Override
+      public void drained() {
+        events.drained(group);
+      }
+
+      @Override
       public void lost(String why) {
         events.lost(group, number, why);
       }

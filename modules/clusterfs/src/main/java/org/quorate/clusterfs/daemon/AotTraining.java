@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.daemon;
 
+import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.BatchRequest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -48,6 +50,7 @@ public final class AotTraining implements AutoCloseable {
 
   private final TrainingRing ring = new TrainingRing();
   private final List<EngineTree> trees = new ArrayList<>();
+  private final List<EngineBatches> batches = new ArrayList<>();
 
   /** The open resources, most recent first. */
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
@@ -95,6 +98,7 @@ public final class AotTraining implements AutoCloseable {
     History history = opened(History.open(settings.history(), HistoryLimits.USUAL));
     Authors authors = new Authors(new Processes(), id);
     trees.add(new EngineTree(engine, authors));
+    batches.add(new EngineBatches(engine, authors, Path.of(""), false));
     engine.start(ring.member(identity.member(), engine), new Listener(history, authors));
     engine.nodes("exercise", 1, NODES);
     engine.quorum(true, Set.of(1, 2, 3));
@@ -111,7 +115,8 @@ public final class AotTraining implements AutoCloseable {
       for (int i = 0; i < WRITERS; i++) {
         String name = "file" + i;
         EngineTree tree = trees.get(i % trees.size());
-        written.add(writers.submit(() -> write(tree, name, rounds)));
+        EngineBatches socket = batches.get(i % trees.size());
+        written.add(writers.submit(() -> write(tree, name, rounds) + write(socket, name, rounds)));
       }
       int changes = 0;
       for (Future<Integer> each : written) {
@@ -136,6 +141,22 @@ public final class AotTraining implements AutoCloseable {
       }
       tree.delete(name);
       changes += 5;
+    }
+    return changes;
+  }
+
+  /** As the other daemons change files. */
+  private static int write(EngineBatches socket, String name, int rounds) {
+    List<BatchStep> steps =
+        List.of(
+            new BatchStep.Directories("ha"),
+            new BatchStep.Replace("ha/" + name, new byte[FILE_BYTES]),
+            new BatchStep.Move("ha/" + name, name),
+            new BatchStep.Remove(name));
+    int changes = 0;
+    for (int round = 0; round < rounds; round++) {
+      BatchRequest request = new BatchRequest("", "", "training", steps);
+      changes += socket.apply(BatchRequest.parse(request.encode().position(Integer.BYTES))).done();
     }
     return changes;
   }

@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.daemon;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -39,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that runs the state machine. Every event is an input in its queue. Inputs that
+ * Runs the state machine, in one thread at a time. Every event is an input in its queue. Inputs that
  * are queued together are processed as a batch, and their changes are stored in one transaction. A
  * batch is first stored, then published to readers, and then callers and watchers are notified.
  */
@@ -56,24 +58,29 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   private static final int BATCH_MAX = 64;
 
   private static final long TICK_MILLIS = 1000;
-  private static final long STOP_LIMIT_MILLIS = 5000;
 
   /** An input, and which connection of which group it came from. */
   private record Arrival(Input input, @Nullable Group group, long connection) {}
 
   private final Machine machine;
   private final Store store;
-  private final BlockingQueue<Arrival> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
+  private final SharedLoop<Arrival> loop = new SharedLoop<>(QUEUE_MAX, TICK_MILLIS);
+  private final AckPacing acks = new AckPacing(this::needsAcks, AckPacing.REST);
   private final Map<Long, CompletableFuture<Outcome>> waiting = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();
+
+  /** The number of callers who wait for a change of the tree. */
+  private final AtomicInteger changesWaiting = new AtomicInteger();
+
+  /** When such a caller was last answered; it often has another change. */
+  private volatile long lastChangeMillis = millis();
+
   private final Map<Group, Long> connections = new EnumMap<>(Group.class);
 
-  /** Accessed only by the engine's thread. */
+  /** Accessed only within a pass of the loop. */
   private final PendingRows unstored = new PendingRows();
 
-  private @Nullable Thread thread;
   private volatile View view;
-  private volatile boolean stopping;
 
   Engine(Machine machine, Store store) {
     this.machine = machine;
@@ -82,8 +89,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   }
 
   void start(Cluster cluster, EngineListener listener) {
-    thread =
-        Thread.ofPlatform().daemon().name("engine").start(() -> run(new Hands(cluster, listener)));
+    loop.start("engine", new Passes(new Hands(cluster, listener)));
   }
 
   @Override
@@ -95,7 +101,26 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   @Override
   public void delivered(Group group, long connection, Member sender, byte[] message) {
-    put(new Arrival(new Input.Delivered(group, sender, message), group, connection));
+    loop.add(new Arrival(new Input.Delivered(group, sender, message), group, connection));
+  }
+
+  @Override
+  public void drained(Group group) {
+    process();
+    if (group == Group.ACK) {
+      acks.rest();
+    }
+  }
+
+  /** Processes the queued inputs in this thread, which should have real-time priority. */
+  void process() {
+    loop.visit();
+  }
+
+  private boolean needsAcks() {
+    return changesWaiting.get() > 0
+        || millis() - lastChangeMillis < AckPacing.REST.toMillis()
+        || view.info().durability().epoch() == 0;
   }
 
   @Override
@@ -133,12 +158,12 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   // ---- local requests
 
   int request(Operation operation) throws FsException {
-    return ask(operation.path(), id -> new Input.LocalRequest(id, operation));
+    return value(operation.path(), change(id -> new Input.LocalRequest(id, operation), loop::visit));
   }
 
   @Override
   public void statusSet(String key, byte[] value) throws FsException {
-    ask(key, id -> new Input.StatusSet(id, key, value));
+    value(key, outcome(id -> new Input.StatusSet(id, key, value), loop::wake));
   }
 
   @Override
@@ -148,27 +173,42 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   @Override
   public boolean lockBreak(String path, Digest digest) throws FsException {
-    return ask(path, id -> new Input.LockBreak(id, path, digest)) == 1;
+    return value(path, change(id -> new Input.LockBreak(id, path, digest), loop::wake)) == 1;
   }
 
   Outcome batch(List<BatchStep> steps) {
-    return outcome(id -> new Input.LocalBatch(id, steps));
+    return change(id -> new Input.LocalBatch(id, steps), loop::visit);
   }
 
-  private int ask(String path, LongFunction<Input> input) throws FsException {
-    return switch (outcome(input)) {
+  private static int value(String path, Outcome outcome) throws FsException {
+    return switch (outcome) {
       case Outcome.Done done -> done.value();
       case Outcome.Failed failed -> throw new FsException(failed.errno(), path);
       case Outcome.Partial _ -> throw new IllegalStateException("only a batch has several steps");
     };
   }
 
-  private Outcome outcome(LongFunction<Input> input) {
+  private Outcome change(LongFunction<Input> input, Runnable process) {
+    changesWaiting.incrementAndGet();
+    try {
+      return outcome(input, process);
+    } finally {
+      lastChangeMillis = millis();
+      changesWaiting.decrementAndGet();
+    }
+  }
+
+  /**
+   * @param process visits the loop only for threads of the write path: any other thread could be
+   *     kept from the CPU in the middle of a pass
+   */
+  private Outcome outcome(LongFunction<Input> input, Runnable process) {
     long id = ids.incrementAndGet();
     CompletableFuture<Outcome> end = new CompletableFuture<>();
     waiting.put(id, end);
-    put(input.apply(id));
-    if (stopping) {
+    loop.add(new Arrival(input.apply(id), null, 0));
+    process.run();
+    if (loop.isStopping()) {
       failAll();
     }
     return end.join();
@@ -179,49 +219,46 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   }
 
   private void put(Arrival arrival) {
-    boolean interrupted = false;
-    while (!stopping) {
-      try {
-        queue.put(arrival);
-        break;
-      } catch (InterruptedException later) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    loop.add(arrival);
+    loop.wake();
   }
 
-  // ---- the thread
+  // ---- processing
 
-  private void run(Hands hands) {
-    try {
-      long nextTick = millis();
-      while (!stopping) {
-        Arrival first = queue.poll(Math.max(0, nextTick - millis()), TimeUnit.MILLISECONDS);
-        Batch batch = new Batch(hands);
-        if (millis() >= nextTick) {
-          nextTick = millis() + TICK_MILLIS;
-          batch.step(new Input.Tick());
-        }
-        for (Arrival next = first; next != null; next = queue.poll()) {
-          if (isOfNow(next)) {
-            batch.step(next.input());
-          }
-          if (batch.steps >= BATCH_MAX) {
-            break;
-          }
-        }
-        batch.end();
+  /** Each pass of the loop is one batch. */
+  private final class Passes implements SharedLoop.Work<Arrival> {
+    private final Hands hands;
+
+    Passes(Hands hands) {
+      this.hands = hands;
+    }
+
+    @Override
+    public void pass(Supplier<@Nullable Arrival> queue, boolean tick) {
+      Batch batch = new Batch(hands);
+      if (tick) {
+        batch.step(new Input.Tick());
       }
-    } catch (InterruptedException stop) {
-      LOG.debug("the engine was stopped");
-    } catch (RuntimeException | Error bug) {
+      for (Arrival next = queue.get(); next != null; next = queue.get()) {
+        if (isOfNow(next)) {
+          batch.step(next.input());
+        }
+        if (batch.steps >= BATCH_MAX) {
+          break;
+        }
+      }
+      batch.end();
+      acks.check();
+    }
+
+    @Override
+    public void failed(Throwable bug) {
       LOG.error("the main loop of quorate-clusterfs failed", bug);
       hands.listener.failed("the main loop of quorate-clusterfs failed: " + bug);
-    } finally {
-      stopping = true;
+    }
+
+    @Override
+    public void ended() {
       storePostponed();
       failAll();
     }
@@ -368,16 +405,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   /** Stops the thread. Waiting callers get EIO, since their outcome is unknown. */
   @Override
   public void close() {
-    stopping = true;
-    if (thread != null) {
-      thread.interrupt();
-      try {
-        thread.join(STOP_LIMIT_MILLIS);
-      } catch (InterruptedException stop) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    loop.stop();
     failAll();
-    queue.clear();
   }
 }

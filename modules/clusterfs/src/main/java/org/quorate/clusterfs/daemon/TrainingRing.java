@@ -39,10 +39,12 @@ final class TrainingRing implements AutoCloseable {
       @Override
       public void multicast(Group group, byte[] message) {
         order.execute(
-            () ->
-                members(group)
-                    .values()
-                    .forEach(to -> to.engine().delivered(group, to.connection(), self, message)));
+            () -> {
+              for (Joined to : members(group).values()) {
+                to.engine().delivered(group, to.connection(), self, message);
+                to.engine().process();
+              }
+            });
       }
 
       @Override

@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.daemon;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.List;
 import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.View;
@@ -26,6 +28,8 @@ final class TreePublisher {
       publish.run();
       return;
     }
-    mount.publish(changes.stream().map(FileChange::path).distinct().toList(), publish);
+    Set<String> paths = new LinkedHashSet<>();
+    changes.forEach(change -> paths.add(change.path()));
+    mount.publish(paths, publish);
   }
 }

@@ -57,7 +57,10 @@ final class WriteMeter implements Store {
   public void apply(List<RowChange> changes) throws IOException {
     long before = nanos.getAsLong();
     store.apply(changes);
-    long bytes = changes.stream().mapToLong(WriteMeter::bytes).sum();
+    long bytes = 0;
+    for (RowChange change : changes) {
+      bytes += bytes(change);
+    }
     count(before, nanos.getAsLong(), bytes);
   }
 

@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.machine;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -75,8 +76,8 @@ public final class ClusterFs implements Machine {
   /** The cluster state for readers; its version increases with every change. */
   private ClusterInfo info;
 
-  /** The complete view for readers; rebuilt after each step. */
-  private Snapshot view;
+  /** The complete view for readers; dropped by each step, and built when it is asked for. */
+  private @Nullable Snapshot view;
 
   /**
    * Corosync's votes. They are passed to the epochs again with each node list, since only then may
@@ -135,7 +136,6 @@ public final class ClusterFs implements Machine {
             status.online(),
             status.table());
     this.info = parts.info(identity, 1);
-    this.view = snapshot();
   }
 
   private void emit(Command command) {
@@ -232,6 +232,9 @@ public final class ClusterFs implements Machine {
 
   @Override
   public View view() {
+    if (view == null) {
+      view = snapshot();
+    }
     return view;
   }
 
@@ -464,7 +467,7 @@ public final class ClusterFs implements Machine {
         emit(new Command.InfoChanged());
       }
     }
-    view = snapshot();
+    view = null;
   }
 
   private Durability durability() {

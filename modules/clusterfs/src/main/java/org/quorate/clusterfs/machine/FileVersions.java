@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.machine;
 
+import java.util.Set;
 import java.util.List;
 
 /**
@@ -23,14 +24,18 @@ record FileVersions(List<Long> versions) {
               .strip()
               .split("\\s+"));
 
+  private static final Set<String> LISTED = Set.copyOf(PATHS);
+
   static final FileVersions START = new FileVersions(PATHS.stream().map(path -> 1L).toList());
 
   /** Returns a copy with these paths' counters incremented; unlisted paths are not counted. */
   FileVersions changed(List<String> paths) {
-    if (paths.stream().noneMatch(PATHS::contains)) {
-      return this;
+    for (String path : paths) {
+      if (LISTED.contains(path)) {
+        return raised(paths);
+      }
     }
-    return raised(paths);
+    return this;
   }
 
   /** After a synchronization anything may have changed. */

@@ -25,8 +25,17 @@ record InfoParts(
         && online == other.online
         && table == other.table
         && synced == other.synced
-        && durability.equals(other.durability)
-        && continuity.equals(other.continuity);
+        && continuity.equals(other.continuity)
+        && isSame(durability, other.durability);
+  }
+
+  /** Runs after every step; the record's generated method is slow until C2 has compiled it. */
+  private static boolean isSame(Durability one, Durability other) {
+    return one.writable() == other.writable()
+        && one.majority() == other.majority()
+        && one.epoch() == other.epoch()
+        && one.because().equals(other.because())
+        && (one.foreign().isEmpty() ? other.foreign().isEmpty() : one.foreign().equals(other.foreign()));
   }
 
   ClusterInfo info(Identity identity, long version) {

@@ -38,6 +38,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final ServerSocketChannel server;
   private final UserPrincipal owner;
   private final NodeRequests node;
+  private final String nodeName;
   private final SocketRequests requests;
   private final ThreadAuthors announcements;
   private final NodeBatches batches;
@@ -63,6 +64,7 @@ public final class ClusterFsSocket implements AutoCloseable {
     this.server = server;
     this.owner = Files.getOwner(path);
     this.node = node;
+    this.nodeName = node.view().info().node();
     this.requests = new SocketRequests(node, records);
     this.announcements = announcements;
     this.batches = batches;
@@ -154,7 +156,7 @@ public final class ClusterFsSocket implements AutoCloseable {
         ObjectNode request = Lines.parse(line.get());
         switch (request.path("op").asString("")) {
           case "watch" -> {
-            watch(peer, lines);
+            watch(peer, lines, request);
             return;
           }
           case "author" -> {
@@ -181,8 +183,8 @@ public final class ClusterFsSocket implements AutoCloseable {
   }
 
   /** Streams events until the peer closes; its input is ignored meanwhile. */
-  private void watch(SocketChannel peer, LineReader lines) throws IOException {
-    Watcher watcher = new Watcher(peer);
+  private void watch(SocketChannel peer, LineReader lines, ObjectNode request) throws IOException {
+    Watcher watcher = new Watcher(peer, UrgentPaths.of(request.path("urgent"), nodeName), Watcher.DELAY);
     watcher.offer(Lines.bytes(SocketRequests.ok()));
     synchronized (infoOrder) {
       watchers.add(watcher);
@@ -245,12 +247,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   /** Notifies every watcher of an applied change. Never blocks. */
   public void changed(String changedPath, long version) {
     if (!watchers.isEmpty()) {
-      tell(
-          Lines.bytes(
-              Lines.object()
-                  .put("event", "changed")
-                  .put("path", changedPath)
-                  .put("version", version)));
+      watchers.removeIf(watcher -> !watcher.changed(changedPath, version));
     }
   }
 

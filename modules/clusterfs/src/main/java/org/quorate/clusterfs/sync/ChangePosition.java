@@ -18,6 +18,9 @@ import org.quorate.clusterfs.wire.WireWriter;
 record ChangePosition(long position, Digest chain) {
   static final ChangePosition START = new ChangePosition(0, new Digest(new byte[Digest.BYTES]));
 
+  /** Only copied: looking up the algorithm costs more than hashing a link. */
+  private static final MessageDigest SHA_256 = lookUp();
+
   private static final int BYTES = 8 + Digest.BYTES;
 
   /** The place of the next change. */
@@ -32,6 +35,14 @@ record ChangePosition(long position, Digest chain) {
   }
 
   private static MessageDigest sha256() {
+    try {
+      return (MessageDigest) SHA_256.clone();
+    } catch (CloneNotSupportedException otherProvider) {
+      return lookUp();
+    }
+  }
+
+  private static MessageDigest lookUp() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {

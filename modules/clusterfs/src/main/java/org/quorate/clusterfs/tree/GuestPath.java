@@ -35,6 +35,9 @@ public record GuestPath(long id, String node, Type type) {
 
   /** The guest whose configuration this path is, if it is one. */
   public static Optional<GuestPath> of(String path) {
+    if (!path.endsWith(".conf")) {
+      return Optional.empty();
+    }
     Matcher matcher = PATTERN.matcher(path);
     if (!matcher.matches()) {
       return Optional.empty();

@@ -32,7 +32,7 @@ public final class LockTimers {
 
   /** A path changed: a lock there was taken, refreshed or released. */
   public void touch(String path, Tree tree, Now now) {
-    Entry entry = tree.find(path);
+    Entry entry = Path.isLock(path) ? tree.find(path) : null;
     if (entry != null && TreeRules.isLock(path, entry)) {
       timers.put(path, new Timer(entry.lockDigest(), now.monotonicMillis()));
     } else {

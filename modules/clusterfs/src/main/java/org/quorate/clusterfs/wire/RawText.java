@@ -17,6 +17,9 @@ public final class RawText {
   /** The maximum per char; a surrogate pair takes four. */
   private static final int UTF8_BYTES_MAX = 3;
 
+  /** What the JDK decodes invalid bytes to. */
+  private static final char REPLACEMENT = 0xFFFD;
+
   private static final char ESCAPE = 0xDC00;
   private static final int ESCAPED_MIN = 0xDC80;
   private static final int ESCAPED_MAX = 0xDCFF;
@@ -29,6 +32,10 @@ public final class RawText {
   }
 
   static String decode(byte[] bytes, int length) {
+    String usual = new String(bytes, 0, length, StandardCharsets.UTF_8);
+    if (usual.indexOf(REPLACEMENT) < 0) {
+      return usual;
+    }
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     ByteBuffer in = ByteBuffer.wrap(bytes, 0, length);
     CharBuffer out = CharBuffer.allocate(length);
@@ -44,7 +51,7 @@ public final class RawText {
 
   /** The bytes that {@link #decode} made this string of. */
   public static byte[] encode(String text) {
-    if (text.chars().noneMatch(RawText::isEscaped)) {
+    if (!hasEscapes(text)) {
       return text.getBytes(StandardCharsets.UTF_8);
     }
     ByteBuffer out = ByteBuffer.allocate(UTF8_BYTES_MAX * text.length());
@@ -67,6 +74,15 @@ public final class RawText {
       out.append(b >= 0 ? String.valueOf((char) b) : "\\x%02x".formatted(b));
     }
     return out.toString();
+  }
+
+  private static boolean hasEscapes(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (isEscaped(text.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isEscaped(int c) {

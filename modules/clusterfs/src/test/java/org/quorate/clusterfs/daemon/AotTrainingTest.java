@@ -9,6 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 class AotTrainingTest {
   @Test
   void threeNodesInOneProcessAcknowledgeEveryChange(@TempDir Path directory) throws Exception {
-    assertThat(AotTraining.run(directory, 3)).isEqualTo(8 * 3 * 5);
+    assertThat(AotTraining.run(directory, 3)).isEqualTo(8 * 3 * (5 + 4));
   }
 }

@@ -200,6 +200,8 @@ class EngineTest {
                     }
                   }));
     }
+    // The first caller may be storing its change itself.
+    Set<String> waits = Set.of(CompletableFuture.class.getName(), CountDownLatch.class.getName());
     await("all callers wait for their answer")
         .until(
             () ->
@@ -207,11 +209,7 @@ class EngineTest {
                     .allMatch(
                         caller ->
                             Arrays.stream(caller.getStackTrace())
-                                .anyMatch(
-                                    frame ->
-                                        frame
-                                            .getClassName()
-                                            .equals(CompletableFuture.class.getName()))));
+.map(StackTraceElement::getClassName).anyMatch(waits::contains)));
     storing.countDown();
     for (Thread caller : callers) {
       caller.join();
@@ -257,6 +255,7 @@ class EngineTest {
     await().until(() -> happened.contains("join 3"));
     engine.delivered(Group.DCDB, 1, member, new byte[] {3});
     engine.delivered(Group.DCDB, 3, member, new byte[] {4});
+    engine.drained(Group.DCDB);
     await()
         .until(
             () -> machine.inputs.stream().filter(Input.Delivered.class::isInstance).count() == 2);

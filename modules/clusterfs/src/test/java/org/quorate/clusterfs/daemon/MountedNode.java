@@ -90,6 +90,7 @@ final class MountedNode implements AutoCloseable, Cluster, EngineListener {
             peerCount.incrementAndGet(),
             change.encode());
     engine.delivered(Group.DCDB, connections.get(Group.DCDB), PEER, message.encode());
+    engine.drained(Group.DCDB);
     await().pollInterval(Duration.ofMillis(1)).until(() -> engine.view().version() > before);
   }
 

@@ -198,8 +198,12 @@ final class RealCluster implements AutoCloseable {
     return Path.of(space(node).root() + "/etc/pve");
   }
 
+  Path socket(int node) {
+    return own(node).resolve("s");
+  }
+
   ClusterFsClient client(int node) {
-    return new ClusterFsClient(own(node).resolve("s"), Duration.ofSeconds(15));
+    return new ClusterFsClient(socket(node), Duration.ofSeconds(15));
   }
 
   void startCorosync(int node) throws IOException {

@@ -1,5 +1,10 @@
 package org.quorate.clusterfs.lab;
 
+import org.quorate.model.batch.BatchSocket;
+import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.BatchResult;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -93,6 +98,34 @@ class ThreeNodesTest {
         at(3, "nodes/pve2/qemu-server/100.conf"),
         StandardCopyOption.ATOMIC_MOVE);
     awaitContent(2, "qemu-server/100.conf", "memory: 19\n");
+  }
+
+  @Test
+  void aBatchIsOneChangeThatEveryMountShowsAndOpenFilesKeepTheirContent() throws Exception {
+    Path mount = Path.of("/etc/pve");
+    Files.writeString(at(2, "file"), "old");
+    Files.writeString(at(2, "gone"), "");
+    List<BatchStep> steps =
+        List.of(
+            new BatchStep.Replace("file", "longer".getBytes(StandardCharsets.UTF_8)),
+            new BatchStep.Remove("gone"),
+            new BatchStep.Move("absent", "file"));
+    try (BatchSocket socket = new BatchSocket(mount, cluster.socket(2));
+        BatchSocket other = new BatchSocket(Path.of("/other"), cluster.socket(2));
+        InputStream open = Files.newInputStream(at(2, "file"))) {
+      assertThat(other.send(Path.of("/other"), steps, BatchSocket.PATIENCE)).isEmpty();
+      assertThat(Files.size(at(2, "file"))).as("now cached by the kernel").isEqualTo(3);
+      BatchResult result = socket.send(mount, steps, BatchSocket.PATIENCE).orElseThrow();
+      assertThat(result.done()).isEqualTo(2);
+      assertThat(result.unknown()).isZero();
+      assertThat(Files.size(at(2, "file"))).isEqualTo(6);
+      assertThat(at(2, "gone")).doesNotExist();
+      assertThat(open).hasContent("old");
+      assertThat(Priorities.of(cluster.daemon(2))).contains("batches 2 99");
+    }
+    awaitContent(1, "file", "longer");
+    awaitContent(3, "file", "longer");
+    assertThat(cluster.client(2).history("file", 1).getFirst().user()).isEqualTo("root");
   }
 
   @Test

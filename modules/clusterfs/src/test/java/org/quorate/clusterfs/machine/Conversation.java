@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.machine;
 
+import org.quorate.model.batch.BatchStep;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayDeque;
@@ -178,6 +179,22 @@ final class Conversation {
     asked.put(id, what);
     told.append("somebody on node %d wants to %s\n".formatted(node, what));
     give(node, new Input.LocalRequest(id, operation));
+  }
+
+  /** A client on a node requests several changes. */
+  void batch(int node, String what, BatchStep... steps) {
+    long id = asked.size() + 1;
+    asked.put(id, what);
+    give(node, new Input.LocalBatch(id, List.of(steps)));
+  }
+
+  /** The names in a directory on each running node. */
+  List<List<String>> names(String directory) throws FsException {
+    List<List<String>> names = new ArrayList<>();
+    for (ClusterFs machine : machines.values()) {
+      names.add(machine.view().list(directory));
+    }
+    return names;
   }
 
   /** Runs until no messages are pending. */

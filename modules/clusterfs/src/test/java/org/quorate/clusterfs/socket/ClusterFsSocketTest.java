@@ -64,7 +64,7 @@ class ClusterFsSocketTest {
   private ClusterFsSocket socket;
   private Path path;
 
-  private final NodeRequests node =
+  final NodeRequests node =
       new NodeRequests() {
         @Override
         public View view() {
@@ -107,7 +107,7 @@ class ClusterFsSocketTest {
           false,
           700_000);
 
-  private final NodeRecords records =
+  final NodeRecords records =
       new NodeRecords() {
         @Override
         public List<HistoryEntry> history(String path, int limit) throws IOException {
@@ -144,7 +144,7 @@ class ClusterFsSocketTest {
 
   private final Map<Long, UserId> announced = new ConcurrentHashMap<>();
 
-  private final ThreadAuthors announcements =
+  final ThreadAuthors announcements =
       (thread, user) -> {
         announced.put(thread, user);
         return () -> announced.remove(thread, user);
@@ -258,6 +258,16 @@ class ClusterFsSocketTest {
   }
 
   @Test
+  void aChangeThatIsNotUrgentStillArrives() {
+    List<ClusterEvent> events = new CopyOnWriteArrayList<>();
+    try (Watch watch = client().watch(List.of("*.cfg", "ha/*"), events::add)) {
+      await().until(() -> events.size() == 2);
+      socket.changed("other", 6);
+      await().until(() -> events.contains(new ClusterEvent.Changed("other", 6)));
+    }
+  }
+
+  @Test
   void aChangeWhileAWatcherConnectsIsTheLastStateThatItGets() {
     Thread engine = new Thread(() -> socket.infoChanged(new ScriptedMachine.FixedView(6)));
     duringView.set(
@@ -288,7 +298,7 @@ class ClusterFsSocketTest {
       assertThat(in.readLine()).isEqualTo("{\"ok\":true}");
       String longPath = "nodes/" + "x".repeat(200);
       for (int i = 0; i < 3 * Watcher.BEHIND_MAX; i++) {
-        socket.changed(longPath, i);
+        socket.changed(longPath + i, i);
       }
       assertThat(in.lines().count()).isLessThan(3 * Watcher.BEHIND_MAX);
     }

@@ -48,6 +48,7 @@ public final class Cpg implements AutoCloseable {
             handle.descriptor(functions.fdGet()),
             guard,
             () -> handle.dispatchOne(functions.dispatch()),
+            listener::drained,
             handle::close,
             listener::lost);
   }

@@ -20,4 +20,7 @@ public interface CpgListener {
 
   /** The connection is gone and already closed; nothing more is called. Not called by a close. */
   void lost(String why);
+
+  /** All pending events have been delivered. Further ones wait in Corosync until this returns. */
+  default void drained() {}
 }

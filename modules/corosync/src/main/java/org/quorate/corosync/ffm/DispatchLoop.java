@@ -17,6 +17,7 @@ public final class DispatchLoop implements AutoCloseable {
   private final int descriptor;
   private final UpcallGuard guard;
   private final Supplier<CsResult> dispatchOne;
+  private final Runnable drained;
   private final Runnable release;
   private final Consumer<String> lost;
   private final int wakeUp = LibC.eventDescriptor();
@@ -29,11 +30,13 @@ public final class DispatchLoop implements AutoCloseable {
       int descriptor,
       UpcallGuard guard,
       Supplier<CsResult> dispatchOne,
+      Runnable drained,
       Runnable release,
       Consumer<String> lost) {
     this.descriptor = descriptor;
     this.guard = guard;
     this.dispatchOne = dispatchOne;
+    this.drained = drained;
     this.release = release;
     this.lost = lost;
     this.thread = new Thread(null, this::run, name, STACK_BYTES);
@@ -56,7 +59,23 @@ public final class DispatchLoop implements AutoCloseable {
       Supplier<CsResult> dispatchOne,
       Runnable release,
       Consumer<String> lost) {
-    return new DispatchLoop(name, descriptor, guard, dispatchOne, release, lost);
+    return create(name, descriptor, guard, dispatchOne, () -> {}, release, lost);
+  }
+
+  /**
+   * As the other {@code create}.
+   *
+   * @param drained called, outside the library, whenever the pending events have been delivered
+   */
+  public static DispatchLoop create(
+      String name,
+      int descriptor,
+      UpcallGuard guard,
+      Supplier<CsResult> dispatchOne,
+      Runnable drained,
+      Runnable release,
+      Consumer<String> lost) {
+    return new DispatchLoop(name, descriptor, guard, dispatchOne, drained, release, lost);
   }
 
   public synchronized void start() {
@@ -122,7 +141,11 @@ public final class DispatchLoop implements AutoCloseable {
         return "its listener failed (" + guard.failure() + ")";
       }
       if (result.equals(CsResult.TRY_AGAIN)) {
-        return null;
+        guard.run(drained);
+        if (guard.failure() == null) {
+          return null;
+        }
+        continue;
       }
       if (!result.ok()) {
         return "corosync stopped or dropped the connection (" + result + ")";

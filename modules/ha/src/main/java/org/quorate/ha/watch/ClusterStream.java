@@ -1,5 +1,6 @@
 package org.quorate.ha.watch;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -30,6 +31,20 @@ public final class ClusterStream implements Cluster, AutoCloseable {
 
   private static final int SYSLOG_NOTICE = 5;
 
+  /**
+   * The files that start a round or decide where a guest may run. The configurations of other nodes'
+   * guests only feed caches, which a failover does not trust.
+   */
+  private static final List<String> URGENT =
+      List.of(
+          "ha/*",
+          "*.cfg",
+          "local/*",
+          "nodes/*/lrm_status",
+          "nodes/*/replicas",
+          "replicas/*",
+          "priv/lock/ha_*");
+
   private final ClusterDaemon client;
   private final Listener listener;
   private final ClusterDaemon.Events watch;
@@ -45,7 +60,7 @@ public final class ClusterStream implements Cluster, AutoCloseable {
     this.client = client;
     this.listener = listener;
     this.past = new DecisionPublisher(client);
-    this.watch = client.watch(this::event);
+    this.watch = client.watch(URGENT, this::event);
   }
 
   @Override

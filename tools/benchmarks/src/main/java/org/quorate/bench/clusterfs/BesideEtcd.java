@@ -27,9 +27,12 @@ final class BesideEtcd {
   private static final Duration START_LIMIT = Duration.ofSeconds(30);
 
   /** For each kind of write: the first client also warms up the daemons. */
-  private static final double FIRST_WARM_UP_SECONDS = 4;
+  private static final double FIRST_WARM_UP_SECONDS = 3;
 
-  private static final double WARM_UP_SECONDS = 0.5;
+  private static final double WARM_UP_SECONDS = 1.5;
+
+  /** The client's JVM has only the compiler that {@code quorate-ha} has. */
+  private static final Map<String, String> LIKE_HA = Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
 
   private final Report report;
   private final BareCluster nodes;
@@ -56,7 +59,7 @@ final class BesideEtcd {
                 EtcdProgram.ETCD,
                 Double.toString(seconds / nodes.nodes().size()),
                 Double.toString(all.isEmpty() ? FIRST_WARM_UP_SECONDS : WARM_UP_SECONDS));
-        all.addAll(Client.start(node, EtcdProgram.class, arguments, Map.of()).result());
+        all.addAll(Client.start(node, EtcdProgram.class, arguments, LIKE_HA).result());
       }
     } finally {
       members.forEach(member -> member.destroyForcibly().onExit().join());

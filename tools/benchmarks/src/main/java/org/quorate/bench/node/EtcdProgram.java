@@ -46,7 +46,6 @@ public final class EtcdProgram {
       }
       tree.apply(files);
       Map<String, Write> writes = new LinkedHashMap<>();
-      writes.put(ETCD, (path, text) -> etcd.put(path, text.getBytes(US_ASCII)));
       writes.put(
           REPLACE,
           (path, text) -> {
@@ -59,6 +58,8 @@ public final class EtcdProgram {
             Files.writeString(tree.root().resolve(path), text, StandardOpenOption.WRITE);
             return true;
           });
+      // Last: the compilers get hardly any CPU time beside the real-time threads of the others.
+      writes.put(ETCD, (path, text) -> etcd.put(path, text.getBytes(US_ASCII)));
       for (int turn = 0; turn <= TURNS; turn++) {
         double seconds =
             turn == 0 ? Double.parseDouble(arguments[2]) : Double.parseDouble(arguments[1]) / TURNS;

@@ -1,5 +1,6 @@
 package org.quorate.simulator.clusterfs;
 
+import org.quorate.simulator.clusterfs.fault.EarlierRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,7 @@ public record Plan(
   private static final int LONG_PERCENT = 4;
   private static final int LOWERED_PERCENT = 6;
   private static final int RESTORED_PERCENT = 6;
+  private static final int EARLIER_RELEASE_PERCENT = 15;
   private static final int FAULTS_MAX = 8;
   private static final int KINDS = 12;
   private static final int PATIENT_PERCENT = 85;
@@ -106,6 +108,11 @@ public record Plan(
       int until = at + random.nextInt(50, troubleMs / 2);
       troubles.add(new Trouble(at, until, new FrozenHost(host)));
       troubles.add(new Trouble(until - 1, troubleMs, new Partition(Set.of(host))));
+    }
+    if (random.nextInt(100) < EARLIER_RELEASE_PERCENT) {
+      int at = random.nextInt(troubleMs / 2);
+      Fault fault = new EarlierRelease(random.nextInt(1, hosts + 1));
+      troubles.add(new Trouble(at, at + troubleMs / 2, fault));
     }
     return new Plan(new World.Shape(hosts, witness), troubles, troubleMs, quiet, patient);
   }

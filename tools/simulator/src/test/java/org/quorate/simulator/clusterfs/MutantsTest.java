@@ -245,6 +245,20 @@ class MutantsTest {
         });
   }
 
+  /** Every member omits the same file, so only the responses show the loss. */
+  @Test
+  void aBatchThatIsStoredInPart() {
+    assertNoticed(
+        NoLostAcknowledgedWrite::new,
+        new BrokenRules() {
+          @Override
+          public boolean stores(int node, RowChange change) {
+            return !(change instanceof RowChange.Put(var row)
+                && row.name().matches("batched-.*-c"));
+          }
+        });
+  }
+
   @Test
   void aRowThatIsNotStored() {
     assertNoticed(

@@ -1,5 +1,6 @@
 package org.quorate.simulator.clusterfs.invariant;
 
+import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Operation;
 import org.quorate.simulator.clusterfs.workload.Workload;
 import org.quorate.simulator.clusterfs.world.Engine;
@@ -24,7 +25,7 @@ public final class LockExclusion extends Invariant {
   public void answered(
       World world, Workload workload, Engine process, Request request, Request.Answer answer) {
     if (answer == Request.Answer.DONE
-        && request.operation instanceof Operation.Mkdir mkdir
+        && request.input instanceof Input.LocalRequest(long _, Operation.Mkdir mkdir)
         && mkdir.path().startsWith("priv/lock/")) {
       check(
           workload.locks().conflict().isEmpty(),

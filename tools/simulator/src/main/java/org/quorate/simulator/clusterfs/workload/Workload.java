@@ -35,6 +35,7 @@ public final class Workload {
   private final World world;
   private final int quietPercent;
   private final List<TrackedFile> files = new ArrayList<>();
+  private final List<BatchedFiles> batched = new ArrayList<>();
   private final List<Register> registers = new ArrayList<>();
   private final Map<Integer, Journal> journals = new HashMap<>();
   private final SharedLog log = new SharedLog("log");
@@ -112,6 +113,7 @@ public final class Workload {
       }
       later(() -> append(host.id));
       later(() -> lock(host.id));
+      later(() -> batch(host.id));
     }
   }
 
@@ -131,12 +133,32 @@ public final class Workload {
         host,
         operation,
         answer -> {
-          switch (answer) {
-            case DONE -> done++;
-            case REFUSED -> refused++;
-            case UNKNOWN -> unknown++;
-          }
+          count(answer);
           then.accept(answer);
+        });
+  }
+
+  private void count(Answer answer) {
+    switch (answer) {
+      case DONE -> done++;
+      case REFUSED -> refused++;
+      case UNKNOWN -> unknown++;
+    }
+  }
+
+  /** A declined batch counts as refused: its fallback consists of the other users' operations. */
+  private void batch(int host) {
+    if (batched.stream().noneMatch(BatchedFiles::isFree)) {
+      batched.add(new BatchedFiles("batched-" + batched.size()));
+    }
+    BatchedFiles three = batched.stream().filter(BatchedFiles::isFree).findFirst().orElseThrow();
+    world.batch(
+        host,
+        three.next(world),
+        (answer, steps) -> {
+          count(answer);
+          three.answered(answer, steps, world.schedule.nowMs());
+          later(() -> batch(host));
         });
   }
 
@@ -299,6 +321,9 @@ public final class Workload {
             files.stream()
                 .filter(file -> file.isSettledBefore(horizonMs))
                 .map(file -> file.contradiction(rows)),
+            batched.stream()
+                .filter(three -> three.isSettledBefore(horizonMs))
+                .map(three -> three.contradiction(rows)),
             registers.stream().map(register -> register.contradiction(rows, horizonMs)),
             journals.values().stream().map(journal -> journal.contradiction(rows, horizonMs)),
             Stream.of(log.contradiction(rows, horizonMs)))
@@ -309,8 +334,9 @@ public final class Workload {
 
   /** The same check once nothing is in progress; it includes unsettled files. */
   public Optional<String> contradictionAtRest(Rows rows) {
-    return files.stream()
-        .map(file -> file.contradiction(rows))
+    return Stream.concat(
+            files.stream().map(file -> file.contradiction(rows)),
+            batched.stream().map(three -> three.contradiction(rows)))
         .flatMap(Optional::stream)
         .findFirst()
         .or(() -> contradiction(rows, Long.MAX_VALUE - 1));

@@ -170,6 +170,9 @@ public final class Engine {
   // ---- inputs
 
   void arrive(Group group, long connection, Input input, Phase phase) {
+    if (input instanceof Input.Delivered said && host.ignores(group, said.message())) {
+      return;
+    }
     arrive(
         new Source.Connection(group, connection), input, world.between(0, ARRIVAL_MAX_MS), phase);
   }
@@ -205,8 +208,12 @@ public final class Engine {
   }
 
   void request(Request request) {
+    if (request.input instanceof Input.LocalBatch && !host.knowsBatches) {
+      request.end(Request.Answer.REFUSED);
+      return;
+    }
     waiting.put(request.number, request);
-    arrive(Source.Local.USERS, new Input.LocalRequest(request.number, request.operation), 0);
+    arrive(Source.Local.USERS, request.input, 0);
   }
 
   private void arrive(Source source, Input input, int delayMs) {
@@ -400,6 +407,9 @@ public final class Engine {
   }
 
   private void send(Group group, byte[] message) {
+    if (host.ignores(group, message)) {
+      return;
+    }
     if (host.corosync.hasClient(group)) {
       host.corosync.send(new Item.Message(group, member(), message));
     } else {
@@ -478,7 +488,7 @@ public final class Engine {
     if (request != null) {
       waiting.remove(complete.id());
       world.answered(
-          this, request, Request.of(complete.outcome(), world.brokenRules.rules().speaks()));
+          this, request, request.interpret(complete.outcome(), world.brokenRules.rules().speaks()));
     }
   }
 

@@ -1,5 +1,8 @@
 package org.quorate.simulator.clusterfs.world;
 
+import org.quorate.clusterfs.Group;
+import org.quorate.clusterfs.wire.EpochMessage;
+import org.quorate.clusterfs.wire.EpochMessage.Kind;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,10 @@ public final class Host {
   private @Nullable Engine process;
   private boolean powered;
   private boolean paused;
+
+  /** Whether the installed release knows batches. */
+  boolean knowsBatches = true;
+
   private int powers;
   private int starts;
   private Optional<Disk> backup = Optional.empty();
@@ -143,6 +150,21 @@ public final class Host {
       end();
       startProcess(world.between(100, PROCESS_START_MAX_MS));
     }
+  }
+
+  /** Installs another release, and restarts the process. */
+  public void install(boolean withBatches) {
+    knowsBatches = withBatches;
+    killProcess();
+  }
+
+  /** Whether the installed release would neither send nor understand this. */
+  boolean ignores(Group group, byte[] message) {
+    return !knowsBatches
+        && group == Group.DCDB
+        && EpochMessage.parse(message)
+            .filter(said -> said.kind() == Kind.BATCH || said.kind() == Kind.BATCHES)
+            .isPresent();
   }
 
   private void end() {

@@ -1,5 +1,8 @@
 package org.quorate.simulator.clusterfs.world;
 
+import org.quorate.clusterfs.Input;
+import java.util.function.ObjIntConsumer;
+import org.quorate.model.batch.BatchStep;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.clusterfs.Operation;
@@ -9,9 +12,13 @@ import org.quorate.clusterfs.Outcome;
 public final class Request {
   public final long number;
   public final int host;
-  public final Operation operation;
+  public final Input input;
   public final long invokedMs;
-  private final Consumer<Answer> then;
+  private final ObjIntConsumer<Answer> then;
+
+  /** The number of a batch's steps that are done; set with the outcome. */
+  private int steps;
+
   private Optional<Answer> answer = Optional.empty();
 
   /** What a user knows of the outcome. */
@@ -24,10 +31,10 @@ public final class Request {
     UNKNOWN
   }
 
-  Request(long number, int host, Operation operation, long invokedMs, Consumer<Answer> then) {
+  Request(long number, int host, Input input, long invokedMs, ObjIntConsumer<Answer> then) {
     this.number = number;
     this.host = host;
-    this.operation = operation;
+    this.input = input;
     this.invokedMs = invokedMs;
     this.then = then;
   }
@@ -36,9 +43,10 @@ public final class Request {
    * EIO means that the outcome is unknown; among members without epochs, so do EBUSY and EPERM.
    * Every other error means not done.
    */
-  static Answer of(Outcome outcome, boolean epochs) {
+  Answer interpret(Outcome outcome, boolean epochs) {
     return switch (outcome) {
-      case Outcome.Done _, Outcome.Partial _ -> Answer.DONE;
+      case Outcome.Done(int value) -> done(value);
+      case Outcome.Partial partial -> done(partial.done());
       case Outcome.Failed failed ->
           switch (failed.errno()) {
             case EIO -> Answer.UNKNOWN;
@@ -62,10 +70,15 @@ public final class Request {
     };
   }
 
+  private Answer done(int count) {
+    steps = count;
+    return Answer.DONE;
+  }
+
   void end(Answer how) {
     if (answer.isEmpty()) {
       answer = Optional.of(how);
-      then.accept(how);
+      then.accept(how, steps);
     }
   }
 
@@ -76,7 +89,19 @@ public final class Request {
 
   @Override
   public String toString() {
-    return "request " + number + " at host " + host + " " + text(operation);
+    return "request " + number + " at host " + host + " " + text();
+  }
+
+  private String text() {
+    return switch (input) {
+      case Input.LocalRequest request -> text(request.operation());
+      case Input.LocalBatch batch -> batch.steps().stream().map(Request::text).toList().toString();
+      default -> input.toString();
+    };
+  }
+
+  private static String text(BatchStep step) {
+    return step instanceof BatchStep.Replace ? "Replace[path=" + step.path() + "]" : step.toString();
   }
 
   private static String text(Operation operation) {

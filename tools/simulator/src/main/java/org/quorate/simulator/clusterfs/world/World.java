@@ -1,5 +1,7 @@
 package org.quorate.simulator.clusterfs.world;
 
+import java.util.function.ObjIntConsumer;
+import org.quorate.model.batch.BatchStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -145,7 +147,16 @@ public final class World {
    * Submits a request from a user of the host; it is refused immediately if no process runs there.
    */
   public Request request(int host, Operation operation, Consumer<Request.Answer> then) {
-    Request request = new Request(++requests, host, operation, schedule.nowMs(), then);
+    return submit(host, new Input.LocalRequest(++requests, operation), (how, _) -> then.accept(how));
+  }
+
+  /** As {@link #request}; the response comes with the number of steps that are done. */
+  public Request batch(int host, List<BatchStep> steps, ObjIntConsumer<Request.Answer> then) {
+    return submit(host, new Input.LocalBatch(++requests, steps), then);
+  }
+
+  private Request submit(int host, Input input, ObjIntConsumer<Request.Answer> then) {
+    Request request = new Request(requests, host, input, schedule.nowMs(), then);
     host(host)
         .process()
         .ifPresentOrElse(
