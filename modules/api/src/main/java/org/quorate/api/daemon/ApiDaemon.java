@@ -51,7 +51,8 @@ public final class ApiDaemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApiDaemon.class);
 
   /** The changes that {@link #onEvent} needs at once: permissions, keys and this node's guests. */
-  private static final List<String> URGENT = List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "local/*.conf");
+  private static final List<String> URGENT =
+      List.of("*.cfg", "priv/*.json", "*.pem", "*.key", "local/*.conf");
 
   /** Helidon logs through java.util.logging; a logger without a reference loses its level. */
   private static final java.util.logging.Logger HELIDON =

@@ -1,7 +1,7 @@
 package org.quorate.clusterfs.client;
 
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.model.NodeName;
@@ -29,8 +29,8 @@ public interface ClusterDaemon {
    * As {@link #watch(Consumer)}, for a listener that needs only some changes at once. The others
    * are still reported, in order: with the next urgent event, or after 0.1 s.
    *
-   * @param urgent paths in which one {@code *} stands for any text, including slashes, and a leading
-   *     {@code local/} for this node's directory; temporary files never match
+   * @param urgent paths in which one {@code *} stands for any text, including slashes, and a
+   *     leading {@code local/} for this node's directory; temporary files never match
    */
   default Events watch(List<String> urgent, Consumer<ClusterEvent> listener) {
     return watch(listener);

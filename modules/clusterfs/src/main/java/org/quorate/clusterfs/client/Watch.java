@@ -1,16 +1,16 @@
 package org.quorate.clusterfs.client;
 
-import java.util.List;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A watch stream that reconnects automatically. One thread connects, delivers every event to the

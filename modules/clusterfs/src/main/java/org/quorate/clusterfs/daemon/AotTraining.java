@@ -1,7 +1,5 @@
 package org.quorate.clusterfs.daemon;
 
-import org.quorate.model.batch.BatchStep;
-import org.quorate.model.batch.BatchRequest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -29,6 +27,8 @@ import org.quorate.clusterfs.history.proc.Processes;
 import org.quorate.clusterfs.history.store.History;
 import org.quorate.clusterfs.history.store.HistoryLimits;
 import org.quorate.model.NodeName;
+import org.quorate.model.batch.BatchRequest;
+import org.quorate.model.batch.BatchStep;
 import org.quorate.model.training.ClassPreloader;
 
 /**

@@ -1,20 +1,17 @@
 package org.quorate.clusterfs.daemon;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Command;
@@ -41,9 +38,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine, in one thread at a time. Every event is an input in its queue. Inputs that
- * are queued together are processed as a batch, and their changes are stored in one transaction. A
- * batch is first stored, then published to readers, and then callers and watchers are notified.
+ * Runs the state machine, in one thread at a time. Every event is an input in its queue. Inputs
+ * that are queued together are processed as a batch, and their changes are stored in one
+ * transaction. A batch is first stored, then published to readers, and then callers and watchers
+ * are notified.
  */
 final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -158,7 +156,8 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   // ---- local requests
 
   int request(Operation operation) throws FsException {
-    return value(operation.path(), change(id -> new Input.LocalRequest(id, operation), loop::visit));
+    return value(
+        operation.path(), change(id -> new Input.LocalRequest(id, operation), loop::visit));
   }
 
   @Override

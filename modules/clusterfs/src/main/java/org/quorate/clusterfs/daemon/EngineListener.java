@@ -7,8 +7,8 @@ import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.View;
 
 /**
- * A listener that the engine calls after each batch, in one thread at a time. It must not block, except to
- * write data that must be on disk before a sync overwrites the database.
+ * A listener that the engine calls after each batch, in one thread at a time. It must not block,
+ * except to write data that must be on disk before a sync overwrites the database.
  */
 interface EngineListener {
   /**

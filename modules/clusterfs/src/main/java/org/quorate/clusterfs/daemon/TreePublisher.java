@@ -1,8 +1,8 @@
 package org.quorate.clusterfs.daemon;
 
 import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.List;
+import java.util.Set;
 import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.fuse.FuseMount;

@@ -1,12 +1,12 @@
 package org.quorate.clusterfs.machine;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Continuity;

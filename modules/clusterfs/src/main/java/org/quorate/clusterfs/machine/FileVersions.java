@@ -1,7 +1,7 @@
 package org.quorate.clusterfs.machine;
 
-import java.util.Set;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Counters of the changes that this process saw of each file listed in {@code .version}: watchers

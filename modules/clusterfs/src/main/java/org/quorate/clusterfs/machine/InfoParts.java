@@ -35,7 +35,9 @@ record InfoParts(
         && one.majority() == other.majority()
         && one.epoch() == other.epoch()
         && one.because().equals(other.because())
-        && (one.foreign().isEmpty() ? other.foreign().isEmpty() : one.foreign().equals(other.foreign()));
+        && (one.foreign().isEmpty()
+            ? other.foreign().isEmpty()
+            : one.foreign().equals(other.foreign()));
   }
 
   ClusterInfo info(Identity identity, long version) {

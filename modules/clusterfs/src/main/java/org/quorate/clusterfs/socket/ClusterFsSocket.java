@@ -184,7 +184,8 @@ public final class ClusterFsSocket implements AutoCloseable {
 
   /** Streams events until the peer closes; its input is ignored meanwhile. */
   private void watch(SocketChannel peer, LineReader lines, ObjectNode request) throws IOException {
-    Watcher watcher = new Watcher(peer, UrgentPaths.of(request.path("urgent"), nodeName), Watcher.DELAY);
+    Watcher watcher =
+        new Watcher(peer, UrgentPaths.of(request.path("urgent"), nodeName), Watcher.DELAY);
     watcher.offer(Lines.bytes(SocketRequests.ok()));
     synchronized (infoOrder) {
       watchers.add(watcher);

@@ -51,7 +51,9 @@ final class Watcher implements Runnable {
     this.delay = delay;
   }
 
-  /** Queues an urgent line. Never waits; false when the watcher is too far behind and was dropped. */
+  /**
+   * Queues an urgent line. Never waits; false when the watcher is too far behind and was dropped.
+   */
   boolean offer(byte[] line) {
     return offer(new Object(), () -> line, true);
   }

@@ -209,7 +209,8 @@ class EngineTest {
                     .allMatch(
                         caller ->
                             Arrays.stream(caller.getStackTrace())
-.map(StackTraceElement::getClassName).anyMatch(waits::contains)));
+                                .map(StackTraceElement::getClassName)
+                                .anyMatch(waits::contains)));
     storing.countDown();
     for (Thread caller : callers) {
       caller.join();

@@ -65,7 +65,8 @@ class SharedLoopTest implements SharedLoop.Work<Runnable> {
 
   @Test
   void concurrentVisitorsLoseNoItemAndKeepTheirOrder() {
-    List<List<Integer>> seen = IntStream.range(0, 4).<List<Integer>>mapToObj(_ -> new ArrayList<>()).toList();
+    List<List<Integer>> seen =
+        IntStream.range(0, 4).<List<Integer>>mapToObj(_ -> new ArrayList<>()).toList();
     AtomicInteger done = new AtomicInteger();
     for (List<Integer> list : seen) {
       Thread.ofPlatform()

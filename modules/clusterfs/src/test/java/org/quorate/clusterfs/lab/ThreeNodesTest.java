@@ -1,14 +1,11 @@
 package org.quorate.clusterfs.lab;
 
-import org.quorate.model.batch.BatchSocket;
-import org.quorate.model.batch.BatchStep;
-import org.quorate.model.batch.BatchResult;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -34,6 +31,9 @@ import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.LockHolder;
 import org.quorate.clusterfs.client.Watch;
 import org.quorate.model.NodeName;
+import org.quorate.model.batch.BatchResult;
+import org.quorate.model.batch.BatchSocket;
+import org.quorate.model.batch.BatchStep;
 import org.quorate.testing.Suite;
 
 /** Three daemons on a real Corosync. Each test has a new cluster. */

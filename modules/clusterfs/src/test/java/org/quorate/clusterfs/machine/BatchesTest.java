@@ -7,7 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.FsException;
-import org.quorate.clusterfs.Operation;
 import org.quorate.model.batch.BatchStep;
 import org.quorate.model.batch.BatchStep.Directories;
 import org.quorate.model.batch.BatchStep.Move;

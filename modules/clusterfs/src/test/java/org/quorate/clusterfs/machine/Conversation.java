@@ -1,6 +1,5 @@
 package org.quorate.clusterfs.machine;
 
-import org.quorate.model.batch.BatchStep;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayDeque;
@@ -31,6 +30,7 @@ import org.quorate.clusterfs.epoch.EpochRecord;
 import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.model.NodeName;
+import org.quorate.model.batch.BatchStep;
 
 /**
  * Runs the members of one cluster in one thread. Messages reach all members in the same order, as

@@ -1,9 +1,9 @@
 package org.quorate.clusterfs.socket;
 
-import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.quorate.model.batch.BatchResult.Outcome.DONE;
 import static org.quorate.model.batch.BatchResult.Outcome.NOT_DONE;
 import static org.quorate.model.batch.BatchResult.Outcome.UNKNOWN;
@@ -117,7 +117,8 @@ class BatchSocketTest {
   @Test
   void largeBatchesAreSplitAndALargeFileGoesThroughTheMount() throws IOException {
     Batch batch = new Batch();
-    IntStream.range(0, BatchFormat.STEPS_MAX + 1).forEach(i -> batch.replace("f" + i, new byte[999]));
+    IntStream.range(0, BatchFormat.STEPS_MAX + 1)
+        .forEach(i -> batch.replace("f" + i, new byte[999]));
     files.apply(batch.replace("large", new byte[1 << 20]).remove("last"));
     assertThat(received).extracting(one -> one.steps().size()).containsExactly(256, 1, 1);
     assertThat(root.resolve("large")).hasSize(1 << 20);
@@ -150,7 +151,8 @@ class BatchSocketTest {
     socket.close();
     try (ServerSocketChannel old = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       old.bind(UnixDomainSocketAddress.of(path));
-      Thread writer = Thread.ofPlatform().start(() -> List.of(THREE, THREE).forEach(files::attempt));
+      Thread writer =
+          Thread.ofPlatform().start(() -> List.of(THREE, THREE).forEach(files::attempt));
       try (SocketChannel peer = old.accept()) {
         assertThat(new BufferedReader(Channels.newReader(peer, UTF_8)).readLine())
             .isEqualTo("{\"op\":\"batches\"}");

@@ -1,8 +1,8 @@
 package org.quorate.ha.watch;
 
-import java.util.List;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,8 +32,8 @@ public final class ClusterStream implements Cluster, AutoCloseable {
   private static final int SYSLOG_NOTICE = 5;
 
   /**
-   * The files that start a round or decide where a guest may run. The configurations of other nodes'
-   * guests only feed caches, which a failover does not trust.
+   * The files that start a round or decide where a guest may run. The configurations of other
+   * nodes' guests only feed caches, which a failover does not trust.
    */
   private static final List<String> URGENT =
       List.of(

@@ -32,7 +32,8 @@ final class BesideEtcd {
   private static final double WARM_UP_SECONDS = 1.5;
 
   /** The client's JVM has only the compiler that {@code quorate-ha} has. */
-  private static final Map<String, String> LIKE_HA = Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+  private static final Map<String, String> LIKE_HA =
+      Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
 
   private final Report report;
   private final BareCluster nodes;

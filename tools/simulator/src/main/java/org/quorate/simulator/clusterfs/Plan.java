@@ -1,6 +1,5 @@
 package org.quorate.simulator.clusterfs;
 
-import org.quorate.simulator.clusterfs.fault.EarlierRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.TreeSet;
 import org.quorate.simulator.clusterfs.fault.AsymmetricLinkLoss;
 import org.quorate.simulator.clusterfs.fault.CorosyncRestart;
 import org.quorate.simulator.clusterfs.fault.DisturbedRing;
+import org.quorate.simulator.clusterfs.fault.EarlierRelease;
 import org.quorate.simulator.clusterfs.fault.FailingDisk;
 import org.quorate.simulator.clusterfs.fault.Fault;
 import org.quorate.simulator.clusterfs.fault.FrozenHost;

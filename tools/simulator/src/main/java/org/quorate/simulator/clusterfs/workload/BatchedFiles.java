@@ -93,7 +93,8 @@ final class BatchedFiles {
         possible = Set.of(next);
         if (done != doable) {
           wrongResponse =
-              Optional.of("a batch on %s did %d steps instead of %d".formatted(names, done, doable));
+              Optional.of(
+                  "a batch on %s did %d steps instead of %d".formatted(names, done, doable));
         }
       }
       case REFUSED -> {}
@@ -112,9 +113,11 @@ final class BatchedFiles {
   /** How these rows contradict the responses to users; empty when they do not. */
   Optional<String> contradiction(Rows rows) {
     Map<String, String> files = new TreeMap<>();
-    names.forEach(name -> rows.file(name).ifPresent(data -> files.put(name, new String(data, UTF_8))));
+    names.forEach(
+        name -> rows.file(name).ifPresent(data -> files.put(name, new String(data, UTF_8))));
     return possible.contains(files)
         ? wrongResponse
-        : Optional.of("%s are %s, but the responses allow only %s".formatted(names, files, possible));
+        : Optional.of(
+            "%s are %s, but the responses allow only %s".formatted(names, files, possible));
   }
 }

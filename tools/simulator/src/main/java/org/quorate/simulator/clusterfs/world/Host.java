@@ -1,12 +1,12 @@
 package org.quorate.simulator.clusterfs.world;
 
-import org.quorate.clusterfs.Group;
-import org.quorate.clusterfs.wire.EpochMessage;
-import org.quorate.clusterfs.wire.EpochMessage.Kind;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.tree.TreeLoader;
+import org.quorate.clusterfs.wire.EpochMessage;
+import org.quorate.clusterfs.wire.EpochMessage.Kind;
 
 /** One computer: its disk, its Corosync and its cluster file system's process. */
 public final class Host {

@@ -1,12 +1,11 @@
 package org.quorate.simulator.clusterfs.world;
 
-import org.quorate.clusterfs.Input;
-import java.util.function.ObjIntConsumer;
-import org.quorate.model.batch.BatchStep;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
+import org.quorate.model.batch.BatchStep;
 
 /** A request from a user of one host, and its response. */
 public final class Request {
@@ -101,7 +100,9 @@ public final class Request {
   }
 
   private static String text(BatchStep step) {
-    return step instanceof BatchStep.Replace ? "Replace[path=" + step.path() + "]" : step.toString();
+    return step instanceof BatchStep.Replace
+        ? "Replace[path=" + step.path() + "]"
+        : step.toString();
   }
 
   private static String text(Operation operation) {

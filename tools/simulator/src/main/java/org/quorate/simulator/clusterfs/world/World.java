@@ -1,7 +1,5 @@
 package org.quorate.simulator.clusterfs.world;
 
-import java.util.function.ObjIntConsumer;
-import org.quorate.model.batch.BatchStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -9,11 +7,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Operation;
+import org.quorate.model.batch.BatchStep;
 import org.quorate.simulator.ha.world.Schedule;
 
 /**
@@ -147,7 +147,8 @@ public final class World {
    * Submits a request from a user of the host; it is refused immediately if no process runs there.
    */
   public Request request(int host, Operation operation, Consumer<Request.Answer> then) {
-    return submit(host, new Input.LocalRequest(++requests, operation), (how, _) -> then.accept(how));
+    return submit(
+        host, new Input.LocalRequest(++requests, operation), (how, _) -> then.accept(how));
   }
 
   /** As {@link #request}; the response comes with the number of steps that are done. */
