@@ -280,7 +280,7 @@ public final class ClusterFs implements Machine {
 
   private void request(long id, Operation operation) {
     if (operation.path().equals(VirtualFiles.DEBUG)) {
-      Optional<byte[]> written = written(operation);
+      Optional<byte[]> written = Writes.bytes(operation);
       if (written.isPresent()) {
         emit(new Command.Complete(id, writeDebug(written.get())));
         return;
@@ -297,7 +297,7 @@ public final class ClusterFs implements Machine {
       case Operation.Mkdir mkdir -> send(id, new TreeMessage.Mkdir(mkdir.path()));
       case Operation.Delete delete -> send(id, new TreeMessage.Delete(delete.path()));
       case Operation.Rename rename -> rename(id, rename);
-      case Operation.Write write -> send(id, message(write));
+      case Operation.Write write -> send(id, Writes.message(write, tree.tree()));
       case Operation.Append append when identity.clustered() -> tree.appends().add(id, append);
       case Operation.Append append -> send(id, Appends.write(append, tree.tree()));
       case Operation.SetTimes times -> setTimes(id, times);
@@ -328,18 +328,6 @@ public final class ClusterFs implements Machine {
 
   private void decline(long id) {
     emit(new Command.Complete(id, new Outcome.Failed(Errno.ENOTSUP)));
-  }
-
-  private static Optional<byte[]> written(Operation operation) {
-    return switch (operation) {
-      case Operation.Write write -> Optional.of(write.bytes());
-      case Operation.Append append -> Optional.of(append.bytes());
-      case Operation.Create other -> Optional.empty();
-      case Operation.Mkdir other -> Optional.empty();
-      case Operation.Delete other -> Optional.empty();
-      case Operation.Rename other -> Optional.empty();
-      case Operation.SetTimes other -> Optional.empty();
-    };
   }
 
   /** Advances the appends that wait for their turn. */
@@ -374,23 +362,6 @@ public final class ClusterFs implements Machine {
     } else {
       send(id, new TreeMessage.Rename(rename.path(), rename.to()));
     }
-  }
-
-  /**
-   * Growing an empty file by truncation leaves pmxcfs with a size but no data (section 4.1), so the
-   * zeros are sent.
-   */
-  private TreeMessage message(Operation.Write write) {
-    Entry entry = tree.tree().find(write.path());
-    boolean growsEmpty =
-        write.truncate()
-            && write.bytes().length == 0
-            && write.offset() > 0
-            && entry != null
-            && entry.data().length == 0;
-    return growsEmpty
-        ? new TreeMessage.Write(write.path(), 0, new byte[write.offset()], true)
-        : new TreeMessage.Write(write.path(), write.offset(), write.bytes(), write.truncate());
   }
 
   /** A lock's mtime set to 0 asks the lowest node to remove the lock if it has expired. */

@@ -389,29 +389,8 @@ final class TreeGroup implements Application {
   }
 
   private void announce(Tree before, List<String> paths, FileChange.Cause cause) {
-    for (int i = 0; i < paths.size(); i++) {
-      boolean renamed = cause instanceof FileChange.Ordered && paths.size() == 2;
-      FileChange.Cause why = renamed ? new FileChange.Renamed(paths.get(1 - i)) : cause;
-      out.accept(new Command.Changed(between(before, tree, paths.get(i), why)));
-    }
-  }
-
-  /**
-   * The difference between two trees at a path; the writer of an ordered change is that of the new
-   * root.
-   */
-  private static FileChange between(Tree before, Tree after, String path, FileChange.Cause cause) {
-    Entry now = after.find(path);
-    boolean known = cause instanceof FileChange.Ordered || cause instanceof FileChange.Renamed;
-    Entry source = known ? after.root() : now;
-    return new FileChange(
-        path,
-        source == null ? after.version() : source.version(),
-        source == null ? 0 : source.writer(),
-        source == null ? 0 : source.mtime(),
-        before.find(path),
-        now,
-        cause);
+    FileChanges.between(before, tree, paths, cause)
+        .forEach(change -> out.accept(new Command.Changed(change)));
   }
 
   /** Offers the tree's corosync.conf to the local one (section 9). */

@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.socket;
 
+import java.util.concurrent.Semaphore;
+import org.quorate.model.batch.BatchResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,11 +21,19 @@ final class BatchStream implements Runnable {
   /** Most requests fit, and are read with one system call. */
   private static final int USUAL_BYTES = 16 << 10;
 
+  /**
+   * The batches that may wait for the cluster at once; further ones are declined. Each holds its
+   * connection even after its client has given up, and other requests need connections too.
+   */
+  static final int WAITING_MAX = 128;
+
   private final SocketChannel peer;
+  private final Semaphore waiting;
   private final NodeBatches node;
   private final ByteBuffer usual = ByteBuffer.allocate(USUAL_BYTES);
 
-  BatchStream(SocketChannel peer, NodeBatches node) {
+  BatchStream(SocketChannel peer, NodeBatches node, Semaphore waiting) {
+    this.waiting = waiting;
     this.peer = peer;
     this.node = node;
   }
@@ -33,7 +43,7 @@ final class BatchStream implements Runnable {
     node.prepareThread();
     try {
       while (true) {
-        ByteBuffer response = node.apply(next()).encode();
+        ByteBuffer response = apply(next()).encode();
         while (response.hasRemaining()) {
           peer.write(response);
         }
@@ -42,6 +52,17 @@ final class BatchStream implements Runnable {
       LOG.debug("a client disconnected: {}", gone.getMessage());
     } catch (InvalidInput broken) {
       LOG.warn("disconnecting a client of the quorate-clusterfs socket: {}", broken.getMessage());
+    }
+  }
+
+  private BatchResponse apply(BatchRequest request) {
+    if (!waiting.tryAcquire()) {
+      return BatchResponse.DECLINED;
+    }
+    try {
+      return node.apply(request);
+    } finally {
+      waiting.release();
     }
   }
 

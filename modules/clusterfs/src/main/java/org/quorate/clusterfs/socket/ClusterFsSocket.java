@@ -43,6 +43,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private final ThreadAuthors announcements;
   private final NodeBatches batches;
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
+  private final Semaphore waitingBatches = new Semaphore(BatchStream.WAITING_MAX);
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
 
@@ -206,7 +207,7 @@ public final class ClusterFsSocket implements AutoCloseable {
   private void batches(SocketChannel peer) throws IOException {
     send(peer, SocketRequests.ok());
     try {
-      Thread.ofPlatform().daemon().name("batches").start(new BatchStream(peer, batches)).join();
+      Thread.ofPlatform().daemon().name("batches").start(new BatchStream(peer, batches, waitingBatches)).join();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

@@ -63,12 +63,6 @@ import org.quorate.model.InvalidInput;
  * </pre>
  */
 public final class GroupMachine implements Participant {
-  /** Between two attempts to join. */
-  static final long REJOIN_MILLIS = 5_000;
-
-  /** The maximum interval, when this node has repeatedly rejected the cluster's data. */
-  static final long REJOIN_MAX_MILLIS = 80_000;
-
   private final Group group;
   private final Member self;
   private final Application application;
@@ -106,20 +100,7 @@ public final class GroupMachine implements Participant {
   /** This process has joined, or is joining; {@link #tick} sets it, {@link #detach} clears it. */
   private boolean attached;
 
-  /** When {@link #tick} last joined, on the monotonic clock; never reset. */
-  private long lastAttemptMillis = Long.MIN_VALUE;
-
-  /**
-   * Whether Corosync exited or did not respond; set until this node is a member again. The next
-   * attempt then disturbs no other node, so it need not wait.
-   */
-  private boolean disconnected;
-
-  /**
-   * Consecutive failures to adopt the leader's data, each of which costs all members a round. Reset
-   * when this node is in sync.
-   */
-  private int refusals;
+  private final Rejoining rejoining = new Rejoining();
 
   /** The number of membership changes that this process has seen; makes its round ids unique. */
   private int rounds;
@@ -237,14 +218,10 @@ public final class GroupMachine implements Participant {
   /** Joins, or rejoins after the retry interval; starts verifications. */
   @Override
   public void tick(Now now) {
-    boolean patient =
-        lastAttemptMillis != Long.MIN_VALUE
-            && !disconnected
-            && now.monotonicMillis() - lastAttemptMillis <= pauseMillis();
-    if (!attached && !mode.isFinal() && !patient) {
+    if (!attached && !mode.isFinal() && rejoining.isDue(now)) {
       mode = Mode.START;
       attached = true;
-      lastAttemptMillis = now.monotonicMillis();
+      rejoining.attempted(now);
       out.accept(new Command.Join(group));
     }
     if (changes.haveStrayed(now)) {
@@ -258,15 +235,10 @@ public final class GroupMachine implements Participant {
     }
   }
 
-  /** Doubles from the second rejection on, since an administrator must repair something first. */
-  private long pauseMillis() {
-    return Math.min(REJOIN_MAX_MILLIS, REJOIN_MILLIS << Math.clamp(refusals - 1, 0, 10));
-  }
-
   /** The connection to the group is lost; waiting callers get an unknown outcome. */
   @Override
   public void lost() {
-    disconnected = true;
+    rejoining.disconnected(true);
     detach();
     if (!mode.isFinal()) {
       mode = Mode.START;
@@ -316,7 +288,7 @@ public final class GroupMachine implements Participant {
     if (!attached || mode.failed()) {
       return;
     }
-    disconnected = false;
+    rejoining.disconnected(false);
     round = new RoundId(++rounds, (int) now.wallSeconds(), self.nodeid(), self.pid());
     verification.forget();
     turns.forget();
@@ -559,7 +531,7 @@ public final class GroupMachine implements Participant {
   }
 
   private void commit(Now now) {
-    refusals++;
+    rejoining.adopting();
     application.commit(now); // throws if it rejects the data
     become(Mode.SYNCED);
     application.synced(now);
@@ -616,7 +588,9 @@ public final class GroupMachine implements Participant {
   }
 
   private void become(Mode next) {
-    refusals = next == Mode.SYNCED ? 0 : refusals;
+    if (next == Mode.SYNCED) {
+      rejoining.synced();
+    }
     if (next != mode) {
       log(Level.INFO, mode + " -> " + next + " with " + members.size() + " members");
     }

@@ -196,6 +196,24 @@ class BatchSocketTest {
   }
 
   @Test
+  void aBlockedClusterDoesNotUseUpTheConnections() {
+    Semaphore hung = new Semaphore(0);
+    daemon =
+        request -> {
+          hung.acquireUninterruptibly();
+          return new BatchResponse(request.steps().size(), 0);
+        };
+    List<BatchStep> one = List.of(new BatchStep.Remove("a"));
+    for (int i = 0; i < BatchStream.WAITING_MAX; i++) {
+      Thread.ofVirtual().start(() -> client.send(root, one, Patience.LIMIT));
+      int count = i + 1;
+      await().pollInterval(Duration.ofMillis(1)).until(() -> received.size() == count);
+    }
+    assertThat(client.send(root, one, Patience.LIMIT)).isEmpty();
+    hung.release(BatchStream.WAITING_MAX);
+  }
+
+  @Test
   void anInterruptedThreadStillLearnsTheOutcome() throws IOException {
     Thread.currentThread().interrupt();
     try {
