@@ -1,13 +1,13 @@
 package org.quorate.clusterfs.socket;
 
-import java.util.concurrent.Semaphore;
-import org.quorate.model.batch.BatchResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.Semaphore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.batch.BatchRequest;
+import org.quorate.model.batch.BatchResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -207,7 +207,11 @@ public final class ClusterFsSocket implements AutoCloseable {
   private void batches(SocketChannel peer) throws IOException {
     send(peer, SocketRequests.ok());
     try {
-      Thread.ofPlatform().daemon().name("batches").start(new BatchStream(peer, batches, waitingBatches)).join();
+      Thread.ofPlatform()
+          .daemon()
+          .name("batches")
+          .start(new BatchStream(peer, batches, waitingBatches))
+          .join();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

@@ -245,16 +245,15 @@ class MutantsTest {
         });
   }
 
-  /** Every member omits the same file, so only the responses show the loss. */
+  /** Every member omits the same files, so only the responses show the loss. */
   @Test
-  void aBatchThatIsStoredInPart() {
+  void batchesThatAreNotStored() {
     assertNoticed(
         NoLostAcknowledgedWrite::new,
         new BrokenRules() {
           @Override
           public boolean stores(int node, RowChange change) {
-            return !(change instanceof RowChange.Put(var row)
-                && row.name().matches("batched-.*-c"));
+            return !(change instanceof RowChange.Put(var row) && row.name().startsWith("batched-"));
           }
         });
   }
