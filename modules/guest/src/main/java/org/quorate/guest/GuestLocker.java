@@ -8,6 +8,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,23 @@ public final class GuestLocker {
           } catch (IOException later) {
             log.warn(
                 "{}: cannot take its replica over yet: {}", type.label(guest), later.getMessage());
+          }
+        });
+  }
+
+  /**
+   * As {@link #lock(VmId)}, to resume a guest that migrates here: the takeover would be part of its
+   * downtime, so the caller promotes the replica itself.
+   *
+   * @param waiting asked with the lock held: whether a QEMU still waits for that migration
+   */
+  public GuestLocks.Held lockToResume(VmId vmid, Uninterruptible.Work<Boolean> waiting)
+      throws IOException, InterruptedException {
+    return lock(
+        vmid,
+        guest -> {
+          if (!waiting.run()) {
+            takeover.takeOver(guest);
           }
         });
   }

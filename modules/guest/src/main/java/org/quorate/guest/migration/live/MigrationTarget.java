@@ -103,7 +103,7 @@ public final class MigrationTarget {
    */
   Resumption resume(VmId vmid, MigrationId id, boolean mayRun)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lockToResume(vmid, () -> mine(vmid, id).isPresent())) {
       Optional<Entry> mark = mine(vmid, id);
       if (mark.isEmpty() && disks.has(vmid, id) && processes.find(vmid).isEmpty()) {
         // The guest is stopped; only its disks were migrated.

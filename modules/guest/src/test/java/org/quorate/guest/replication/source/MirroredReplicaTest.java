@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -285,6 +286,13 @@ class MirroredReplicaTest extends ReplicaScenario {
                 return answer;
               }
             };
+    // A request to resume that arrives after the file must not run the takeover first either.
+    Runnable late =
+        () ->
+            Awaitility.await()
+                .atMost(LIMIT)
+                .until(() -> destination.configs().read(VM).isPresent());
+    way.set(new Disturbed(new Direct(destination), () -> {}, late));
     source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(state(destination)).isEqualTo("running");
     assertThat(destination.config(VM).get("lock")).contains("migrate");
