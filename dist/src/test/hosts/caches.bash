@@ -5,7 +5,7 @@ readonly trainer=quorate-aot-cache.service
 may_train() { on "$1" touch /root/train; } # node; see without-training.conf
 
 has_trained() { # node
-  [ "$(on "$1" systemctl show -p ConditionResult -p SubState -p Result --value $trainer | sort | xargs)" = 'dead success yes' ]
+  [ "$(on "$1" systemctl show -p SubState --value $trainer)" = dead ] && on "$1" /usr/lib/quorate/bin/launch --has-cache daemon
 }
 
 # What the JVM has mapped, because it silently ignores a cache that it cannot use.
@@ -45,12 +45,13 @@ a_full_disk_or_a_killed_training_costs_only_the_caches() {
   runs_from_archive 3 quorate-api
   on 3 umount /var/cache/quorate
 
-  on 3 touch /usr/lib/quorate/lib/clusterfs.jar
+  on 3 sh -c 'touch /var/cache/quorate/*.aot' # they no longer match their records
   on 3 systemctl restart $trainer
   within 60 on 3 pgrep -f AOTCacheOutput
   on 3 systemctl kill -s KILL $trainer
   daemons_restarted 3
   runs_from_archive 3 quorate-clusterfs
+  runs_from_archive 3 quorate-api
   on 3 qm list
   on 3 systemctl stop $trainer
   on 3 rm /root/train
