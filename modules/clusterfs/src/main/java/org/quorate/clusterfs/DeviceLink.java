@@ -5,8 +5,12 @@ public sealed interface DeviceLink {
   /** No quorum device is configured. */
   record NoDevice() implements DeviceLink {}
 
-  /** The device casts no vote on this node, or its daemon is not connected or does not respond. */
-  record Down() implements DeviceLink {}
+  /**
+   * The device casts no vote on this node, or its daemon is not connected or does not respond.
+   *
+   * @param pauses how often this node or its Corosync has paused in this state
+   */
+  record Down(long pauses) implements DeviceLink {}
 
   /** The device votes, but its daemon has no socket at the standard path. */
   record Unreadable() implements DeviceLink {}
@@ -15,6 +19,7 @@ public sealed interface DeviceLink {
    * The device votes.
    *
    * @param since differs for every connection
+   * @param pauses the count of {@link Down}, including a pause right before this connection
    */
-  record Up(String since) implements DeviceLink {}
+  record Up(String since, long pauses) implements DeviceLink {}
 }

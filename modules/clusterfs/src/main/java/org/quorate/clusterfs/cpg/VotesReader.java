@@ -1,7 +1,5 @@
 package org.quorate.clusterfs.cpg;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,7 +13,6 @@ import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.connection.PersistentConnection;
-import org.quorate.corosync.quorum.DeviceStatus;
 import org.quorate.corosync.quorum.VoteInfo;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.slf4j.Logger;
@@ -48,6 +45,7 @@ final class VotesReader implements AutoCloseable {
       new PersistentConnection<>(Cmap::connect);
   private final PersistentConnection<VoteQuorum> quorum =
       new PersistentConnection<>(VoteQuorum::connect);
+  private final DeviceLinkReader links = new DeviceLinkReader();
   private final Thread thread;
   private volatile long asked;
   private Optional<Votes> told = Optional.empty();
@@ -91,8 +89,9 @@ final class VotesReader implements AutoCloseable {
     try (configuration;
         quorum) {
       while (true) {
-        owed |=
-            wanted.tryAcquire(owed ? RETRY_MILLIS : PERIOD_SECONDS * 1000, TimeUnit.MILLISECONDS);
+        long periodMillis =
+            links.isDown() ? DeviceLinkReader.PERIOD_WHILE_DOWN.toMillis() : PERIOD_SECONDS * 1000;
+        owed |= wanted.tryAcquire(owed ? RETRY_MILLIS : periodMillis, TimeUnit.MILLISECONDS);
         wanted.drainPermits();
         if (owed) {
           told = Optional.empty();
@@ -116,7 +115,7 @@ final class VotesReader implements AutoCloseable {
       return !told.isEmpty()
           && ++looks % LOOKS_A_READING != 0
           && quorum.ask(votes -> members(votes, nodes)).equals(members)
-          && link(!(link instanceof DeviceLink.NoDevice), told.get()).equals(link);
+          && links.read(!(link instanceof DeviceLink.NoDevice), told.get()).equals(link);
     } catch (CorosyncUnavailable unavailable) {
       return false;
     }
@@ -130,7 +129,7 @@ final class VotesReader implements AutoCloseable {
       SortedMap<Integer, VoteInfo> present =
           quorum.ask(votes -> members(votes, configured.nodes()));
       Optional<Votes> now = Optional.of(votes(configured, present));
-      DeviceLink linkNow = link(configured.device(), now.get());
+      DeviceLink linkNow = links.read(configured.device(), now.get());
       if (before.isEmpty() || !before.equals(news.counting())) {
         return false;
       }
@@ -147,26 +146,6 @@ final class VotesReader implements AutoCloseable {
     } catch (CorosyncUnavailable unavailable) {
       LOG.debug("cannot read the quorum votes from Corosync: {}", unavailable.getMessage());
       return false;
-    }
-  }
-
-  /** Call after the votes were read: an unchanged connection then is the one that cast the vote. */
-  private static DeviceLink link(boolean configured, Votes votes) {
-    if (!configured) {
-      return new DeviceLink.NoDevice();
-    }
-    if (votes.witness() == 0) {
-      return new DeviceLink.Down();
-    }
-    try {
-      return DeviceStatus.connectedSince(DeviceStatus.SOCKET)
-          .<DeviceLink>map(DeviceLink.Up::new)
-          .orElseGet(DeviceLink.Down::new);
-    } catch (IOException silent) {
-      LOG.debug("cannot read the status of corosync-qdevice: {}", silent.getMessage());
-      return Files.exists(DeviceStatus.SOCKET)
-          ? new DeviceLink.Down()
-          : new DeviceLink.Unreadable();
     }
   }
 

@@ -11,7 +11,8 @@ import org.quorate.clusterfs.Outcome;
  * node that was paused is disconnected instead. It can reconnect and get the vote back before its
  * Corosync has formed a new ring, and then never sees a loss of quorum. A connection is therefore
  * trusted only once a request that was made during it has been acknowledged: the cluster had not
- * continued without this node by then.
+ * continued without this node by then. A request from the time without a vote also counts for the
+ * next connection, unless this node paused in between.
  */
 public final class DeviceGuard {
   /** The id of the request that confirms a connection; callers' ids are positive. */
@@ -29,11 +30,14 @@ public final class DeviceGuard {
   /** Whether the connection could not be read when the device last voted. */
   private boolean unreadable;
 
+  /** Whether a connection was ever reported. */
+  private boolean wasUp;
+
   /** Handles a report of the connection. */
   public void reported(DeviceLink now) {
     // A socket that was there before has gone with its daemon, whose vote still counts for a while.
-    boolean gone = now instanceof DeviceLink.Unreadable && confirmed.isPresent();
-    link = gone ? new DeviceLink.Down() : now;
+    link = now instanceof DeviceLink.Unreadable && wasUp ? new DeviceLink.Down(-1) : now;
+    wasUp |= now instanceof DeviceLink.Up;
     if (!(link instanceof DeviceLink.Down)) {
       unreadable = link instanceof DeviceLink.Unreadable;
     }
@@ -44,7 +48,10 @@ public final class DeviceGuard {
    * epoch is open.
    */
   public boolean startRequest() {
-    boolean due = asked.isEmpty() && link instanceof DeviceLink.Up && !isSteady();
+    boolean due =
+        asked.isEmpty()
+            && (link instanceof DeviceLink.Up || link instanceof DeviceLink.Down)
+            && !confirmed.equals(Optional.of(link));
     if (due) {
       asked = Optional.of(link);
     }
@@ -68,8 +75,14 @@ public final class DeviceGuard {
       case DeviceLink.NoDevice ignored -> true;
       case DeviceLink.Unreadable ignored -> true;
       case DeviceLink.Down ignored -> false;
-      case DeviceLink.Up up -> confirmed.equals(Optional.of(up));
+      case DeviceLink.Up up -> confirmed.filter(before -> leadsTo(before, up)).isPresent();
     };
+  }
+
+  private static boolean leadsTo(DeviceLink before, DeviceLink.Up now) {
+    return before instanceof DeviceLink.Up up
+        ? up.since().equals(now.since())
+        : before.equals(new DeviceLink.Down(now.pauses()));
   }
 
   public boolean hasDevice() {

@@ -207,6 +207,7 @@ public final class ClusterFs implements Machine {
         dcdb.fail("the database failed: " + failed.reason());
       }
     }
+    confirmDeviceLink();
     append();
     sendBatches();
     refresh();
@@ -220,7 +221,6 @@ public final class ClusterFs implements Machine {
             told -> {
               tree.epochs().device().reported(told.link());
               tree.epochs().votes(told.votes(), told.asked(), now);
-              confirmDeviceLink();
             });
   }
 
@@ -273,7 +273,6 @@ public final class ClusterFs implements Machine {
       acks.tick(now);
       dcdb.tick(now);
       tree.epochs().tick(now);
-      confirmDeviceLink();
       kvstore.tick(now);
     }
   }

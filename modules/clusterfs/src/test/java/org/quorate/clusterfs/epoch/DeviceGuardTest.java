@@ -8,8 +8,8 @@ import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.Outcome;
 
 class DeviceGuardTest {
-  private static final DeviceLink FIRST = new DeviceLink.Up("10:00:00");
-  private static final DeviceLink SECOND = new DeviceLink.Up("10:00:30");
+  private static final DeviceLink FIRST = new DeviceLink.Up("10:00:00", 0);
+  private static final DeviceLink SECOND = new DeviceLink.Up("10:00:30", 0);
   private static final Outcome DONE = new Outcome.Done(0);
 
   private final DeviceGuard guard = new DeviceGuard();
@@ -27,7 +27,7 @@ class DeviceGuardTest {
     assertThat(guard.isSteady()).isTrue();
     assertThat(guard.startRequest()).isFalse();
 
-    guard.reported(new DeviceLink.Down());
+    guard.reported(new DeviceLink.Down(0));
     assertThat(guard.isSteady()).isFalse();
     guard.reported(new DeviceLink.Unreadable());
     assertThat(guard.isSteady()).as("the daemon was killed").isFalse();
@@ -46,15 +46,32 @@ class DeviceGuardTest {
   }
 
   @Test
+  void aNodeWithoutAVoteCanUseItsNextConnectionAtOnceUnlessItPaused() {
+    guard.reported(new DeviceLink.Down(0));
+    assertThat(guard.startRequest()).isTrue();
+    guard.answered(DONE);
+    guard.reported(new DeviceLink.Up("10:00:00", 1));
+    assertThat(guard.isSteady()).isFalse();
+    guard.reported(FIRST);
+    assertThat(guard.isSteady()).isTrue();
+
+    assertThat(guard.startRequest()).isTrue();
+    guard.answered(DONE);
+    guard.reported(new DeviceLink.Down(0));
+    guard.reported(SECOND);
+    assertThat(guard.isSteady()).as("nothing was acknowledged without the vote").isFalse();
+  }
+
+  @Test
   void anUnreadableConnectionStopsNothingButIsNoGuard() {
     assertThat(guard.hasDevice()).isFalse();
     guard.reported(new DeviceLink.Unreadable());
     assertThat(guard.isSteady()).isTrue();
     assertThat(guard.isEffective()).isFalse();
-    guard.reported(new DeviceLink.Down());
+    guard.reported(new DeviceLink.Down(0));
     assertThat(guard.isEffective()).isFalse();
     guard.reported(FIRST);
-    guard.reported(new DeviceLink.Down());
+    guard.reported(new DeviceLink.Down(0));
     assertThat(guard.isEffective()).as("while qnetd is unreachable").isTrue();
   }
 }

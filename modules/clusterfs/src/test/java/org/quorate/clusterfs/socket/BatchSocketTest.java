@@ -180,10 +180,12 @@ class BatchSocketTest {
     assertThat(late.outcome(0)).isEqualTo(UNKNOWN);
     await().until(hung::hasQueuedThreads);
     hung.release();
+    Semaphore closed = new Semaphore(0);
     daemon =
         request -> {
           try {
             socket.close();
+            closed.release();
           } catch (IOException failed) {
             throw new AssertionError(failed);
           }
@@ -191,6 +193,7 @@ class BatchSocketTest {
         };
     assertThat(outcomes(files.attempt(THREE))).containsOnly(UNKNOWN);
     assertThat(root).isEmptyDirectory();
+    await().until(closed::tryAcquire); // until then, another kept connection may still be open
     files.apply(THREE);
     assertThat(root.resolve("b")).hasContent("1");
   }

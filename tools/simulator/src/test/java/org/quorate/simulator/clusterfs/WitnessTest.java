@@ -54,7 +54,7 @@ class WitnessTest {
         new BrokenRules() {
           @Override
           public DeviceLink link(DeviceLink really) {
-            return new DeviceLink.Up("always");
+            return new DeviceLink.Up("always", 0);
           }
         };
     assertThat(violations(blind, false).findFirst()).isPresent();

@@ -2,6 +2,7 @@ package org.quorate.simulator.clusterfs.world;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class Totem {
   /** Hosts whose Corosync is paused; they stay in their ring. */
   private final Set<Integer> frozen = new HashSet<>();
 
+  private final Map<Integer, Integer> thaws = new HashMap<>();
   private int rings;
 
   /** Set in a large cluster from a timer's expiry until the rings are formed. */
@@ -121,8 +123,14 @@ public final class Totem {
 
   public void thaw(int host) {
     if (frozen.remove(host)) {
+      thaws.merge(host, 1, Integer::sum);
       reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
     }
+  }
+
+  /** How often the host's Corosync has resumed. */
+  int thaws(int host) {
+    return thaws.getOrDefault(host, 0);
   }
 
   void stopped(Corosync corosync) {

@@ -125,9 +125,11 @@ public final class Votes {
     if (device == 0) {
       return new DeviceLink.NoDevice();
     }
+    int paused = world.totem.thaws(host);
     return cast == 0 || withoutWitness.contains(host)
-        ? new DeviceLink.Down()
-        : world.brokenRules.link(new DeviceLink.Up("#" + connections.getOrDefault(host, 0)));
+        ? new DeviceLink.Down(paused)
+        : world.brokenRules.link(
+            new DeviceLink.Up("#" + connections.getOrDefault(host, 0), paused));
   }
 
   /** Whether no host is in the ring any more, or only hosts that do not know that it has ended. */
