@@ -30,6 +30,9 @@ public final class DeviceGuard {
   /** Whether the connection could not be read when the device last voted. */
   private boolean unreadable;
 
+  /** The connection when this node last sent its epoch history. */
+  private Optional<DeviceLink> atRound = Optional.empty();
+
   /** Whether a connection was ever reported. */
   private boolean wasUp;
 
@@ -56,6 +59,18 @@ public final class DeviceGuard {
       asked = Optional.of(link);
     }
     return due;
+  }
+
+  /** This node sends its epoch history, which serves as a request. */
+  void roundBegins() {
+    atRound = Optional.of(link).filter(DeviceLink.Up.class::isInstance);
+  }
+
+  /** A majority has stored the epoch of that round. */
+  void epochStored() {
+    if (atRound.equals(Optional.of(link))) {
+      confirmed = atRound;
+    }
   }
 
   /** Handles the end of the {@link #REQUEST}. */

@@ -178,6 +178,7 @@ public final class Epochs implements RequestOutcomes {
   /** The epoch history to send before this node's STATE; empty if this node does not use epochs. */
   public Optional<byte[]> past() {
     lostQuorum = false;
+    device.roundBegins();
     return rules.speaks()
         ? Optional.of(new EpochState(record, unbroken).encode())
         : Optional.empty();
@@ -432,6 +433,7 @@ public final class Epochs implements RequestOutcomes {
       if (joining && current.safeWith(acks.holders(current, 0), counted)) {
         joining = false;
         unbroken = true;
+        device.epochStored();
       }
       unanswered.answer(wanted -> current.safeWith(acks.holders(current, wanted), counted));
     }

@@ -63,6 +63,19 @@ class DeviceGuardTest {
   }
 
   @Test
+  void anEpochConfirmsOnlyAConnectionFromBeforeItsRound() {
+    guard.reported(FIRST);
+    guard.roundBegins();
+    guard.epochStored();
+    assertThat(guard.isSteady()).isTrue();
+
+    guard.roundBegins();
+    guard.reported(SECOND);
+    guard.epochStored();
+    assertThat(guard.isSteady()).isFalse();
+  }
+
+  @Test
   void anUnreadableConnectionStopsNothingButIsNoGuard() {
     assertThat(guard.hasDevice()).isFalse();
     guard.reported(new DeviceLink.Unreadable());
