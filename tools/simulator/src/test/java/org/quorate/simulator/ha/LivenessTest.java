@@ -232,16 +232,15 @@ class LivenessTest {
         });
   }
 
-  /** No fence device and no lease: both locks of the lost node must expire, concurrently. */
+  /** No fence device, and with lms no lease: the lost node's two locks must expire concurrently. */
   @Test
-  void theSurvivorOfTwoNodesCountsFromTheLossThoughItBecomesMasterLater() {
-    World.Shape shape = shape(2, false).within(new Surroundings(Sites.NONE, true));
-    Plan plan = new Plan(shape, List.of(lasting(new PowerCut(node(1)))));
+  void aSurvivorCountsFromTheLossThoughItBecomesMasterLater() {
+    World.Shape shape = shape(3, false).within(new Surroundings(Sites.NONE, true));
+    Plan plan = new Plan(shape, List.of(lasting(new PowerCut(node(2)))));
 
     assertHoldsUnlessBroken(plan, 135_000, watchingNobody());
   }
 
-  /** With a QDevice no lease applies, so the member's lock must expire. */
   @Test
   void aMemberWithAFullDiskLosesItsGuestsInAClusterWithAQDevice() {
     World.Shape shape = shape(2, false).within(new Surroundings(Sites.NONE, true));
