@@ -33,14 +33,6 @@ public final class StatusPublisher {
   /** Changes come in bursts; one message covers all of them. */
   private static final Duration SETTLE = Duration.ofMillis(50);
 
-  /**
-   * A publication reads all guests. While one change follows another, as when many guests start,
-   * the publisher rests for this many times as long as it has worked.
-   */
-  private static final int REST_FACTOR = 20;
-
-  private static final Duration REST_MAX = Duration.ofSeconds(2);
-
   /** The cluster status store's limit. */
   private static final int VALUE_BYTES_MAX = 32 << 10;
 
@@ -74,9 +66,6 @@ public final class StatusPublisher {
   private final CountDownLatch first = new CountDownLatch(1);
   private final Job job;
 
-  /** No change is published before this time; set after each publication. */
-  private long restUntilNanos = System.nanoTime();
-
   /** Starts publishing; it ends when the scheduler is closed. */
   public StatusPublisher(Scheduler scheduler, ClusterFsClient client, Sources sources) {
     this.client = client;
@@ -109,11 +98,9 @@ public final class StatusPublisher {
 
   private void publish() throws IOException, InterruptedException {
     if (changed.get()) {
-      Thread.sleep(
-          Duration.ofNanos(Math.max(SETTLE.toNanos(), restUntilNanos - System.nanoTime())));
+      Thread.sleep(SETTLE);
       changed.set(false);
     }
-    long beganNanos = System.nanoTime();
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
@@ -124,8 +111,6 @@ public final class StatusPublisher {
       tell(one.getKey(), one.getValue());
     }
     first.countDown();
-    long now = System.nanoTime();
-    restUntilNanos = now + Math.min(REST_FACTOR * (now - beganNanos), REST_MAX.toNanos());
   }
 
   /**
