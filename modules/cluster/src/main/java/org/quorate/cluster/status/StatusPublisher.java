@@ -33,6 +33,15 @@ public final class StatusPublisher {
   /** Changes come in bursts; one message covers all of them. */
   private static final Duration SETTLE = Duration.ofMillis(50);
 
+  /**
+   * A publication reads all guests. While several of them are starting, the publisher rests for
+   * this many times as long as it has worked.
+   */
+  private static final int REST_FACTOR = 20;
+
+  private static final Duration REST_MAX = Duration.ofSeconds(2);
+  private static final Set<String> START_TASKS = Set.of("qmstart", "vzstart");
+
   /** The cluster status store's limit. */
   private static final int VALUE_BYTES_MAX = 32 << 10;
 
@@ -66,6 +75,9 @@ public final class StatusPublisher {
   private final CountDownLatch first = new CountDownLatch(1);
   private final Job job;
 
+  /** No change is published before this time; set after each publication. */
+  private long restUntilNanos = System.nanoTime();
+
   /** Starts publishing; it ends when the scheduler is closed. */
   public StatusPublisher(Scheduler scheduler, ClusterFsClient client, Sources sources) {
     this.client = client;
@@ -98,19 +110,35 @@ public final class StatusPublisher {
 
   private void publish() throws IOException, InterruptedException {
     if (changed.get()) {
-      Thread.sleep(SETTLE);
+      Thread.sleep(
+          Duration.ofNanos(Math.max(SETTLE.toNanos(), restUntilNanos - System.nanoTime())));
       changed.set(false);
     }
+    long beganNanos = System.nanoTime();
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
-    state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(sources.tasks().get()));
+    List<Map<String, Object>> tasks = sources.tasks().get();
+    state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(tasks));
     state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
     state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
       tell(one.getKey(), one.getValue());
     }
     first.countDown();
+    long now = System.nanoTime();
+    restUntilNanos = now + rest(tasks, Duration.ofNanos(now - beganNanos)).toNanos();
+  }
+
+  /** A single start gets none: clients expect the guest's state as soon as its task has ended. */
+  static Duration rest(List<Map<String, Object>> tasks, Duration worked) {
+    long starting =
+        tasks.stream()
+            .filter(task -> !task.containsKey("endtime"))
+            .filter(task -> START_TASKS.contains(String.valueOf(task.get("type"))))
+            .count();
+    Duration rest = starting > 1 ? worked.multipliedBy(REST_FACTOR) : Duration.ZERO;
+    return rest.compareTo(REST_MAX) < 0 ? rest : REST_MAX;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,18 @@ class StatusPublisherTest {
       states.put(new VmId(id), state);
     }
     return StatusPublisher.guestValues(() -> states);
+  }
+
+  @Test
+  void thePublisherRestsOnlyWhileSeveralGuestsStart() {
+    Map<String, Object> start = Map.of("type", "qmstart");
+    Map<String, Object> ended = Map.of("type", "qmstart", "endtime", 1);
+    Map<String, Object> backup = Map.of("type", "vzdump");
+    Duration worked = Duration.ofMillis(30);
+
+    assertThat(StatusPublisher.rest(List.of(start, ended, backup), worked)).isZero();
+    assertThat(StatusPublisher.rest(List.of(start, start), worked)).hasMillis(600);
+    assertThat(StatusPublisher.rest(List.of(start, start), Duration.ofSeconds(1))).hasSeconds(2);
   }
 
   @Test
