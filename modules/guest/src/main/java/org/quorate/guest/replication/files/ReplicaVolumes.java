@@ -1,6 +1,7 @@
 package org.quorate.guest.replication.files;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +27,11 @@ import org.quorate.storage.node.Storages;
 final class ReplicaVolumes implements ReplicaStore {
   private static final Set<String> TYPES = Set.of("lvmthin", "zfspool");
 
-  /** The snapshot of the last complete recovery point. */
-  private static final String WHOLE = "replica";
+  /** The snapshot of the last complete recovery point. No user's snapshot can have this name. */
+  private static final String PREVIOUS = "before.sync";
+
+  /** Its name in a sync that an earlier release began. Users can choose this name, too. */
+  private static final String FORMER_PREVIOUS = "replica";
 
   private final Storages storages;
 
@@ -48,10 +52,24 @@ final class ReplicaVolumes implements ReplicaStore {
                     "'" + volume + "' does not support the snapshots that replication needs"));
   }
 
-  private boolean isOnTop(VolumeId volume) throws IOException, InterruptedException {
+  /**
+   * The snapshot behind which changes are written into the replica. A full copy has none: the
+   * volume that it replaces may have been the guest's disk, with users' snapshots.
+   */
+  private Optional<String> previous(ReplicaDisk disk) throws IOException, InterruptedException {
+    VolumeId volume = disk.volume();
     // On thin LVM, asking for the snapshot restores the name after an interrupted rollback.
     boolean thin = storages.definition(volume.storage()).type().equals("lvmthin");
-    return (thin || storages.find(volume).isPresent()) && snapshots(volume).has(WHOLE);
+    boolean fullCopy =
+        disk.basis() == SyncBase.NOTHING || (disk.basis() == SyncBase.REST && replaces(disk));
+    if (!fullCopy && (thin || storages.find(volume).isPresent())) {
+      for (String name : List.of(PREVIOUS, FORMER_PREVIOUS)) {
+        if (snapshots(volume).has(name)) {
+          return Optional.of(name);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   @Override
@@ -60,7 +78,7 @@ final class ReplicaVolumes implements ReplicaStore {
     VolumeId arriving = ReplicaNames.arriving(volume);
     DiskSize size = new DiskSize(disk.bytes());
     if (disk.basis() == SyncBase.REPLICA) {
-      snapshots(volume).take(WHOLE);
+      snapshots(volume).take(PREVIOUS);
       var grown = storages.grow(volume, size, false);
     } else if (disk.basis() == SyncBase.NOTHING) {
       storages.free(arriving);
@@ -76,7 +94,7 @@ final class ReplicaVolumes implements ReplicaStore {
                   size)
               : storages.createForContainer(arriving, size);
     }
-    VolumeId open = isOnTop(volume) ? volume : arriving;
+    VolumeId open = previous(disk).isPresent() ? volume : arriving;
     if (storages.find(open).isEmpty()) {
       throw new InvalidInput(
           "the transfer of '" + volume + "' is no longer in progress: restart the sync");
@@ -126,17 +144,21 @@ final class ReplicaVolumes implements ReplicaStore {
     if (replaces(disk)) {
       storages.freeReplaced(volume, guest);
       var placed = storages.renamed(ReplicaNames.arriving(volume), volume);
-    } else if (isOnTop(volume)) {
-      snapshots(volume).delete(WHOLE);
+      return;
+    }
+    Optional<String> previous = previous(disk);
+    if (previous.isPresent()) {
+      snapshots(volume).delete(previous.get());
     }
   }
 
   @Override
   public void drop(ReplicaDisk disk) throws IOException, InterruptedException {
+    Optional<String> previous = previous(disk);
     storages.free(ReplicaNames.arriving(disk.volume()));
-    if (isOnTop(disk.volume())) {
-      snapshots(disk.volume()).rollback(WHOLE);
-      snapshots(disk.volume()).delete(WHOLE);
+    if (previous.isPresent()) {
+      snapshots(disk.volume()).rollback(previous.get());
+      snapshots(disk.volume()).delete(previous.get());
     }
   }
 

@@ -202,16 +202,18 @@ public final class Replicas {
   /**
    * Discards the incoming data, except for these disks.
    *
+   * @param known the replica so far; any other volume can only have received a full copy
    * @throws InvalidInput if a storage is not {@link #isAvailable}
    */
-  public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> but)
+  public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> known, List<ReplicaDisk> but)
       throws IOException, InterruptedException {
     for (ReplicaDisk disk : sent(arriving)) {
       boolean kept =
           but.stream()
               .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == SyncBase.REST);
       if (!kept) {
-        of(disk).drop(disk);
+        boolean resumedCopy = disk.basis() == SyncBase.REST && !contains(known, disk.volume());
+        of(disk).drop(resumedCopy ? disk.withBasis(SyncBase.NOTHING) : disk);
       }
     }
   }

@@ -242,7 +242,7 @@ final class IncomingSyncs {
         files.rollBack(disk, () -> integrity.noteFiles(guest, whole, List.of(disk)));
       }
     }
-    files.drop(available, next);
+    files.drop(available, kept.disks(), next);
     return sent.stream()
         .filter(disk -> !available.contains(disk) && disk.basis() != SyncBase.NOTHING)
         .toList();

@@ -1,0 +1,98 @@
+package org.quorate.guest.vm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.TestedQemu;
+import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.replication.Replica.Input;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.files.ReplicaRecords;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
+import org.quorate.model.Progress;
+import org.quorate.storage.node.Storages;
+import org.quorate.testing.Suite;
+
+/** Earlier releases named a sync's snapshot {@code replica}, as a user can name any snapshot. */
+@Tag(Suite.KERNEL_GUESTS)
+@EnabledIfSystemProperty(named = "quorate.test.host", matches = "true")
+public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
+  private static final String NAME = "replica";
+  private static final String DISK = "vm-100-disk-0";
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aUsersSnapshotIsNotTakenForThatOfASync(String storage) throws Exception {
+    with(storage + ":0.02");
+    source.snapshots().take(VM, NAME, "", Progress.SILENT);
+    write(source, "-P 5 1M 1M");
+    copy(source, NODE2);
+    write(source, "-P 7 2M 1M");
+    source.driver().stop(VM, false, Progress.SILENT);
+    giveToNode2();
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    write(destination, "-P 8 3M 1M");
+
+    copy(destination, NODE1);
+
+    reads(device(storage, NODE1, DISK), "-P 5 1M 1M", "-P 0 2M 1M", "-P 8 3M 1M");
+    List<String> volumes = volumes(storage, NODE1);
+    String conflict =
+        volumes.stream()
+            .filter(name -> name.matches("vm-100-conflict-.*-0"))
+            .findAny()
+            .orElseThrow();
+    reads(device(storage, NODE1, conflict), "-P 5 1M 1M", "-P 7 2M 1M", "-P 0 3M 1M");
+    assertThat(volumes).anyMatch(name -> name.matches(".*" + conflict + "[@_]" + NAME));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aSyncThatAnEarlierReleaseLeftIncompleteIsRolledBack(String storage) throws Exception {
+    with(storage + ":0.02");
+    write(source, "-P 5 1M 1M");
+    copy(source, NODE2);
+    source.driver().stop(VM, false, Progress.SILENT);
+    interruptSync(storage);
+
+    giveToNode2();
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+
+    reads(device(storage, NODE2, DISK), "-P 5 1M 1M");
+    assertThat(volumes(storage, NODE2)).containsExactly(DISK);
+  }
+
+  /** Leaves node 2 as an earlier release did when it failed during an incremental sync. */
+  private void interruptSync(String storage) throws Exception {
+    ReplicaRecords records =
+        new ReplicaRecords(
+            TestedQemu.settings(NODE2, dir.resolve("pve"), dir.resolve("run2"), TestedQemu.BINARY)
+                .replicas());
+    ReplicaInventory kept = records.read(VM);
+    ReplicaDisk disk = kept.disks().getFirst().withBasis(SyncBase.REPLICA);
+    Optional<SyncPoint> next = Optional.of(new SyncPoint("89abcdef01234567", 2));
+    records.write(
+        VM,
+        new ReplicaInventory(
+            0, kept.replica().step(Input.OPEN, next), kept.disks(), List.of(disk)));
+    new Storages(dir.resolve("pve/node2.cfg"), NODE2)
+        .snapshots(disk.volume())
+        .orElseThrow()
+        .take(NAME);
+    FailingTargets.run(
+        "qemu-io",
+        "-f",
+        "raw",
+        "-c",
+        "write -P 6 1M 512k",
+        device(storage, NODE2, DISK).toString());
+  }
+}
