@@ -109,8 +109,7 @@ class BatchSocketTest {
     assertThatThrownBy(() -> files.apply(THREE)).isInstanceOf(FileAlreadyExistsException.class);
     daemon = _ -> new BatchResponse(0, Errno.EIO.number());
     assertThat(outcomes(files.attempt(THREE))).containsOnly(UNKNOWN);
-    assertThat(files.attemptEach(THREE)).hasSize(3).allMatch(one -> one.outcome(0) == UNKNOWN);
-    assertThat(received).hasSize(4);
+    assertThat(received).hasSize(3);
     assertThat(root).isEmptyDirectory();
   }
 
@@ -132,10 +131,6 @@ class BatchSocketTest {
     assertThat(outcomes(result)).containsExactly(DONE, NOT_DONE, NOT_DONE);
     assertThat(result.failure()).containsInstanceOf(NoSuchFileException.class);
     assertThat(root.toFile().list()).containsExactly("a");
-    assertThat(files.attemptEach(batch))
-        .extracting(one -> one.outcome(0))
-        .containsExactly(DONE, NOT_DONE, DONE);
-    assertThat(root.toFile().list()).containsExactly("b");
   }
 
   @Test

@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -66,41 +64,8 @@ public final class ReplicatedFiles {
 
   /** Makes the changes up to the first that fails. */
   public BatchResult attempt(Batch batch) {
-    return attempt(batch.steps(), batch.precondition());
-  }
-
-  /**
-   * Makes independent changes: one that is refused does not stop the rest. After an unknown outcome
-   * or a timeout nothing more is tried.
-   *
-   * @return for each change, its result as a batch of one
-   */
-  public List<BatchResult> attemptEach(Batch batch) {
     List<BatchStep> steps = batch.steps();
-    List<BatchResult> results = new ArrayList<>();
-    while (results.size() < steps.size()) {
-      List<BatchStep> rest = steps.subList(results.size(), steps.size());
-      BatchResult result = attempt(rest, batch.precondition());
-      Optional<IOException> failure = result.failure();
-      boolean goesOn = result.unknown() == 0 && failure.filter(this::isRefusal).isPresent();
-      for (int i = 0; i < (goesOn ? result.done() + 1 : rest.size()); i++) {
-        results.add(
-            switch (result.outcome(i)) {
-              case DONE -> BatchResult.allDone(1);
-              case UNKNOWN -> new BatchResult(0, 1, failure);
-              case NOT_DONE -> new BatchResult(0, 0, failure);
-            });
-      }
-    }
-    return results;
-  }
-
-  /** Whether the file system responded, so that trying the next change costs no further timeout. */
-  private boolean isRefusal(IOException failure) {
-    return failure instanceof FileSystemException;
-  }
-
-  private BatchResult attempt(List<BatchStep> steps, Batch.Precondition precondition) {
+    Batch.Precondition precondition = batch.precondition();
     int done = 0;
     while (done < steps.size()) {
       try {

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.batch.BatchResult;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.config.FileText;
 
@@ -154,16 +153,6 @@ public final class Tree implements AutoCloseable {
   public void apply(Batch batch) throws IOException {
     limit.requireOpen("changing " + root);
     changes.apply(batch);
-  }
-
-  /** See {@link ReplicatedFiles#attempt}. */
-  public BatchResult attempt(Batch batch) {
-    return changes.attempt(batch);
-  }
-
-  /** See {@link ReplicatedFiles#attemptEach}. */
-  public List<BatchResult> attemptEach(Batch batch) {
-    return changes.attemptEach(batch);
   }
 
   /** Makes sure there is such a directory, parents included. */
