@@ -18,6 +18,11 @@ import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 
@@ -30,28 +35,40 @@ public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
 
   @ParameterizedTest
   @ValueSource(strings = {"thin", "zfs"})
-  void aUsersSnapshotIsNotTakenForThatOfASync(String storage) throws Exception {
+  void aFullCopyLeavesTheSnapshotOfAVolumeInItsWay(String storage) throws Exception {
     with(storage + ":0.02");
-    source.snapshots().take(VM, NAME, "", Progress.SILENT);
     write(source, "-P 5 1M 1M");
+    var stray =
+        onNode2().create(new StorageId(storage), VM, DISK, DiskFormat.RAW, new DiskSize(32 << 20));
+    onNode2().activate(stray.id());
+    snapshotThenWrite(storage, "-P 7 2M 1M");
+
     copy(source, NODE2);
-    write(source, "-P 7 2M 1M");
-    source.driver().stop(VM, false, Progress.SILENT);
-    giveToNode2();
-    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    write(destination, "-P 8 3M 1M");
 
-    copy(destination, NODE1);
-
-    reads(device(storage, NODE1, DISK), "-P 5 1M 1M", "-P 0 2M 1M", "-P 8 3M 1M");
-    List<String> volumes = volumes(storage, NODE1);
+    reads(device(storage, NODE2, DISK), "-P 5 1M 1M", "-P 0 2M 1M");
+    List<String> volumes = volumes(storage, NODE2);
     String conflict =
         volumes.stream()
             .filter(name -> name.matches("vm-100-conflict-.*-0"))
             .findAny()
             .orElseThrow();
-    reads(device(storage, NODE1, conflict), "-P 5 1M 1M", "-P 7 2M 1M", "-P 0 3M 1M");
+    reads(device(storage, NODE2, conflict), "-P 0 1M 1M", "-P 7 2M 1M");
     assertThat(volumes).anyMatch(name -> name.matches(".*" + conflict + "[@_]" + NAME));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void anIncrementalSyncLeavesASnapshotOfTheReplica(String storage) throws Exception {
+    with(storage + ":0.02");
+    copy(source, NODE2);
+    snapshots(storage).take(NAME);
+    write(source, "-P 5 1M 1M");
+
+    copy(source, NODE2);
+
+    assertThat(bases(destination)).containsExactly(SyncBase.REPLICA);
+    reads(device(storage, NODE2, DISK), "-P 5 1M 1M");
+    assertThat(snapshots(storage).has(NAME)).isTrue();
   }
 
   @ParameterizedTest
@@ -83,16 +100,20 @@ public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
         VM,
         new ReplicaInventory(
             0, kept.replica().step(Input.OPEN, next), kept.disks(), List.of(disk)));
-    new Storages(dir.resolve("pve/node2.cfg"), NODE2)
-        .snapshots(disk.volume())
-        .orElseThrow()
-        .take(NAME);
+    snapshotThenWrite(storage, "-P 6 1M 512k");
+  }
+
+  private Storages onNode2() {
+    return new Storages(dir.resolve("pve/node2.cfg"), NODE2);
+  }
+
+  private VolumeSnapshots snapshots(String storage) throws Exception {
+    return onNode2().snapshots(VolumeId.parse(storage + ":" + DISK)).orElseThrow();
+  }
+
+  private void snapshotThenWrite(String storage, String pattern) throws Exception {
+    snapshots(storage).take(NAME);
     FailingTargets.run(
-        "qemu-io",
-        "-f",
-        "raw",
-        "-c",
-        "write -P 6 1M 512k",
-        device(storage, NODE2, DISK).toString());
+        "qemu-io", "-f", "raw", "-c", "write " + pattern, device(storage, NODE2, DISK).toString());
   }
 }

@@ -54,7 +54,7 @@ final class ReplicaVolumes implements ReplicaStore {
 
   /**
    * The snapshot behind which changes are written into the replica. A full copy has none: the
-   * volume that it replaces may have been the guest's disk, with users' snapshots.
+   * volume in its way may be any disk, with users' snapshots.
    */
   private Optional<String> previous(ReplicaDisk disk) throws IOException, InterruptedException {
     VolumeId volume = disk.volume();
