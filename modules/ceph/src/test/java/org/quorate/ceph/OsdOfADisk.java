@@ -23,6 +23,7 @@ final class OsdOfADisk {
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Path etcPve = Files.createDirectories(Path.of("/etc/pve/priv")).resolveSibling("");
+    Files.writeString(etcPve.resolve(".version"), "{}\n"); // marks the directory as mounted
     CephNode place =
         new CephNode(
             new NodeName("node1"),
