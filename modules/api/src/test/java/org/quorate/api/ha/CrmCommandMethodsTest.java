@@ -196,7 +196,9 @@ class CrmCommandMethodsTest extends HaStory {
     write(
         "ha/manager_status",
         status("started").replace("{\"service", "{\"master_node\":\"node1\",\"service"));
-    assertThat(fencing()).containsEntry("armed-state", "armed");
+    assertThat(fencing())
+        .containsEntry("armed-state", "armed")
+        .containsEntry("status", "armed (watchdog)");
     write(
         "ha/manager_status",
         "{\"master_node\":\"node1\",\"disarm\":{\"mode\":\"freeze\",\"state\":\"disarmed\"}}");

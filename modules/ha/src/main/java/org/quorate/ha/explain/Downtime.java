@@ -91,7 +91,7 @@ public record Downtime(String state, String why) {
                   .formatted(node, what)));
     }
     return record.running()
-        ? Optional.of(new Downtime("starting", "is not running: it stopped and is being restarted"))
+        ? Optional.of(new Downtime("starting", "is not running: it is being restarted"))
         : Optional.empty();
   }
 }

@@ -16,6 +16,7 @@ import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
+import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
@@ -260,6 +261,12 @@ public final class SituationFiles {
     } catch (InvalidInput broken) {
       settings = SchedulerSettings.DEFAULTS; // as the HA manager does
     }
-    return placement.read(settings, loads, Map.of(), away);
+    // Like the HA manager, count only HA guests in mode basic, but check replicas against memory.
+    return placement.read(
+        settings,
+        settings.effectiveMode() == SchedulerMode.BASIC ? PlacementReading.Loads.none() : loads,
+        Map.of(),
+        away,
+        new ReplicaFiles(files).read().with(loads.memory()));
   }
 }

@@ -68,6 +68,15 @@ class SituationFilesTest {
   }
 
   @Test
+  void theBasicSchedulerDoesNotCountGuestsOutsideHa() throws IOException {
+    write("nodes/beta/qemu-server/4001.conf", "memory: 512\nonboot: 1\n");
+    write("nodes/beta/qemu-server/4002.conf", "memory: 512\nonboot: 1\n");
+    assertThat(losingAlpha().restarts())
+        .extracting(restart -> restart.to().value())
+        .containsExactlyInAnyOrder("beta", "gamma");
+  }
+
+  @Test
   void aRuleThatWillMoveGuestsDoesNotHideThem() throws IOException {
     write(
         "ha/rules.cfg",

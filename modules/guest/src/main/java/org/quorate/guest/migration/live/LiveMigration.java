@@ -132,7 +132,8 @@ public final class LiveMigration {
         MigrationSource source =
             migrationSourceFactory.create(
                 migration, Optional.of(hardware), target, terms, progress);
-        judge(vmid, target, source.run(OutgoingState.begin(System.nanoTime() / 1_000_000)));
+        judge(
+            vmid, target, source.run(OutgoingState.begin(System.nanoTime() / 1_000_000)), progress);
       }
     }
     long seconds = (System.nanoTime() - began) / 1_000_000_000;
@@ -166,12 +167,13 @@ public final class LiveMigration {
     return hardware.withEjected(cdImages.unused(vmid, store.require(vmid)));
   }
 
-  private static void judge(VmId vmid, NodeName target, OutgoingState end)
+  private static void judge(VmId vmid, NodeName target, OutgoingState end, Progress progress)
       throws IOException, InterruptedException {
     switch (end.stage()) {
       case MOVED -> {}
       case STAYED -> {
         if (end.reason().equals(OutgoingState.CANCELLED)) {
+          progress.line("migration cancelled, VM " + vmid + " stays on this node");
           throw new InterruptedException();
         }
         throw new IOException(

@@ -117,6 +117,7 @@ class MultifdTest extends TwoNodes {
       Program.run(List.of("kill", "-CONT", pid), LIMIT);
     }
     assertThat(beforeDrop).hasValue("cancelled");
+    assertThat(log).contains("migration cancelled, VM 100 stays on this node");
     assertThat(state(source)).isEqualTo("running");
     assertThat(move(TERMS)).isEqualTo(isReliable());
   }

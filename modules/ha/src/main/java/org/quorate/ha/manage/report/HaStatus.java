@@ -20,6 +20,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.explain.Downtime;
+import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
@@ -192,6 +193,11 @@ public final class HaStatus {
         && age(seen(Heartbeat.MANAGER, master, status.timestampSeconds())).isPresent();
   }
 
+  private boolean hasFenceDevice() throws IOException {
+    FenceStates states = FenceStates.read(files);
+    return cluster.nodes().stream().anyMatch(node -> states.canFence(node.name()));
+  }
+
   private Map<String, Object> fencing(@Nullable NodeName master, ManagerStatus status)
       throws IOException {
     Disarm disarm = status.disarm();
@@ -199,7 +205,8 @@ public final class HaStatus {
     String state = disarm != null ? disarm.phase().text() : standby ? "standby" : "armed";
     String text =
         switch (state) {
-          case "armed" -> "armed (watchdog and fence devices)";
+          case "armed" ->
+              hasFenceDevice() ? "armed (watchdog and fence devices)" : "armed (watchdog)";
           case "standby" ->
               master == null ? "standby (no master)" : "standby (no guest is under HA)";
           default -> state + " (resources: " + Objects.requireNonNull(disarm).mode().text() + ")";
