@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,10 +91,13 @@ class WitnessLeasesLabTest {
     String started = "vm:210 (" + other.name() + ", started)";
     LAB.waitFor(started, other, () -> LAB.run(other, "ha-manager", "status").contains(started));
     String pid = LAB.run(other, "cat", "/run/qemu-server/210.pid");
+    int incidents = downtimes().size();
 
     var unused = FAILOVER.inject(HostFault.POWER_CUT, host);
     assertRecoveredByLease();
     assertThat(LAB.run(other, "cat", "/run/qemu-server/210.pid")).isEqualTo(pid);
+    LAB.waitFor("the incident's downtime", other, () -> downtimes().size() > incidents);
+    assertThat(downtimes().getFirst()).as("it covers the lease").isGreaterThan(30.9);
     LAB.run(other, "ha-manager", "remove", "vm:210");
     LAB.run(other, "qm", "stop", "210");
   }
@@ -157,6 +161,15 @@ class WitnessLeasesLabTest {
     assertThat(GUEST.awaitRestart(boot)).isEqualTo(other);
     assertThat(LAB.run(other, "cat", "/etc/pve/ha/ledger/" + host.name() + ".json"))
         .contains("longer than its lease of 30.9 s allows");
+  }
+
+  /** The seconds of each incident's failover, from the newest. */
+  private List<Double> downtimes() {
+    return Pattern.compile("within ([0-9.]+) s")
+        .matcher(LAB.run(other, "quorate", "incidents"))
+        .results()
+        .map(found -> Double.parseDouble(found.group(1)))
+        .toList();
   }
 
   private void cut(boolean oneWay, Network... networks) {

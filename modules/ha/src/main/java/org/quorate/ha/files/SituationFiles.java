@@ -140,6 +140,7 @@ public final class SituationFiles {
       }
     }
     FenceStates fence = FenceStates.read(files);
+    long voteWaitMs = new ProfileFiles(files).ring().deviceWaitMs();
     SortedMap<NodeName, Situation.Member> members = new TreeMap<>();
     all.forEach(
         (node, count) ->
@@ -150,7 +151,7 @@ public final class SituationFiles {
                     live.online(node).orElseGet(() -> seemsOnline(node, status)),
                     fence.canFence(node),
                     live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null),
-                    fence.delayMs(node),
+                    voteWaitMs + fence.delayMs(node),
                     fence.warnings(node))));
     return members;
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.quorate.ha.LockName;
+import org.quorate.model.io.ReadFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +85,7 @@ public final class ClusterLocks {
     try {
       held = takeOrRefresh(lock, self, provenOff);
     } catch (IOException failed) {
-      LOG.warn("lock {}: {}", lock.directory(), failed.getMessage());
+      LOG.warn("lock {}: {}", lock.directory(), ReadFailure.message(failed));
       held = false;
     }
     if (held) {

@@ -57,7 +57,7 @@ public record Situation(
    * @param online it is currently online
    * @param fenceable it can be powered off, which proves it off within seconds
    * @param memoryBytes its total memory; null = unknown
-   * @param fenceDelayMs from its loss until it is powered off
+   * @param fenceDelayMs from its loss until it is powered off, with the wait for a QDevice's vote
    * @param fenceWarnings problems with its fence devices
    */
   public record Member(

@@ -107,6 +107,16 @@ class SituationFilesTest {
   }
 
   @Test
+  void fencingWaitsForTheQDevicesVote() throws IOException {
+    corosync("", "alpha", "beta");
+    long delayMs = situation().members().get(ALPHA.iterator().next()).fenceDelayMs();
+    corosync("device {\nmodel: net\n}", "alpha", "beta");
+    assertThat(situation().members().values())
+        .extracting(Situation.Member::fenceDelayMs)
+        .containsOnly(delayMs + 12_000);
+  }
+
+  @Test
   void theSurvivorOfTwoNodesGoesOnWhereCorosyncLetsIt() throws IOException {
     corosync("two_node: 1", "alpha", "beta");
     assertThat(losingAlpha().restarts()).hasSize(2);

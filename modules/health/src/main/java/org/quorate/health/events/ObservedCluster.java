@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.guest.GuestStatus;
@@ -92,6 +93,12 @@ final class ObservedCluster implements IncidentFacts {
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
+  }
+
+  @Override
+  public long voteWaitMs() {
+    OpenEpoch epoch = cluster.info().epoch();
+    return epoch.device() ? epoch.formingMs() : 0;
   }
 
   /** A lost node's last published status remains, even when HA has already moved its guests. */

@@ -12,7 +12,8 @@ import org.quorate.model.GuestType;
  * milliseconds since 1970, or 0 for what has not happened.
  *
  * @param number counts from 1; 0 while it may still be a short restart of Corosync
- * @param detectionMs how long Corosync's timeouts take to detect a failure
+ * @param detectionMs how long Corosync's timeouts take to detect a failure, plus the wait for a
+ *     QDevice's vote
  * @param notified whether its message was sent
  * @param closed whether nothing more is recorded
  * @param quorumLoss empty if the cluster kept its quorum

@@ -34,7 +34,11 @@ public interface IncidentFacts {
   /** By node name. */
   Map<String, Presence> nodes();
 
+  /** How long Corosync's timeouts take to detect a failure. */
   long detectionMs();
+
+  /** How long the last change of membership waited for a QDevice's vote; it is seen only then. */
+  long voteWaitMs();
 
   /** The guests that ran on a lost node. */
   List<Incident.AffectedGuest> guestsOf(String node);

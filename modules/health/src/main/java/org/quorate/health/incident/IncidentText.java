@@ -109,11 +109,10 @@ public record IncidentText(Incident incident, ZoneId zone) {
                   ? "has not been recovered: see 'ha-manager why " + service(guest) + "'"
                   : "is not managed by HA, and has not been seen running since";
         };
-    return "%s %d (%s) %s%s"
+    String id = guest.type().label() + " " + guest.vmid();
+    return "%s %s%s"
         .formatted(
-            guest.type().label(),
-            guest.vmid(),
-            guest.name(),
+            guest.name().equals(id) ? id : id + " (" + guest.name() + ")",
             outcome,
             guest.dataLoss().isEmpty() ? "" : "; data loss: " + guest.dataLoss());
   }

@@ -195,11 +195,16 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
         certain
             || nodes.stream().anyMatch(node -> node.provenMs() != 0)
             || (!back && nowMs - lostMs >= SUSPECTED_MS);
+    // The wait is known only once the epoch is open, and a later one is of another change.
+    long detectionMs =
+        certain
+            ? before.detectionMs()
+            : Math.max(before.detectionMs(), facts.detectionMs() + facts.voteWaitMs());
     if (!confirmed) {
       return back
           ? Optional.empty()
           : Optional.of(
-              new Incident(0, before.detectionMs(), nodes, guests, false, false, Optional.empty()));
+              new Incident(0, detectionMs, nodes, guests, false, false, Optional.empty()));
     }
     boolean notified =
         before.notified()
@@ -215,7 +220,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     return Optional.of(
         new Incident(
             before.number() > 0 ? before.number() : nextNumber,
-            before.detectionMs(),
+            detectionMs,
             nodes,
             guests,
             notified,

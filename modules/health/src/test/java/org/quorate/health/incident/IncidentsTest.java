@@ -30,6 +30,7 @@ class IncidentsTest implements IncidentFacts {
   private final List<QuorumOutage> outages = new ArrayList<>();
   private Incidents state = Incidents.NONE;
   private long nowMs = START_MS;
+  private long voteWaitMs;
 
   @Override
   public Map<String, Presence> nodes() {
@@ -39,6 +40,11 @@ class IncidentsTest implements IncidentFacts {
   @Override
   public long detectionMs() {
     return 8000;
+  }
+
+  @Override
+  public long voteWaitMs() {
+    return voteWaitMs;
   }
 
   @Override
@@ -111,6 +117,22 @@ class IncidentsTest implements IncidentFacts {
     assertThat(state.confirmed().getFirst().guests())
         .extracting(Incident.AffectedGuest::fate)
         .containsExactly(Incident.Fate.DOWN);
+  }
+
+  @Test
+  void theDowntimeIncludesTheWaitForTheQDevicesVoteOnThatLossOnly() {
+    lose("node2", 100);
+    pass(1);
+    voteWaitMs = 7000;
+    pass(2);
+    fence("node2");
+    pass(2);
+    voteWaitMs = 11_000;
+    recover(100, "node1", "");
+    pass(5);
+
+    assertThat(text().phases()).containsEntry("detection", 15_000L);
+    assertThat(text().title()).endsWith("within 20.0 s");
   }
 
   @Test

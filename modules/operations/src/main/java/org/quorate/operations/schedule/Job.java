@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
+import org.quorate.model.io.ReadFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,7 +109,7 @@ public final class Job implements AutoCloseable {
     if (failure instanceof IOException
         || failure instanceof Refused
         || failure instanceof InvalidInput) {
-      LOG.warn("job {} failed and will run again: {}", name, failure.getMessage());
+      LOG.warn("job {} failed and will run again: {}", name, ReadFailure.message(failure));
     } else {
       LOG.error("job {} failed and will run again", name, failure);
     }
