@@ -336,7 +336,13 @@ public final class UpdateMachine {
       return await(before, "the node to report");
     }
     if (maintenance.contains(before.node())) {
-      return await(before, "the end of HA's maintenance mode");
+      String end = "the end of HA's maintenance mode";
+      if (state == State.ABORTING && hasExpired(before)) {
+        // After a failure the run could be resumed, and this node would count as updated.
+        warnings.add("node " + before.node() + ": timed out waiting for " + end);
+        return before.withGuests(Set.of(), before.stopped()).in(Step.DONE, nowMs);
+      }
+      return await(before, end);
     }
     GuestMoves.Result started = warned(moves.restart(before));
     GuestMoves.Result returned = moves.bringBack(started.progress());

@@ -170,8 +170,9 @@ public record UpdateRun(
                         switch (node.step()) {
                           case EVACUATE, INSTALL -> NodeProgress.Step.CHECK;
                           case REBOOT -> NodeProgress.Step.RECHECK;
-                          case DOWNLOAD, PENDING, CHECK, RECHECK, VERIFY, RETURN, DONE ->
-                              node.step();
+                          // An abort may have skipped the reboot.
+                          case VERIFY -> node.reboot() ? NodeProgress.Step.RECHECK : node.step();
+                          case DOWNLOAD, PENDING, CHECK, RECHECK, RETURN, DONE -> node.step();
                         },
                         nowMs))
             .toList());

@@ -34,6 +34,7 @@ class UpdateMachineTest {
   private final Set<Integer> pending = new HashSet<>();
   private final Map<Integer, String> failures = new HashMap<>();
   private long nowMs;
+  private boolean haSettled = true;
 
   private final class Facts implements UpdateFacts {
     @Override
@@ -73,7 +74,7 @@ class UpdateMachineTest {
 
     @Override
     public Maintenance maintenance() {
-      return new Maintenance(true, true, maintenance);
+      return new Maintenance(true, haSettled, maintenance);
     }
 
     @Override
@@ -193,6 +194,52 @@ class UpdateMachineTest {
     assertThat(maintenance.isEmpty())
         .as("released, unless the run left it out")
         .isEqualTo(!next.equals("b"));
+  }
+
+  @Test
+  void aRebootThatAnAbortSkippedIsDueWhenTheRunIsResumed() {
+    UpdateOptions reboots =
+        new UpdateOptions(true, "", UpdateOptions.Reboot.ALWAYS, true, Set.of(), 30);
+    run = UpdateRun.begin("1", reboots, "b", List.of("a", "b"), 0, Optional.empty());
+    answer("a", Map.of(), "");
+    answer("b", Map.of(), "");
+    stepsUntil(NodeProgress.Step.RECHECK);
+    obstacles.add("the cluster is degraded");
+    run = run.aborted(nowMs);
+    steps(2);
+    nowMs += HOUR;
+    steps(1);
+
+    obstacles.clear();
+    run = run.resumed(nowMs);
+    steps(3);
+
+    assertThat(run.nodes().getFirst().step()).isEqualTo(NodeProgress.Step.REBOOT);
+  }
+
+  /** A failed run could be resumed, and would pass over the node that the abort left unchanged. */
+  @Test
+  void anAbortDoesNotFailWhileItEndsTheMaintenanceMode() {
+    stepsUntil(NodeProgress.Step.EVACUATE);
+    haSettled = false;
+    run = run.aborted(nowMs);
+    steps(2);
+    nowMs += 2 * HOUR;
+    steps(2);
+    assertThat(run.state()).isEqualTo(UpdateRun.State.ABORTED);
+    assertThat(run.warnings())
+        .containsExactly("node a: timed out waiting for the end of HA's maintenance mode");
+
+    haSettled = true;
+    steps(2);
+    assertThat(maintenance).isEmpty();
+  }
+
+  private void stepsUntil(NodeProgress.Step step) {
+    for (int i = 0; i < 10 && run.nodes().getFirst().step() != step; i++) {
+      steps(1);
+    }
+    assertThat(run.nodes().getFirst().step()).isEqualTo(step);
   }
 
   /** A run is begun by one version and continued by the next, and they take turns in between. */

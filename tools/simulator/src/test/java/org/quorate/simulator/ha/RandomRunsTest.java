@@ -54,6 +54,12 @@ class RandomRunsTest {
     assertThat(Run.of(1_203_255_281_283L).violation()).isEmpty();
   }
 
+  /** The same for a storage that was full. */
+  @Test
+  void aRecoveryMayAvoidANodeWhoseLastReportWasAFullStorage() {
+    assertThat(Run.of(1_900_724_154_930L).violation()).isEmpty();
+  }
+
   /** HA is disarmed and armed again while the LRM of a waiting guest is paused. */
   @Test
   void aStartOrderTimeoutRunsOnOverAFreezeThatTheNodeNeverSaw() {

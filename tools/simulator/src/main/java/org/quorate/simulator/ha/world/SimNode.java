@@ -86,6 +86,9 @@ public final class SimNode {
   /** Whether the storage has no free space for a start. */
   private boolean storageFull;
 
+  /** The storage was freed while this node could not report it. */
+  private boolean freedUnreported;
+
   private boolean refusesMigrations;
 
   /** When a file system fault was last injected or healed. */
@@ -348,6 +351,7 @@ public final class SimNode {
   /** While the storage is full, nothing starts here and running guests fail. */
   public void fillStorage(boolean full) {
     storageFull = full;
+    freedUnreported = !full && !(on && quorate());
     storageBackMs = world.schedule.nowMs();
     if (full) {
       List.copyOf(running).forEach(this::killGuest);
@@ -491,6 +495,7 @@ public final class SimNode {
     return storageAway
         || storageFull
         || reportedAway
+        || (freedUnreported && world.schedule.nowMs() - ringSinceMs < STORAGE_TOLD_MS)
         || world.schedule.nowMs() - storageBackMs < STORAGE_TOLD_MS;
   }
 
