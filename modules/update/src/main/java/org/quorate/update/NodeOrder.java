@@ -8,10 +8,18 @@ public enum NodeOrder {
   REBOOT;
 
   /**
+   * The leader cannot withdraw an order from a node that does not report, since it may be rebooting
+   * already. A node that reports again gives the leader this time to do so.
+   */
+  public static final long WITHDRAWAL_MS = 10_000;
+
+  /**
    * @param idle whether the node runs no guest and no task, and all nodes are online. The leader
    *     has checked that, but some seconds ago
+   * @param reportingMs for how long the node has reported to this attempt without interruption
    */
-  public static NodeOrder of(UpdateRun run, String node, String bootId, boolean idle, long nowMs) {
+  public static NodeOrder of(
+      UpdateRun run, String node, String bootId, boolean idle, long reportingMs, long nowMs) {
     if (run.state().hasEnded() || nowMs < run.startMs()) {
       return NONE;
     }
@@ -24,7 +32,10 @@ public enum NodeOrder {
                 switch (progress.step()) {
                   case DOWNLOAD -> aborting ? NONE : DOWNLOAD;
                   case INSTALL -> idle ? INSTALL : NONE;
-                  case REBOOT -> idle && progress.bootId().equals(bootId) ? REBOOT : NONE;
+                  case REBOOT ->
+                      idle && reportingMs >= WITHDRAWAL_MS && progress.bootId().equals(bootId)
+                          ? REBOOT
+                          : NONE;
                   case PENDING, CHECK, EVACUATE, RECHECK, VERIFY, RETURN, DONE -> NONE;
                 })
         .orElse(NONE);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.health.checks.ClusterFacts;
@@ -44,6 +45,9 @@ public final class UpdateAgent {
   /** The answer to the current attempt; replaced when an order ends or another attempt begins. */
   private AgentStatus status = new AgentStatus("", "", NodeOrder.NONE, "", Map.of(), false);
 
+  /** Since when it was published in every round, by the monotonic clock; empty after a gap. */
+  private OptionalLong reportingSinceNanos = OptionalLong.empty();
+
   public UpdateAgent(Host host, ClusterFacts cluster, RunFile file, PackageInstaller installer) {
     this.host = host;
     this.cluster = cluster;
@@ -69,6 +73,8 @@ public final class UpdateAgent {
   }
 
   private void run() throws Exception {
+    long sinceNanos = reportingSinceNanos.orElseGet(System::nanoTime);
+    reportingSinceNanos = OptionalLong.empty();
     Optional<UpdateRun> stored =
         cluster.reporting().quorate().isEmpty()
             ? Optional.empty()
@@ -81,11 +87,15 @@ public final class UpdateAgent {
       status =
           new AgentStatus(
               host.readings().bootId(), run.attemptId(), NodeOrder.NONE, "", Map.of(), false);
+      sinceNanos = System.nanoTime();
     }
     publish();
+    reportingSinceNanos = OptionalLong.of(sinceNanos);
+    long reportingMs = Duration.ofNanos(System.nanoTime() - sinceNanos).toMillis();
     boolean idle = cluster.members().equals(cluster.nodes()) && host.idle().call();
     NodeOrder order =
-        NodeOrder.of(run, host.name().value(), status.bootId(), idle, cluster.clock().millis());
+        NodeOrder.of(
+            run, host.name().value(), status.bootId(), idle, reportingMs, cluster.clock().millis());
     if (order != NodeOrder.NONE && order != status.done() && status.error().isEmpty()) {
       try {
         obey(order, run);

@@ -31,6 +31,7 @@ final class Host {
   // The daemon's memory; lost when it restarts.
   @Nullable AgentStatus status;
   Leader leader;
+  private long reportingSinceMs;
 
   long downSinceMs;
   private long bootMs;
@@ -107,7 +108,12 @@ final class Host {
       restartDaemon();
     }
     if (reports() && !world.run().isSettled() && world.isQuorate()) {
+      if (status == null || !status.attemptId().equals(world.run().attemptId())) {
+        reportingSinceMs = world.nowMs;
+      }
       status = obey(world.run());
+    } else {
+      reportingSinceMs = world.nowMs;
     }
   }
 
@@ -116,7 +122,9 @@ final class Host {
         status != null && status.attemptId().equals(run.attemptId())
             ? status
             : new AgentStatus("boot" + boots, run.attemptId(), NodeOrder.NONE, "", Map.of(), false);
-    if (NodeOrder.of(run, name, before.bootId(), true, world.nowMs) == NodeOrder.NONE) {
+    long reportingMs = world.nowMs - reportingSinceMs;
+    if (NodeOrder.of(run, name, before.bootId(), true, reportingMs, world.nowMs)
+        == NodeOrder.NONE) {
       return before;
     }
     boolean idle =
@@ -125,7 +133,7 @@ final class Host {
             && world.guests.stream()
                 .noneMatch(
                     guest -> guest.host.equals(this) && (guest.running || guest.task != null));
-    NodeOrder order = NodeOrder.of(run, name, before.bootId(), idle, world.nowMs);
+    NodeOrder order = NodeOrder.of(run, name, before.bootId(), idle, reportingMs, world.nowMs);
     if (order == before.done() || !before.error().isEmpty()) {
       return before;
     }

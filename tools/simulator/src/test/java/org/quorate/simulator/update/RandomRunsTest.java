@@ -32,6 +32,12 @@ class RandomRunsTest {
         .hasSameSizeAs(Fault.values());
   }
 
+  /** The QDevice fails while the daemon of the node that is to reboot restarts. */
+  @Test
+  void aNodeThatReportsAgainLetsTheLeaderWithdrawItsReboot() {
+    assertThat(Run.of(1_900_724_168_221L, _ -> {}).violation()).isEmpty();
+  }
+
   @Test
   void aSeedRepeatsItsEvents() {
     List<String> first = new ArrayList<>();
