@@ -47,6 +47,7 @@ class FiveNodesOnTwoSitesTest {
   /** The node to which the forecast says the guest fails over when a site is lost. */
   private static String forecast(LabNode node, String site) {
     String told = LAB.run(node, "ha-manager", "forecast", "--lose", site);
+    LAB.progress.say(told + LAB.run(node, "ha-manager", "why", "vm:100"));
     Matcher place = FORECAST.matcher(told);
     assertThat(place.find()).as(told).isTrue();
     return place.group(1);
