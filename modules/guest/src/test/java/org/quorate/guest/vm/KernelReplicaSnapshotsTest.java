@@ -78,7 +78,8 @@ public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
     write(source, "-P 5 1M 1M");
     copy(source, NODE2);
     source.driver().stop(VM, false, Progress.SILENT);
-    interruptSync(storage);
+    recordIncompleteSync(true);
+    snapshotThenWrite(storage, "-P 6 1M 512k");
 
     giveToNode2();
     destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
@@ -87,20 +88,39 @@ public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
     assertThat(volumes(storage, NODE2)).containsExactly(DISK);
   }
 
-  /** Leaves node 2 as an earlier release did when it failed during an incremental sync. */
-  private void interruptSync(String storage) throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aSyncThatFailedBeforeItsSnapshotIsNotRolledBackToAnother(String storage) throws Exception {
+    with(storage + ":0.02");
+    copy(source, NODE2);
+    snapshots(storage).take(NAME);
+    write(source, "-P 5 1M 1M");
+    copy(source, NODE2);
+    source.driver().stop(VM, false, Progress.SILENT);
+    recordIncompleteSync(false);
+
+    giveToNode2();
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+
+    reads(device(storage, NODE2, DISK), "-P 5 1M 1M");
+    assertThat(snapshots(storage).has(NAME)).isTrue();
+  }
+
+  /** Leaves the record of node 2 as a failure during an incremental sync does. */
+  private void recordIncompleteSync(boolean legacy) throws Exception {
     ReplicaRecords records =
         new ReplicaRecords(
             TestedQemu.settings(NODE2, dir.resolve("pve"), dir.resolve("run2"), TestedQemu.BINARY)
                 .replicas());
     ReplicaInventory kept = records.read(VM);
-    ReplicaDisk disk = kept.disks().getFirst().withBasis(SyncBase.REPLICA);
+    ReplicaDisk held = kept.disks().getFirst();
+    ReplicaDisk disk =
+        new ReplicaDisk(held.volume(), held.format(), held.bytes(), SyncBase.REPLICA);
     Optional<SyncPoint> next = Optional.of(new SyncPoint("89abcdef01234567", 2));
     records.write(
         VM,
         new ReplicaInventory(
-            0, kept.replica().step(Input.OPEN, next), kept.disks(), List.of(disk)));
-    snapshotThenWrite(storage, "-P 6 1M 512k");
+            0, kept.replica().step(Input.OPEN, next), kept.disks(), List.of(disk), legacy));
   }
 
   private Storages onNode2() {

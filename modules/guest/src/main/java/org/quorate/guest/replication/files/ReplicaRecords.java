@@ -27,9 +27,12 @@ import org.quorate.model.io.ReadLimit;
  * job 0
  * whole 0123456789abcdef 1766520000
  * disk local:100/vm-100-disk-0.qcow2 QCOW2 34359738368 NOTHING
- * arriving 89abcdef01234567 1766520900 WRITING
+ * arriving 89abcdef01234567 1766520900 WRITING before.sync
  * next local:100/vm-100-disk-0.qcow2 QCOW2 34359738368 REPLICA
  * </pre>
+ *
+ * <p>The last word of {@code arriving} names the snapshot that the sync takes on a block storage.
+ * Earlier releases omit it, and ignore it when they read.
  *
  * <p>A record is renamed to {@code VMID.promoted} when a live migration resumes the guest on the
  * replica. It then describes no replica any more, only the cleanup that is left.
@@ -92,6 +95,7 @@ public final class ReplicaRecords {
     Optional<SyncPoint> whole = Optional.empty();
     Optional<SyncPoint> arriving = Optional.empty();
     Replica.Phase phase = Replica.Phase.NOTHING;
+    boolean legacySync = false;
     List<ReplicaDisk> disks = new ArrayList<>();
     List<ReplicaDisk> next = new ArrayList<>();
     for (String line : lines) {
@@ -103,13 +107,14 @@ public final class ReplicaRecords {
           String[] parts = words[1].split(" ", -1);
           arriving = Optional.of(point(parts));
           phase = Replica.Phase.valueOf(parts[2]);
+          legacySync = parts.length == 3;
         }
         case "disk" -> disks.add(ReplicaDisk.parse(words[1]));
         case "next" -> next.add(ReplicaDisk.parse(words[1]));
         default -> throw new InvalidInput("unknown: " + words[0]);
       }
     }
-    return new ReplicaInventory(job, new Replica(whole, arriving, phase), disks, next);
+    return new ReplicaInventory(job, new Replica(whole, arriving, phase), disks, next, legacySync);
   }
 
   private static SyncPoint point(String[] parts) {
@@ -130,6 +135,7 @@ public final class ReplicaRecords {
                     .append(text(point))
                     .append(' ')
                     .append(replica.phase().name())
+                    .append(holding.legacySync() ? "" : " " + ReplicaVolumes.PREVIOUS)
                     .append('\n'));
     holding.arriving().forEach(disk -> text.append("next ").append(disk).append('\n'));
     DurableFile.write(directory, guest.toString(), text.toString());

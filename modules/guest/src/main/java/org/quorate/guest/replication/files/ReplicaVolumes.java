@@ -28,15 +28,20 @@ final class ReplicaVolumes implements ReplicaStore {
   private static final Set<String> TYPES = Set.of("lvmthin", "zfspool");
 
   /** The snapshot of the last complete recovery point. No user's snapshot can have this name. */
-  private static final String PREVIOUS = "before.sync";
+  static final String PREVIOUS = "before.sync";
 
   /** Its name in a sync that an earlier release began. Users can choose this name, too. */
-  private static final String FORMER_PREVIOUS = "replica";
+  private static final String LEGACY_PREVIOUS = "replica";
 
   private final Storages storages;
+  private final List<String> snapshotNames;
 
-  ReplicaVolumes(Storages storages) {
+  /**
+   * @param legacySync whether an earlier release began the sync
+   */
+  ReplicaVolumes(Storages storages, boolean legacySync) {
     this.storages = storages;
+    this.snapshotNames = legacySync ? List.of(PREVIOUS, LEGACY_PREVIOUS) : List.of(PREVIOUS);
   }
 
   static boolean supports(StorageDefinition storage) {
@@ -63,7 +68,7 @@ final class ReplicaVolumes implements ReplicaStore {
     boolean fullCopy =
         disk.basis() == SyncBase.NOTHING || (disk.basis() == SyncBase.REST && replaces(disk));
     if (!fullCopy && (thin || storages.find(volume).isPresent())) {
-      for (String name : List.of(PREVIOUS, FORMER_PREVIOUS)) {
+      for (String name : snapshotNames) {
         if (snapshots(volume).has(name)) {
           return Optional.of(name);
         }

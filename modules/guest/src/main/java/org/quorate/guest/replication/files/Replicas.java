@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -28,10 +29,19 @@ public final class Replicas {
   private final ReplicaStore volumes;
 
   public Replicas(Storages storages, NodeName node) {
+    this(storages, node, false);
+  }
+
+  private Replicas(Storages storages, NodeName node, boolean legacySync) {
     this.storages = storages;
     this.node = node;
     this.files = new ReplicaFiles(storages, node);
-    this.volumes = new ReplicaVolumes(storages);
+    this.volumes = new ReplicaVolumes(storages, legacySync);
+  }
+
+  /** For resuming, applying or dropping the incoming recovery point of this record. */
+  public Replicas forSync(ReplicaInventory record) {
+    return new Replicas(storages, node, record.legacySync());
   }
 
   /** Whether volumes on this storage are node-local and can be replicated. */
@@ -202,18 +212,16 @@ public final class Replicas {
   /**
    * Discards the incoming data, except for these disks.
    *
-   * @param known the replica so far; any other volume can only have received a full copy
    * @throws InvalidInput if a storage is not {@link #isAvailable}
    */
-  public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> known, List<ReplicaDisk> but)
+  public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> but)
       throws IOException, InterruptedException {
     for (ReplicaDisk disk : sent(arriving)) {
       boolean kept =
           but.stream()
               .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == SyncBase.REST);
       if (!kept) {
-        boolean resumedCopy = disk.basis() == SyncBase.REST && !contains(known, disk.volume());
-        of(disk).drop(resumedCopy ? disk.withBasis(SyncBase.NOTHING) : disk);
+        of(disk).drop(disk);
       }
     }
   }

@@ -33,10 +33,6 @@ public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBa
     }
   }
 
-  public ReplicaDisk withBasis(SyncBase other) {
-    return new ReplicaDisk(volume, format, bytes, other);
-  }
-
   @Override
   public String toString() {
     return volume + " " + format.name() + " " + bytes + " " + basis.name();

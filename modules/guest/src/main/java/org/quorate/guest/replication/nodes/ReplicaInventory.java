@@ -13,21 +13,33 @@ import org.quorate.model.replication.ReplicaCatalog;
  * @param job distinguishes the replicas of a guest
  * @param disks those of the complete recovery point
  * @param arriving those of the incoming recovery point
+ * @param legacySync an earlier release began to receive that point, and named its snapshots
+ *     differently; only the node with the replica knows this
  */
 public record ReplicaInventory(
-    int job, Replica replica, List<ReplicaDisk> disks, List<ReplicaDisk> arriving) {
+    int job,
+    Replica replica,
+    List<ReplicaDisk> disks,
+    List<ReplicaDisk> arriving,
+    boolean legacySync) {
   public static final ReplicaInventory NONE =
       new ReplicaInventory(0, Replica.NONE, List.of(), List.of());
 
   public ReplicaInventory {
     disks = List.copyOf(disks);
     arriving = List.copyOf(arriving);
+    legacySync = legacySync && replica.arriving().isPresent();
+  }
+
+  public ReplicaInventory(
+      int job, Replica replica, List<ReplicaDisk> disks, List<ReplicaDisk> arriving) {
+    this(job, replica, disks, arriving, false);
   }
 
   /** A copy with the state after a step. */
   public ReplicaInventory with(Replica next) {
     boolean nothing = next.phase() == Replica.Phase.NOTHING;
-    return new ReplicaInventory(job, next, disks, nothing ? List.of() : arriving);
+    return new ReplicaInventory(job, next, disks, nothing ? List.of() : arriving, legacySync);
   }
 
   /**

@@ -101,8 +101,11 @@ final class IncomingSyncs {
       known.removeIf(disk -> disk.volume().equals(torn.volume())); // it is no longer replicated
     }
     Replica replica = before.replica().step(Input.OPEN, Optional.of(arrival.point()));
+    boolean legacy =
+        before.legacySync()
+            && arrival.disks().stream().anyMatch(disk -> disk.basis() == SyncBase.REST);
     replicaRecords.write(
-        guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks()));
+        guest, new ReplicaInventory(arrival.job(), replica, known, arrival.disks(), legacy));
   }
 
   /** Listens for the volumes of a container. */
@@ -149,6 +152,7 @@ final class IncomingSyncs {
   /** Listens for the disks of a VM. */
   Mirrors.Peer listen(SyncRequest arrival, String address)
       throws IOException, InterruptedException {
+    Replicas replicas = files.forSync(replicaRecords.read(arrival.guest()));
     ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
     open.put(arrival.guest(), receiver);
     boolean listens = false;
@@ -157,7 +161,7 @@ final class IncomingSyncs {
       int port = receiver.listen(address, identity);
       for (int i = 0; i < arrival.disks().size(); i++) {
         if (arrival.disks().get(i).basis() != SyncBase.SAME) {
-          receiver.export(i, files.make(arrival.disks().get(i)));
+          receiver.export(i, replicas.make(arrival.disks().get(i)));
         }
       }
       listens = true;
@@ -199,7 +203,7 @@ final class IncomingSyncs {
       List<ReplicaDisk> torn = rollBack(guest, kept, List.of());
       Replica next =
           torn.isEmpty() ? kept.replica().step(Input.DROP, Optional.empty()) : reopened(kept);
-      note(guest, new ReplicaInventory(kept.job(), next, kept.disks(), torn));
+      note(guest, new ReplicaInventory(kept.job(), next, kept.disks(), torn, kept.legacySync()));
     }
   }
 
@@ -242,7 +246,7 @@ final class IncomingSyncs {
         files.rollBack(disk, () -> integrity.noteFiles(guest, whole, List.of(disk)));
       }
     }
-    files.drop(available, kept.disks(), next);
+    files.forSync(kept).drop(available, next);
     return sent.stream()
         .filter(disk -> !available.contains(disk) && disk.basis() != SyncBase.NOTHING)
         .toList();
@@ -317,7 +321,7 @@ final class IncomingSyncs {
       return false;
     }
     endWriting(guest);
-    files.apply(guest, kept.arriving(), kept.disks());
+    files.forSync(kept).apply(guest, kept.arriving(), kept.disks());
     Replica replica = kept.replica().step(Input.APPLIED, Optional.empty());
     for (ReplicaDisk disk : kept.arriving()) {
       storages.deleteForeignReplicationSnapshots(disk.volume());
@@ -346,7 +350,8 @@ final class IncomingSyncs {
       }
       ReplicaInventory now = replicaRecords.read(guest);
       replicaRecords.write(
-          guest, new ReplicaInventory(now.job(), now.replica(), intact, now.arriving()));
+          guest,
+          new ReplicaInventory(now.job(), now.replica(), intact, now.arriving(), now.legacySync()));
     }
   }
 
