@@ -67,7 +67,7 @@ public sealed interface LedgerInput {
   /**
    * The lost node's lease promise, read from the current tree after its loss; meaningless while it
    * is a member. Send it only for a node last seen in a cluster in which only one partition can
-   * refresh locks; otherwise the lease proves nothing.
+   * refresh locks; otherwise the lease proves nothing. It takes effect with the next view or tick.
    *
    * @param victimEndMs how long it may act after the start of its last refresh; empty = no promise
    * @param fromMs monotonic; that refresh began before this. Empty = before the node was found

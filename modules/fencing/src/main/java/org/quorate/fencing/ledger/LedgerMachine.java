@@ -73,13 +73,9 @@ public final class LedgerMachine {
   /** Never fails: every input is legal in every phase, and ignored where it means nothing. */
   public Step step(Ledger ledger, LedgerInput input, Timestamp now) {
     LedgerStep turn = new LedgerStep(self, policy, ledger, now);
-    boolean decides = true;
     switch (input) {
       case LedgerInput.View view -> turn.view = view;
-      case LedgerInput.Devices devices -> {
-        turn.devices(devices.devices());
-        decides = false; // the view may be stale; the next one follows immediately
-      }
+      case LedgerInput.Devices devices -> turn.devices(devices.devices());
       case LedgerInput.AgentQueued(long run) -> turn.queued(run);
       case LedgerInput.AgentStarted(long run) -> turn.started(run);
       case LedgerInput.AgentAnswered answer -> turn.answered(answer);
@@ -90,7 +86,8 @@ public final class LedgerMachine {
           turn.vouched(Evidence.Kind.OPERATOR_CONFIRMED, Proof.OPERATOR, operator.user());
       case LedgerInput.Tick ignored -> {}
     }
-    if (decides) {
+    // These can precede the view of their round, and the previous view may be outdated.
+    if (!(input instanceof LedgerInput.Devices || input instanceof LedgerInput.Promise)) {
       turn.advance();
     }
     return new Step(turn.ledger(), turn.commands);

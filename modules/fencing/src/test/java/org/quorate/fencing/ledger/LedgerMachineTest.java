@@ -11,6 +11,7 @@ import static org.quorate.fencing.ledger.Evidence.Kind.MEMBERSHIP_LOST;
 import static org.quorate.fencing.ledger.Evidence.Kind.OPERATOR_CONFIRMED;
 import static org.quorate.fencing.ledger.Evidence.Kind.READ_BACK_OFF;
 
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.quorate.fencing.lease.Lease;
@@ -320,7 +321,7 @@ class LedgerMachineTest {
     world.give(new LedgerInput.Promise(OptionalLong.of(1_000)));
     assertThat(world.lost().after(3_600_000).phase()).isEqualTo("Waiting");
     world.give(new LedgerInput.Promise(OptionalLong.of(50_000)));
-    assertThat(world.phase()).isEqualTo("ProvenOff");
+    assertThat(world.after(0).phase()).isEqualTo("ProvenOff");
     world.member().lost();
     world.give(new LedgerInput.Promise(OptionalLong.of(50_000)));
     assertThat(world.after(50_000).phase()).isEqualTo("Waiting");
@@ -334,6 +335,21 @@ class LedgerMachineTest {
     world.lost().give(new LedgerInput.Promise(OptionalLong.of(50_000)));
     assertThat(world.after(Lease.deadlineMs(50_000) - 1).phase()).isEqualTo("Waiting");
     assertThat(world.after(1).phase()).isEqualTo("ProvenOff");
+  }
+
+  /** With a QDevice, each round delivers the promise before the view. */
+  @Test
+  void aPromiseDoesNotFenceOnTheViewOfTheRoundBefore() {
+    for (LedgerInput.View now :
+        List.of(
+            new LedgerInput.View(false, false, true, true),
+            new LedgerInput.View(true, false, false, true),
+            new LedgerInput.View(true, false, true, false))) {
+      World world = new World().devices(BMC).member().lost();
+      world.nowMs += 10_000;
+      world.give(new LedgerInput.Promise(OptionalLong.of(50_000))).give(now).after(0);
+      assertThat(world.ran()).as("%s", now).isEmpty();
+    }
   }
 
   @Test

@@ -60,6 +60,12 @@ class RandomRunsTest {
     assertThat(Run.of(1_900_724_154_930L).violation()).isEmpty();
   }
 
+  /** With a QDevice, HA is disarmed between a node's loss and the end of its settle time. */
+  @Test
+  void aNodeIsNotPoweredOffForGuestsThatWereFrozenMeanwhile() {
+    assertThat(Run.of(1_900_724_162_315L).violation()).isEmpty();
+  }
+
   /** HA is disarmed and armed again while the LRM of a waiting guest is paused. */
   @Test
   void aStartOrderTimeoutRunsOnOverAFreezeThatTheNodeNeverSaw() {

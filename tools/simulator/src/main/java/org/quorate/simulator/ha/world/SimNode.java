@@ -68,7 +68,7 @@ public final class SimNode {
   /** When the storage became reachable again; other nodes learn of it some seconds later. */
   private long storageBackMs = Long.MIN_VALUE / 2;
 
-  /** It last reported the storage as offline; the others keep that report across its reboot. */
+  /** It last reported the storage as offline or full; the others keep that across its reboot. */
   private boolean reportedAway;
 
   /** Guests whose process waits for the storage, and whether it was killed meanwhile. */
@@ -85,9 +85,6 @@ public final class SimNode {
 
   /** Whether the storage has no free space for a start. */
   private boolean storageFull;
-
-  /** The storage was freed while this node could not report it. */
-  private boolean freedUnreported;
 
   private boolean refusesMigrations;
 
@@ -351,7 +348,7 @@ public final class SimNode {
   /** While the storage is full, nothing starts here and running guests fail. */
   public void fillStorage(boolean full) {
     storageFull = full;
-    freedUnreported = !full && !(on && quorate());
+    reportedAway |= !full && !(on && quorate());
     storageBackMs = world.schedule.nowMs();
     if (full) {
       List.copyOf(running).forEach(this::killGuest);
@@ -495,7 +492,6 @@ public final class SimNode {
     return storageAway
         || storageFull
         || reportedAway
-        || (freedUnreported && world.schedule.nowMs() - ringSinceMs < STORAGE_TOLD_MS)
         || world.schedule.nowMs() - storageBackMs < STORAGE_TOLD_MS;
   }
 
