@@ -123,7 +123,7 @@ public final class ConfigurationText {
       return "acknowledged once written to the local disk, as with pmxcfs: " + because;
     }
     return status.get("epoch") instanceof Number epoch && epoch.longValue() > 0
-        ? "acknowledged once a majority of the nodes has written them to disk (epoch " + epoch + ")"
+        ? "acknowledged once the nodes of a quorum have them on disk (epoch " + epoch + ")"
         : "acknowledged once written to disk";
   }
 
