@@ -46,6 +46,11 @@ class FiveNodesOnTwoSitesTest {
 
   /** The node to which the forecast says the guest fails over when a site is lost. */
   private static String forecast(LabNode node, String site) {
+    // A node that has just rebooted reports Ceph as unreachable, and is eligible a moment later.
+    LAB.waitFor(
+        "every node to reach Ceph",
+        node,
+        () -> !LAB.run(node, "ha-manager", "why", "vm:100").contains("cannot reach storage"));
     String told = LAB.run(node, "ha-manager", "forecast", "--lose", site);
     LAB.progress.say(told + LAB.run(node, "ha-manager", "why", "vm:100"));
     Matcher place = FORECAST.matcher(told);
