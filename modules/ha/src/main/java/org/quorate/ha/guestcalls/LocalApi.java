@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -100,6 +101,11 @@ public final class LocalApi {
               .whenComplete((done, late) -> closeIfLate(channel, late));
       try {
         return exchange(channel, method, path, parameters);
+      } catch (ClosedChannelException closed) {
+        throw ended.isCompletedExceptionally()
+            ? new IOException(
+                "quorate-api did not respond within " + limit.toMillis() + " ms", closed)
+            : closed;
       } finally {
         ended.complete(null);
         guard.cancel(false);

@@ -112,7 +112,7 @@ final class BatchConnection implements AutoCloseable {
       do {
         interrupted |= Thread.interrupted();
         if (deadline - System.nanoTime() <= 0) {
-          throw new SocketTimeoutException();
+          throw new SocketTimeoutException("quorate-clusterfs did not respond in time");
         }
       } while (selector.select(_ -> {}, Math.max(1, (deadline - System.nanoTime()) / 1_000_000))
           == 0);
