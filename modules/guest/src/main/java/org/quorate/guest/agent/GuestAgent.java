@@ -11,9 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.model.local.LocalSocket;
 import tools.jackson.core.JacksonException;
@@ -53,11 +51,6 @@ public final class GuestAgent {
   private static final int SENTINEL = 0xff;
 
   private GuestAgent() {}
-
-  /** An exchange on an open channel. */
-  private interface Conversation<T> {
-    T with(SocketChannel channel) throws IOException;
-  }
 
   /**
    * Returns once the agent has responded.
@@ -158,26 +151,12 @@ public final class GuestAgent {
     }
   }
 
-  private static <T> T within(Path socket, Duration limit, Conversation<T> talk)
+  private static <T> T within(Path socket, Duration limit, LocalSocket.Exchange<T> exchange)
       throws IOException {
-    long end = System.nanoTime() + limit.toNanos();
-    try (SocketChannel channel = LocalSocket.connect(socket, limit)) {
-      CompletableFuture<Void> ended = new CompletableFuture<>();
-      CompletableFuture<Void> guard =
-          ended
-              .orTimeout(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)
-              .whenComplete((done, late) -> close(channel, late));
-      try {
-        return talk.with(channel);
-      } catch (IOException failed) {
-        throw ended.isCompletedExceptionally()
-            ? new IOException("the guest agent does not respond", failed)
-            : failed;
-      } finally {
-        ended.complete(null);
-        guard.cancel(false);
-      }
-    }
+    long start = System.nanoTime();
+    SocketChannel channel = LocalSocket.connect(socket, limit);
+    Duration left = limit.minusNanos(System.nanoTime() - start);
+    return LocalSocket.exchange(channel, left, "the guest agent does not respond", exchange);
   }
 
   private static String line(InputStream in) throws IOException {
@@ -228,15 +207,5 @@ public final class GuestAgent {
       }
     }
     throw new IOException("unexpected response from the guest agent");
-  }
-
-  private static void close(SocketChannel channel, Throwable late) {
-    if (late instanceof java.util.concurrent.TimeoutException) {
-      try {
-        channel.close();
-      } catch (IOException ignored) {
-        // It is closed for its reader either way.
-      }
-    }
   }
 }

@@ -4,14 +4,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.quorate.model.Quoted;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.local.LocalSocket;
@@ -93,24 +90,11 @@ public final class LocalApi {
     } catch (IOException absent) {
       throw new Absent(absent);
     }
-    try (channel) {
-      CompletableFuture<Void> ended = new CompletableFuture<>();
-      CompletableFuture<Void> guard =
-          ended
-              .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-              .whenComplete((done, late) -> closeIfLate(channel, late));
-      try {
-        return exchange(channel, method, path, parameters);
-      } catch (ClosedChannelException closed) {
-        throw ended.isCompletedExceptionally()
-            ? new IOException(
-                "quorate-api did not respond within " + limit.toMillis() + " ms", closed)
-            : closed;
-      } finally {
-        ended.complete(null);
-        guard.cancel(false);
-      }
-    }
+    return LocalSocket.exchange(
+        channel,
+        limit,
+        "quorate-api did not respond within " + limit.toMillis() + " ms",
+        open -> exchange(open, method, path, parameters));
   }
 
   /**
@@ -123,16 +107,6 @@ public final class LocalApi {
       var unused = call("GET", task + "/log", UNTIL_TASK_ENDS);
     } catch (IOException unknown) {
       // The caller asks for the task's status next, and handles the failure.
-    }
-  }
-
-  private static void closeIfLate(SocketChannel channel, Throwable late) {
-    if (late instanceof java.util.concurrent.TimeoutException) {
-      try {
-        channel.close();
-      } catch (IOException ignored) {
-        // It is closed for its reader either way.
-      }
     }
   }
 

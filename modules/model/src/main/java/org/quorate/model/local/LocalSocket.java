@@ -16,6 +16,46 @@ import java.util.concurrent.TimeoutException;
 public final class LocalSocket {
   private LocalSocket() {}
 
+  /** An exchange on an open channel. */
+  public interface Exchange<T> {
+    T on(SocketChannel channel) throws IOException;
+  }
+
+  /**
+   * Runs an exchange and closes the channel. A blocking channel has no timeout of its own, so it is
+   * closed early when the limit expires.
+   *
+   * @param late the message of the exception after a timeout
+   */
+  public static <T> T exchange(
+      SocketChannel channel, Duration limit, String late, Exchange<T> exchange) throws IOException {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    var unused =
+        ended
+            .orTimeout(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS)
+            .whenComplete(
+                (_, timeout) -> {
+                  if (timeout != null) {
+                    abort(channel);
+                  }
+                });
+    try (channel) {
+      return exchange.on(channel);
+    } catch (IOException failed) {
+      throw ended.isCompletedExceptionally() ? new IOException(late, failed) : failed;
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  private static void abort(SocketChannel channel) {
+    try {
+      channel.close();
+    } catch (IOException ignored) {
+      // It is closed for its reader either way.
+    }
+  }
+
   /**
    * Connects, waiting while the listener's backlog is full. connect(2) has no timeout of its own
    * and would block forever on a hung listener.
