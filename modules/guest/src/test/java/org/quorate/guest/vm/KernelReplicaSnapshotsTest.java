@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.blocks.FailingTargets;
+import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
@@ -32,19 +33,44 @@ import org.quorate.testing.Suite;
 public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
   private static final String NAME = "replica";
   private static final String DISK = "vm-100-disk-0";
+  private static final Optional<SyncPoint> NEXT_POINT =
+      Optional.of(new SyncPoint("89abcdef01234567", 2));
 
   @ParameterizedTest
   @ValueSource(strings = {"thin", "zfs"})
   void aFullCopyLeavesTheSnapshotOfAVolumeInItsWay(String storage) throws Exception {
+    var unused = putVolumeInTheWay(storage);
+
+    copy(source, NODE2);
+
+    assertKeptAsConflict(storage);
+  }
+
+  /** A crash came after the partial copy was freed, and before the record was changed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"thin", "zfs"})
+  void aResumedFullCopyOfAnEarlierReleaseLeavesAVolumeInItsWay(String storage) throws Exception {
+    ReplicaDisk resumed =
+        new ReplicaDisk(putVolumeInTheWay(storage), DiskFormat.RAW, 32 << 20, SyncBase.REST);
+    Replica writing = Replica.NONE.step(Input.OPEN, NEXT_POINT);
+    records().write(VM, new ReplicaInventory(0, writing, List.of(), List.of(resumed), true));
+
+    copy(source, NODE2);
+
+    assertKeptAsConflict(storage);
+  }
+
+  private VolumeId putVolumeInTheWay(String storage) throws Exception {
     with(storage + ":0.02");
     write(source, "-P 5 1M 1M");
     var stray =
         onNode2().create(new StorageId(storage), VM, DISK, DiskFormat.RAW, new DiskSize(32 << 20));
     onNode2().activate(stray.id());
     snapshotThenWrite(storage, "-P 7 2M 1M");
+    return stray.id();
+  }
 
-    copy(source, NODE2);
-
+  private void assertKeptAsConflict(String storage) throws Exception {
     reads(device(storage, NODE2, DISK), "-P 5 1M 1M", "-P 0 2M 1M");
     List<String> volumes = volumes(storage, NODE2);
     String conflict =
@@ -108,19 +134,21 @@ public class KernelReplicaSnapshotsTest extends GuestOnKernelStorages {
 
   /** Leaves the record of node 2 as a failure during an incremental sync does. */
   private void recordIncompleteSync(boolean legacy) throws Exception {
-    ReplicaRecords records =
-        new ReplicaRecords(
-            TestedQemu.settings(NODE2, dir.resolve("pve"), dir.resolve("run2"), TestedQemu.BINARY)
-                .replicas());
+    ReplicaRecords records = records();
     ReplicaInventory kept = records.read(VM);
     ReplicaDisk held = kept.disks().getFirst();
     ReplicaDisk disk =
         new ReplicaDisk(held.volume(), held.format(), held.bytes(), SyncBase.REPLICA);
-    Optional<SyncPoint> next = Optional.of(new SyncPoint("89abcdef01234567", 2));
     records.write(
         VM,
         new ReplicaInventory(
-            0, kept.replica().step(Input.OPEN, next), kept.disks(), List.of(disk), legacy));
+            0, kept.replica().step(Input.OPEN, NEXT_POINT), kept.disks(), List.of(disk), legacy));
+  }
+
+  private ReplicaRecords records() {
+    return new ReplicaRecords(
+        TestedQemu.settings(NODE2, dir.resolve("pve"), dir.resolve("run2"), TestedQemu.BINARY)
+            .replicas());
   }
 
   private Storages onNode2() {

@@ -27,21 +27,14 @@ public final class Replicas {
   private final NodeName node;
   private final ReplicaStore files;
   private final ReplicaStore volumes;
+  private final ReplicaStore legacyVolumes;
 
   public Replicas(Storages storages, NodeName node) {
-    this(storages, node, false);
-  }
-
-  private Replicas(Storages storages, NodeName node, boolean legacySync) {
     this.storages = storages;
     this.node = node;
     this.files = new ReplicaFiles(storages, node);
-    this.volumes = new ReplicaVolumes(storages, legacySync);
-  }
-
-  /** For resuming, applying or dropping the incoming recovery point of this record. */
-  public Replicas forSync(ReplicaInventory record) {
-    return new Replicas(storages, node, record.legacySync());
+    this.volumes = new ReplicaVolumes(storages, false);
+    this.legacyVolumes = new ReplicaVolumes(storages, true);
   }
 
   /** Whether volumes on this storage are node-local and can be replicated. */
@@ -57,11 +50,22 @@ public final class Replicas {
     return ReplicaVolumes.supports(storage) ? volumes : files;
   }
 
-  /** As {@link ReplicaStore#make}. */
-  public ReplicaStore.Destination make(ReplicaDisk disk) throws IOException, InterruptedException {
+  /**
+   * The store for a disk of the record's incoming point. A volume that is not part of the replica
+   * can only be in the way of a full copy, so its snapshots are a user's.
+   */
+  private ReplicaStore of(ReplicaDisk disk, ReplicaInventory record) throws IOException {
+    ReplicaStore store = of(disk);
+    boolean legacy = record.legacySync() && contains(record.disks(), disk.volume());
+    return legacy && store instanceof ReplicaVolumes ? legacyVolumes : store;
+  }
+
+  /** As {@link ReplicaStore#make}, for a disk of the record's incoming point. */
+  public ReplicaStore.Destination make(ReplicaDisk disk, ReplicaInventory record)
+      throws IOException, InterruptedException {
     requireSupport(disk);
     storages.requireImages(disk.volume().storage());
-    return of(disk).make(disk);
+    return of(disk, record).make(disk);
   }
 
   /** As {@link ReplicaStore#makeInPlace}. */
@@ -106,17 +110,17 @@ public final class Replicas {
   }
 
   /**
-   * As {@link ReplicaStore#apply}, for all disks of a recovery point.
-   *
-   * @param known the replica so far; any other volume in the way is kept as a conflict copy
+   * As {@link ReplicaStore#apply}, for all disks of the record's incoming point. A volume in the
+   * way that is not part of the replica is kept as a conflict copy.
    */
-  public void apply(VmId guest, List<ReplicaDisk> arrived, List<ReplicaDisk> known)
-      throws IOException, InterruptedException {
+  public void apply(VmId guest, ReplicaInventory record) throws IOException, InterruptedException {
+    List<ReplicaDisk> arrived = record.arriving();
+    List<ReplicaDisk> known = record.disks();
     for (ReplicaDisk disk : sent(arrived)) {
       if (of(disk).replaces(disk) && !contains(known, disk.volume())) {
         keepAsConflict(disk.volume(), "its name conflicts with a replica of guest " + guest);
       }
-      of(disk).apply(guest, disk);
+      of(disk, record).apply(guest, disk);
     }
     for (ReplicaDisk disk : known) {
       if (!contains(arrived, disk.volume())) {
@@ -210,18 +214,19 @@ public final class Replicas {
   }
 
   /**
-   * Discards the incoming data, except for these disks.
+   * Discards the incoming data of these disks of the record.
    *
+   * @param but the disks of the next round; data that it resumes is kept
    * @throws InvalidInput if a storage is not {@link #isAvailable}
    */
-  public void drop(List<ReplicaDisk> arriving, List<ReplicaDisk> but)
+  public void drop(ReplicaInventory record, List<ReplicaDisk> arriving, List<ReplicaDisk> but)
       throws IOException, InterruptedException {
     for (ReplicaDisk disk : sent(arriving)) {
       boolean kept =
           but.stream()
               .anyMatch(one -> one.volume().equals(disk.volume()) && one.basis() == SyncBase.REST);
       if (!kept) {
-        of(disk).drop(disk);
+        of(disk, record).drop(disk);
       }
     }
   }

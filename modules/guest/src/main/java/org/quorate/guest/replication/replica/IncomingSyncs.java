@@ -152,7 +152,7 @@ final class IncomingSyncs {
   /** Listens for the disks of a VM. */
   Mirrors.Peer listen(SyncRequest arrival, String address)
       throws IOException, InterruptedException {
-    Replicas replicas = files.forSync(replicaRecords.read(arrival.guest()));
+    ReplicaInventory record = replicaRecords.read(arrival.guest());
     ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
     open.put(arrival.guest(), receiver);
     boolean listens = false;
@@ -161,7 +161,7 @@ final class IncomingSyncs {
       int port = receiver.listen(address, identity);
       for (int i = 0; i < arrival.disks().size(); i++) {
         if (arrival.disks().get(i).basis() != SyncBase.SAME) {
-          receiver.export(i, replicas.make(arrival.disks().get(i)));
+          receiver.export(i, files.make(arrival.disks().get(i), record));
         }
       }
       listens = true;
@@ -246,7 +246,7 @@ final class IncomingSyncs {
         files.rollBack(disk, () -> integrity.noteFiles(guest, whole, List.of(disk)));
       }
     }
-    files.forSync(kept).drop(available, next);
+    files.drop(kept, available, next);
     return sent.stream()
         .filter(disk -> !available.contains(disk) && disk.basis() != SyncBase.NOTHING)
         .toList();
@@ -321,7 +321,7 @@ final class IncomingSyncs {
       return false;
     }
     endWriting(guest);
-    files.forSync(kept).apply(guest, kept.arriving(), kept.disks());
+    files.apply(guest, kept);
     Replica replica = kept.replica().step(Input.APPLIED, Optional.empty());
     for (ReplicaDisk disk : kept.arriving()) {
       storages.deleteForeignReplicationSnapshots(disk.volume());

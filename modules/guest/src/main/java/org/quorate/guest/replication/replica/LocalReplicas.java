@@ -356,7 +356,7 @@ public final class LocalReplicas {
       disks.addAll(files.placed(arriving));
     }
     SourceTokens.requireNone(storages, settings.node(), volumes(disks));
-    files.forSync(kept).drop(arriving, List.of());
+    files.drop(kept, arriving, List.of());
     for (VolumeId volume : volumes(disks)) {
       files.free(guest, volume);
     }

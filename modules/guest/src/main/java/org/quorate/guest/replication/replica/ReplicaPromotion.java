@@ -135,7 +135,7 @@ record ReplicaPromotion(
     if (point.isPresent()) {
       ReplicaCatalog catalog = resumedFrom(guest, point.get());
       syncs.endWriting(guest);
-      files.apply(guest, kept.arriving(), kept.disks());
+      files.apply(guest, kept);
       LocalDisks disks = store.catalogs().lookup().disks(config.get().text());
       for (ReplicaDisk disk : kept.arriving()) {
         String identity = catalog.disks().get(disk.volume().toString());
@@ -194,7 +194,7 @@ record ReplicaPromotion(
     ReplicaInventory kept = records.readPromoted(guest);
     List<ReplicaDisk> disks = files.available(kept.arriving());
     syncs.endWriting(guest);
-    files.apply(guest, disks, disks);
+    files.apply(guest, new ReplicaInventory(kept.job(), kept.replica(), disks, disks));
     for (ReplicaDisk disk : disks) {
       files.keepAsConflict(disk.volume(), "VM " + guest + " left right after its migration here");
     }
