@@ -65,8 +65,9 @@ record Round(
   /**
    * The configured votes of which these members hold a majority; 0 if they hold none. The majority
    * is measured against at least the votes of the last majority epoch, so removing votes from the
-   * configuration does not create one. The quorum device's vote completes a majority only if the
-   * previous epoch did not rely on lowered expected votes.
+   * configuration does not create one. The quorum device's vote completes a majority only if
+   * neither this epoch nor the previous one relies on lowered expected votes, with which members
+   * act even if they have missed a change.
    */
   int majorityOf(Votes votes) {
     Set<Integer> nodeids = nodeids(members);
@@ -78,9 +79,11 @@ record Round(
                 .mapToInt(Era::majorityOf)
                 .reduce(0, (a, b) -> b));
     boolean unbrokenLine = past.eras().isEmpty() || past.eras().getLast().strong();
+    boolean configured = votes.isMajorityOfConfigured(nodeids);
+    boolean lowered = !configured && votes.isMajority(nodeids);
     boolean majority =
         2 * (votes.of(nodeids) + votes.witness()) > known
-            && (votes.isMajority(nodeids) || unbrokenLine);
+            && (configured || (unbrokenLine && !lowered));
     return majority ? votes.configured() : 0;
   }
 

@@ -390,6 +390,19 @@ class EpochsTest extends EpochsStage {
     assertThat(epochs.record().eras().getLast().strong()).isTrue();
   }
 
+  /** The missing nodes may have acknowledged changes with the device's vote in the meantime. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void theDevicesVoteDoesNotMakeAnEpochWithLoweredVotesStrong(int half) {
+    twoNodesAndDevice();
+    epochs.quorum(false, true, NOW);
+    int lowered = 2 * half - 1;
+    quorum(new Votes(lowered, half, 1, 2 * half + 1, new TreeMap<>(Map.of(1, half))));
+    round(SELF);
+    open();
+    assertThat(epochs.record().eras().getLast().strong()).isFalse();
+  }
+
   @Test
   void whoAloneMadeTheLastEpochGoesOnAfterARestart() {
     twoNodesAndDevice();

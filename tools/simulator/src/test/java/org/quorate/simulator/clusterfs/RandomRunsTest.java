@@ -67,6 +67,12 @@ class RandomRunsTest {
     assertThat(Run.of(2_151_616_965_808L).violation()).isEmpty();
   }
 
+  /** An outdated node has the quorum device's vote when an operator lowers its expected votes. */
+  @Test
+  void loweredVotesAndTheDevicesVoteDoNotOutrankAcknowledgedChanges() {
+    assertThat(Run.of(1_498_338_458_898L).violation()).isEmpty();
+  }
+
   /** A short run with power cuts, a partition and a paused daemon. */
   @Test
   void thirtyTwoHosts() {
