@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
           + " about 5 minutes",
       "  ./bench api                            REST API requests, about 2 minutes",
       "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
-      "  ./bench size                           16 nodes with 5,000 guests, about 6 minutes",
+      "  ./bench size                           16 nodes with 5,000 guests, about 10 minutes",
       "  ./bench micro                          microbenchmarks of the state machines (JMH)"
     })
 public final class Bench extends BenchCommand {
