@@ -67,7 +67,7 @@ class PackagedAgentsTest {
 
   /** All that are installed, by their real metadata. */
   @Test
-  @Tag(Suite.HA)
+  @Tag(Suite.FENCE_DEVICES)
   void everyInstalledAgentIsJudgedByItsMetadataAsByItsName() throws Exception {
     Assumptions.assumeTrue(
         Files.isExecutable(AGENTS.resolve("fence_ipmilan")), "needs the package fence-agents");
@@ -91,7 +91,7 @@ class PackagedAgentsTest {
 
   /** The package's own library parses the input: every value arrives unchanged. */
   @Test
-  @Tag(Suite.HA)
+  @Tag(Suite.FENCE_DEVICES)
   void valuesThatAgentsWouldTrimArriveWhole() throws Exception {
     Path library = Path.of("/usr/share/fence/fencing.py");
     Assumptions.assumeTrue(Files.exists(library), "needs the package fence-agents");

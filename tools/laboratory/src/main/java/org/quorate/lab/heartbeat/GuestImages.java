@@ -108,6 +108,9 @@ public final class GuestImages {
         Command.of("dpkg-deb", "-x", archive.toString(), fresh.toString())
             .within(COMPILE_LIMIT)
             .check();
+    if (!Files.exists(fresh.resolve("lib"))) { // Debian 13 has the modules below usr/lib
+      Files.createSymbolicLink(fresh.resolve("lib"), Path.of("usr/lib"));
+    }
     Files.move(fresh, tree, StandardCopyOption.ATOMIC_MOVE);
     Files.delete(archive);
   }

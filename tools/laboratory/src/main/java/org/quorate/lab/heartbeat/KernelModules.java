@@ -12,12 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.lab.process.Command;
 
 /**
  * Finds the modules that a guest needs in an unpacked kernel package, with those they depend on.
  */
 final class KernelModules {
-  private static final String SUFFIX = ".ko";
+  /** Debian 13 compresses its modules. */
+  private static final Pattern SUFFIX = Pattern.compile("\\.ko(\\.xz)?$");
 
   /** In the section .modinfo; names are separated by commas. */
   private static final Pattern DEPENDS = Pattern.compile("\0depends=([a-zA-Z0-9_,-]*)\0");
@@ -37,7 +39,7 @@ final class KernelModules {
     try (Stream<Path> walk = Files.walk(tree)) {
       KernelModules modules =
           new KernelModules(
-              walk.filter(file -> file.toString().endsWith(SUFFIX))
+              walk.filter(file -> SUFFIX.matcher(file.toString()).find())
                   .collect(
                       Collectors.toMap(
                           KernelModules::nameOf, Function.identity(), (one, other) -> one)));
@@ -50,7 +52,7 @@ final class KernelModules {
 
   /** File names and dependencies use '-' and '_' interchangeably. */
   private static String nameOf(Path file) {
-    return canonical(file.getFileName().toString().replace(SUFFIX, ""));
+    return canonical(SUFFIX.matcher(file.getFileName().toString()).replaceFirst(""));
   }
 
   private static String canonical(String name) {
@@ -62,11 +64,28 @@ final class KernelModules {
     if (file == null || ordered.containsKey(canonical(name))) {
       return;
     }
-    byte[] content = Files.readAllBytes(file);
+    byte[] content = uncompressed(file);
     for (String dependency : dependencies(content)) {
       add(dependency);
     }
     ordered.put(canonical(name), content);
+  }
+
+  private static byte[] uncompressed(Path module) throws IOException {
+    if (!module.toString().endsWith(".xz")) {
+      return Files.readAllBytes(module);
+    }
+    Path directory = Files.createTempDirectory("module");
+    Path plain = directory.resolve("module.ko");
+    Path compressed = Files.copy(module, directory.resolve("module.ko.xz"));
+    try {
+      var unused = Command.of("xz", "--decompress", compressed.toString()).check();
+      return Files.readAllBytes(plain);
+    } finally {
+      Files.deleteIfExists(compressed);
+      Files.deleteIfExists(plain);
+      Files.delete(directory);
+    }
   }
 
   /** The names in a module's .modinfo; none when it has no such entry. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.lab.process.Command;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -27,6 +28,18 @@ class KernelModulesTest {
     module(tree, "virtio_blk", "virtio_ring,virtio,t10_pi");
     assertThat(KernelModules.inLoadOrder(tree, List.of("virtio_blk", "built_in")).keySet())
         .containsExactly("virtio", "virtio_ring", "t10_pi", "virtio_blk");
+  }
+
+  @Test
+  void compressedModulesAreDecompressed(@TempDir Path tree) throws IOException {
+    module(tree, "virtio", "");
+    module(tree, "virtio_blk", "virtio");
+    Path module = tree.resolve("lib/modules/drivers/virtio_blk.ko");
+    byte[] plain = Files.readAllBytes(module);
+    Command.of("xz", module.toString()).check();
+    assertThat(KernelModules.inLoadOrder(tree, List.of("virtio_blk")))
+        .containsOnlyKeys("virtio", "virtio_blk")
+        .containsEntry("virtio_blk", plain);
   }
 
   @Property
