@@ -3,13 +3,16 @@ package org.quorate.api.host;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The version that clients see: that of the Proxmox VE API with which Quorate is compatible. */
+/** The versions that clients see: that of the compatible Proxmox VE API, and Quorate's own. */
 public final class ProductVersion {
   public static final String RELEASE = "9.2";
   public static final String VERSION = "9.2.3";
 
-  /** Identifies the origin of the build. */
-  public static final String REPOSITORY = "quorate-0.1.0";
+  /** Quorate's own version, as in {@code pom.xml}; {@code ReleasesTest} compares them. */
+  public static final String QUORATE = "0.4.0-SNAPSHOT";
+
+  /** Identifies the origin of the build. Scripts split {@code pveversion} at slashes and spaces. */
+  public static final String REPOSITORY = "quorate-" + QUORATE;
 
   private ProductVersion() {}
 

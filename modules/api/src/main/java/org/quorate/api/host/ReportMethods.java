@@ -50,7 +50,7 @@ public final class ReportMethods implements MethodSet {
   }
 
   private Object report(Call call) throws InterruptedException {
-    StringBuilder text = new StringBuilder("quorate " + ProductVersion.VERSION + "\n");
+    StringBuilder text = new StringBuilder("quorate " + ProductVersion.QUORATE + "\n");
     Optional<UnaryOperator<String>> whole = Optional.of(UnaryOperator.identity());
     file(text, "/etc/os-release", whole);
     // Boot parameters can hold the credentials of a network root disk.
