@@ -21,7 +21,7 @@ const visible = () =>
 /** Nodes without the method are only polled. */
 const NOT_IMPLEMENTED = 501;
 
-/** The response of /cluster/quorate/changes. Nodes of earlier releases send only `after`. */
+/** The response of /cluster/quorate/changes. Nodes of 0.2.0 send only `after`. */
 export interface News {
   after: number;
   node?: string;

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.security.PrivateKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,6 +145,27 @@ class CodingRulesTest {
                         || target.equals("java.lang.Runtime.exec")))
         .filteredOn(name -> !name.equals("Program"))
         .containsExactlyInAnyOrderElementsOf(START_PROCESSES.keySet());
+  }
+
+  /** Without the number, nobody can tell when code for an old release may be removed. */
+  @Test
+  void codeThatServesAnOlderReleaseNamesIt() {
+    assertThat(
+            Documents.unnamedReleases("// as an earlier\n  // release did\n\"old \" + \"builds\""))
+        .containsExactly("earlier release", "old builds");
+    assertThat(Documents.unnamedReleases("0.2.0 and earlier; an earlier version of a file"))
+        .isEmpty();
+
+    List<String> found = new ArrayList<>();
+    Documents.SOURCES
+        .files()
+        .forEach(
+            (file, source) -> {
+              if (file.toString().contains("/src/main/")) {
+                Documents.unnamedReleases(source).forEach(one -> found.add(file + ": " + one));
+              }
+            });
+    assertThat(found).as("name the last release that needs the code, such as 0.2.0").isEmpty();
   }
 
   /** NullAway checks only the packages that are marked. */

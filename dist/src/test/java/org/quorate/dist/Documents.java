@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.testing.Checkout;
@@ -20,8 +21,17 @@ final class Documents {
   static final Path ROOT = Checkout.ROOT;
 
   private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|//[^\\n]*", Pattern.DOTALL);
+  private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
+  private static final Pattern WRAPPED_COMMENT = Pattern.compile("\\n *(?:\\*|//) +");
   private static final Pattern DECLARED =
       Pattern.compile("\\b(?:class|record|interface|enum|@interface)\\s+([A-Z]\\w*)");
+
+  /** Files and protocols have earlier versions too, so "version" counts only in some phrases. */
+  private static final Pattern UNNAMED_RELEASE =
+      Pattern.compile(
+          "(?i)\\b(?:(?:earlier|older|old|former|prior|previous) (?:Quorate )?(?:release|build)s?"
+              + "|first releases|released versions?|(?:earlier|older) versions? of Quorate"
+              + "|(?:node|master|daemon)s? of (?:an )?(?:earlier|older) versions?)\\b");
 
   /** Java sources by path, and the paths in which a type of a name is declared. */
   record Sources(Map<Path, String> files, Map<String, List<Path>> types) {
@@ -40,6 +50,16 @@ final class Documents {
   private static final Map<Path, String> TEXTS = withComments();
 
   private Documents() {}
+
+  /** Joins concatenated strings and wrapped comments, so that a phrase is found across lines. */
+  static String unwrapped(String source) {
+    return WRAPPED_COMMENT.matcher(CONCATENATION.matcher(source).replaceAll("")).replaceAll(" ");
+  }
+
+  /** The phrases that refer to a past release of Quorate without its number. */
+  static List<String> unnamedReleases(String text) {
+    return UNNAMED_RELEASE.matcher(unwrapped(text)).results().map(MatchResult::group).toList();
+  }
 
   /** The documents, and the comments of the sources. */
   static Map<Path, String> texts() {

@@ -72,8 +72,8 @@ public record UserId(String name, String realm, String token) {
   }
 
   /**
-   * Reads what {@link #toHeaderText} wrote. Text without escapes, as earlier releases and Proxmox
-   * VE write it, stands for itself; in particular a percent sign is never decoded.
+   * Reads what {@link #toHeaderText} wrote. Text without escapes, as 0.2.0 and Proxmox VE write it,
+   * stands for itself; in particular a percent sign is never decoded.
    */
   public static UserId parseHeaderText(String text) {
     if (text.indexOf(ESCAPE) < 0) {
@@ -100,8 +100,8 @@ public record UserId(String name, String realm, String token) {
    * The id for tickets and HTTP headers: ASCII that no cookie or header parser changes. Other bytes
    * of its UTF-8 form are written as {@code /XX}, so {@code 50%off@pve} is {@code 50/25off@pve}.
    *
-   * <p>Percent-encoding would be ambiguous, because earlier releases wrote a percent sign as it is.
-   * They refuse an id with a slash, so they never take it for another user.
+   * <p>Percent-encoding would be ambiguous, because 0.2.0 wrote a percent sign as it is. That
+   * release refuses an id with a slash, so it never takes it for another user.
    */
   public String toHeaderText() {
     StringBuilder out = new StringBuilder();

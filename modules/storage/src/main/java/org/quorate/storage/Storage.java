@@ -158,7 +158,7 @@ public interface Storage {
   default void deleteForeignReplicationSnapshots(VolumeId disk) throws IOException {}
 
   /**
-   * Finishes what an earlier daemon or release left behind, such as an interrupted {@code
+   * Finishes what an earlier daemon, also one of 0.2.0, left behind, such as an interrupted {@code
    * saferemove}. It can take as long as writing a whole disk.
    */
   default void recover() throws IOException {}

@@ -48,12 +48,13 @@ final class ClusterFsCommand extends BenchCommand {
       description = "Also write the results to this JSON file.")
   Path json = Path.of("");
 
+  /** The default is no release: it is the baseline of the results in the manual. */
   @Option(
       names = "--against",
       paramLabel = "BUILD",
       description =
           "Compare reads with this build: a git revision, or the directory of an installation"
-              + " (default: the release ${DEFAULT-VALUE}).")
+              + " (default: ${DEFAULT-VALUE}, a build between 0.2.0 and 0.3.0).")
   String against = "5089ce71";
 
   @Override

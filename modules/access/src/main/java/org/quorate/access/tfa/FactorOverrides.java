@@ -14,8 +14,8 @@ import org.quorate.model.UserId;
 /**
  * An override is a list of our own without an enabled factor. It hides the user's entry in tfa.cfg
  * and the user's {@code keys} in user.cfg, but only as they were when it was written: factors
- * enrolled later take effect. Their digests are in a separate file, so that earlier releases can
- * still read the lists. An instance is a snapshot of the files.
+ * enrolled later take effect. Their digests are in a separate file, so that 0.2.0 can still read
+ * the lists. An instance is a snapshot of the files.
  */
 final class FactorOverrides {
   /** {@code USER ENTRY KEYS}, each of the two a SHA-256 or {@link #ABSENT}. */
@@ -45,7 +45,7 @@ final class FactorOverrides {
     return own.stream().noneMatch(Factor::enabled);
   }
 
-  /** False for an override that an earlier release wrote. */
+  /** False for an override that 0.2.0 wrote. */
   static boolean isRecorded(AccessStore files, UserId user) {
     return parse(files.text(PATH)).containsKey(user.toString());
   }

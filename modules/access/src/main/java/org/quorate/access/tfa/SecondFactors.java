@@ -191,8 +191,8 @@ public final class SecondFactors {
   }
 
   /**
-   * Records what an override of an earlier release hides, at its user's first login. Without quorum
-   * the login goes on, and a later one records it.
+   * Records what an override of 0.2.0 hides, at its user's first login. Without quorum the login
+   * goes on, and a later one records it.
    */
   public void recordEarlierOverride(UserId user) {
     try {

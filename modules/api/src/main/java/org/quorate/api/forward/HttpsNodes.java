@@ -168,7 +168,7 @@ public final class HttpsNodes implements NodeForwarder {
     return headers;
   }
 
-  /** Tickets of earlier releases contain the user's name as it is, which a cookie may not hold. */
+  /** Tickets of 0.2.0 contain the user's name as it is, which a cookie may not hold. */
   private static String cookieValue(String ticket) {
     return ticket.matches("[A-Za-z0-9:@._+/=-]*")
         ? ticket

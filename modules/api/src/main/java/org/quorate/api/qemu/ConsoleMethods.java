@@ -78,7 +78,7 @@ public final class ConsoleMethods implements MethodSet {
       throw ApiException.failed(
           "VM "
               + call.vmid()
-              + " has no VNC console: it has no display (vga), or was started by an earlier release;"
+              + " has no VNC console: it has no display (vga), or was started by Quorate 0.1.0;"
               + " try its serial console with 'qm terminal'");
     }
     Map<String, Object> answer = promised(call, new ConsoleTarget.Screen(socket));

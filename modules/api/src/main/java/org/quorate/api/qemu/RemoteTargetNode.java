@@ -76,7 +76,7 @@ final class RemoteTargetNode implements TargetNode {
           ? missing.stream().map(String::valueOf).toList()
           : List.of();
     } catch (Refused unknown) {
-      return List.of(); // an earlier release, which reports obstacles only when its QEMU is started
+      return List.of(); // 0.1.0, which reports obstacles only when its QEMU is started
     }
   }
 
@@ -88,7 +88,7 @@ final class RemoteTargetNode implements TargetNode {
       answer = call(Verb.GET, url, Map.of()).get("obstacles");
     } catch (Refused failed) {
       throw new Refused(
-          "cannot query node '%s' for the disks of VM %s (earlier releases do not report them): %s"
+          "cannot query node '%s' for the disks of VM %s (Quorate 0.2.0 and earlier do not report them): %s"
               .formatted(node, vmid, failed.getMessage()),
           failed);
     }
@@ -167,8 +167,8 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   /**
-   * A node of an earlier release refuses parameters that it does not know. It is asked again
-   * without them, and then encrypts, uses one connection and inserts all CD images.
+   * A node of 0.2.0 or 0.1.0 refuses parameters that it does not know. It is asked again without
+   * them, and then encrypts, uses one connection and inserts all CD images.
    */
   private Map<?, ?> prepare(Migration migration, Map<String, String> parameters)
       throws IOException {
@@ -194,7 +194,7 @@ final class RemoteTargetNode implements TargetNode {
       parameters.put("source", migration.source().value());
       parameters.put("disks", joined(rooms, room -> Optional.of(Long.toString(room.bytes()))));
       String storages = joined(rooms, room -> room.storage().map(StorageId::value));
-      if (!storages.isEmpty()) { // a node of an earlier release knows only its own names
+      if (!storages.isEmpty()) { // a node of 0.1.0 knows only its own names
         parameters.put("storages", storages);
       }
       var unused = ask(Verb.POST, "/disks", migration, parameters);
@@ -226,7 +226,7 @@ final class RemoteTargetNode implements TargetNode {
           ? keys.stream().map(String::valueOf).collect(Collectors.toSet())
           : Set.of();
     } catch (Refused unknown) {
-      return Set.of(); // an earlier release: zeros are written
+      return Set.of(); // 0.2.0: zeros are written
     }
   }
 

@@ -25,8 +25,8 @@ import org.quorate.operations.schedule.Scheduler;
 
 /**
  * The marker files of releases without a journal are recovered after an upgrade. The samples in
- * {@code markers/} were written by the classes of 0484172b; those of 53f96ca6 write the same bytes,
- * and add the empty {@code .frozen}.
+ * {@code markers/} were written by the classes of 0.2.0; development builds before 0.3.0 write the
+ * same bytes, and add the empty {@code .frozen}.
  */
 class UpgradeRecoveryTest {
   private static final VmId FROZEN = new VmId(900_200);

@@ -86,14 +86,14 @@ final class MigratableCommand {
         && isOne(rows.getFirst().answer().get("running"))) {
       try {
         forecast(session, rows.getFirst());
-      } catch (ApiException unknown) { // an earlier release on its node, or a QEMU that is busy
+      } catch (ApiException unknown) { // 0.1.0 on its node, or a QEMU that is busy
         session.err().println("cannot estimate the migration time: " + unknown.sentence());
       }
     }
     return 0;
   }
 
-  /** In a list, a container whose node is offline or of an earlier release hides no other guest. */
+  /** In a list, a container whose node is offline or runs 0.2.0 hides no other guest. */
   private static Row row(CommandSession session, Map<?, ?> guest, boolean inList) {
     GuestType type = GuestType.ofRow(guest);
     String vmid = String.valueOf(guest.get("vmid"));

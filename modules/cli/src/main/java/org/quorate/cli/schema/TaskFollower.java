@@ -51,7 +51,7 @@ public final class TaskFollower {
       throws InterruptedException {
     String task = "/nodes/" + upid.node() + "/tasks/" + upid.pathSegment();
     long began = System.nanoTime();
-    boolean here = upid.node().equals(session.node()); // other nodes may run an earlier release
+    boolean here = upid.node().equals(session.node()); // other nodes may run 0.1.0
     int shown = 0;
     while (true) {
       Map<?, ?> status = (Map<?, ?>) session.calls().call(Verb.GET, task + "/status", Map.of());

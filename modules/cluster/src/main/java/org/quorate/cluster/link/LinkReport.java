@@ -87,6 +87,6 @@ public record LinkReport(
       }
     }
     throw new Refused(
-        node + " does not report its link status: it may run an older release or Proxmox VE");
+        node + " does not report its link status: it may run Quorate 0.1.0 or Proxmox VE");
   }
 }

@@ -104,7 +104,7 @@ public final class ClusterResources {
     return out;
   }
 
-  /** The status of a guest that its node does not list; earlier releases list no containers. */
+  /** The status of a guest that its node does not list; 0.2.0 lists no containers. */
   private static String silent(Guest guest, Predicate<NodeName> listsContainers) {
     return guest.type() == GuestType.VM || listsContainers.test(guest.node())
         ? "stopped"

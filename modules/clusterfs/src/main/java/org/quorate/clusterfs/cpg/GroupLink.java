@@ -144,7 +144,7 @@ final class GroupLink implements AutoCloseable {
               .filter(lost -> lost.kind() != EpochMessage.Kind.BATCH)
               .isPresent()) {
         // The machine leaves the group now. A STATE that is queued behind this message must not
-        // go out first: the others would take this node for an older release, or for pmxcfs.
+        // go out first: the others would take this node for 0.2.0, or for pmxcfs.
         disconnect();
       }
     }

@@ -12,7 +12,7 @@ public final class BatchSupport {
   public enum State {
     /** The round is open, and all its members apply batches. */
     AVAILABLE,
-    /** A member runs pmxcfs or an earlier release. */
+    /** A member runs pmxcfs or Quorate 0.2.0. */
     UNAVAILABLE,
     /** The members are still synchronizing. */
     UNDECIDED

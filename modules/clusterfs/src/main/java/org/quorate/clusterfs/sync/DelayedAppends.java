@@ -12,7 +12,7 @@ import org.quorate.clusterfs.wire.AppendCounts;
 /**
  * Appends that were sent in an earlier round. Their offset is stale, because others may have
  * appended since. Each member lists its own before its STATE, and they are applied at the current
- * end of the file. If a member sends no list (pmxcfs, an older release), it applies them at their
+ * end of the file. If a member sends no list (pmxcfs, Quorate 0.2.0), it applies them at their
  * offset, so all others must do the same.
  */
 final class DelayedAppends {

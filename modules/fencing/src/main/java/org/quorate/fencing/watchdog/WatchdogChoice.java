@@ -130,8 +130,7 @@ public record WatchdogChoice(Path sys, Path dev, String module) {
         .filter(wanted)
         .map(entry -> String.valueOf(entry.getFileName()))
         .filter(name -> Files.exists(dev.resolve(name)))
-        // Use the name that earlier versions armed, so that an upgrade does not count as a driver
-        // change.
+        // Use the name that 0.2.0 armed, so that an upgrade does not count as a driver change.
         .map(name -> dev.resolve(name.equals(FIRST) && !hasIpmi() ? "watchdog" : name))
         .findFirst();
   }

@@ -231,8 +231,8 @@ public final class PointInTimeView implements AutoCloseable {
   }
 
   /**
-   * The node below a filter. Earlier releases left filters on the unnamed overlay of a {@code
-   * snapshot=1} drive, which only the block graph identifies.
+   * The node below a filter. 0.2.0 left filters on the unnamed overlay of a {@code snapshot=1}
+   * drive, which only the block graph identifies.
    */
   private static String below(BlockLayer blocks, String filter)
       throws IOException, InterruptedException {

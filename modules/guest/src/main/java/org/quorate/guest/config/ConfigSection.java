@@ -146,7 +146,7 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
     return new ConfigSection(name, header, changed);
   }
 
-  /** Comment lines win: earlier releases wrote them and left the old option in the file. */
+  /** Comment lines win: 0.1.0 and 0.2.0 wrote them and left the old option in the file. */
   String description() {
     List<String> comments =
         lines.stream().map(Line::raw).filter(raw -> raw.startsWith("#")).toList();

@@ -40,7 +40,7 @@ public record CreationVersion(int major, int minor, OptionalInt patch) {
 
   /**
    * The {@code meta} of a new guest. It has no patch level, which tells the guest apart from those
-   * of the first releases without a key that Proxmox VE or a client would drop.
+   * of 0.1.0 and 0.2.0 without a key that Proxmox VE or a client would drop.
    *
    * @param series of this node's QEMU, {@code 7.2}
    */
@@ -53,7 +53,7 @@ public record CreationVersion(int major, int minor, OptionalInt patch) {
     return major + "." + minor;
   }
 
-  /** The first releases of Quorate wrote the full version of Debian's QEMU, and no other mark. */
+  /** 0.1.0 and 0.2.0 wrote the full version of Debian's QEMU, and no other mark. */
   boolean isByFirstReleases() {
     Integer first = FIRST_DEBIAN_PATCH.get(series());
     return first != null && patch.orElse(0) >= first;

@@ -14,7 +14,7 @@ public enum Layout {
   /** The layout that guests have on Proxmox VE, with a fixed slot for every device. */
   STANDARD,
 
-  /** The layout of the first releases of Quorate. */
+  /** The layout of Quorate 0.1.0 and 0.2.0. */
   LEGACY;
 
   /** The option that overrides what {@code meta} implies. */

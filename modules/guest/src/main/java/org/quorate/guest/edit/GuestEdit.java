@@ -111,7 +111,7 @@ public final class GuestEdit {
       drive.requireFormat(fresh.get().format());
     }
     Optional<VolumeId> volume = drive.volume();
-    // Earlier releases stored import-from without acting on it; such a line may be sent back.
+    // 0.2.0 stored import-from without acting on it; such a line may be sent back.
     boolean known = volume.isPresent() && isNamed(store.read(vmid), volume.get());
     if (drive.importFrom().isPresent() && !(known && isStored(vmid, drive))) {
       importSources.check(vmid, drive);

@@ -65,7 +65,7 @@ public final class ReplicaCatalogs {
     return new ReplicaLookup(this::text);
   }
 
-  /** Empty for a guest that was never replicated by this release. */
+  /** Empty for a guest that was never replicated, or only by 0.2.0. */
   public Optional<ReplicaCatalog> read(VmId vmid) throws IOException {
     return text(ReplicaCatalog.path(vmid)).map(ReplicaCatalogText::parse);
   }
@@ -100,7 +100,7 @@ public final class ReplicaCatalogs {
     }
   }
 
-  /** A new catalog with the replicas that nodes of an earlier release published. */
+  /** A new catalog with the replicas that nodes of 0.2.0 published. */
   private ReplicaCatalog first(VmId vmid, ReplicaLookup lookup, LocalDisks disks)
       throws IOException {
     Map<String, Long> bytes = new TreeMap<>();

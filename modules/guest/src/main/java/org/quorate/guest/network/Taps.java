@@ -280,7 +280,7 @@ public final class Taps {
             card.trunks(),
             false,
             0);
-    isolate(tap); // also for guests that an earlier release has started
+    isolate(tap); // also for guests that 0.2.0 has started
     Path link = INTERFACES.resolve(name).resolve("master");
     String master = Files.exists(link) ? String.valueOf(link.toRealPath().getFileName()) : "";
     if (!bridgeExists(bridge)) {
@@ -339,7 +339,7 @@ public final class Taps {
             .filter(port -> !port.startsWith(TAP) && !port.matches(Veths.PREFIX + "[0-9]+i[0-9]+"))
             .toList();
     if (!now.isOurs(own) && !uplinks.isEmpty()) {
-      return false; // the administrator's, or an earlier release's that still works
+      return false; // the administrator's, or one of 0.2.0 that still works
     }
     List<String> wanted =
         bridge.aware()

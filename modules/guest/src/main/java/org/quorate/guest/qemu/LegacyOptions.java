@@ -9,8 +9,8 @@ import org.quorate.guest.config.OsType;
 import org.quorate.model.config.PropertyString;
 
 /**
- * The options of a guest that an earlier release started, as that release interpreted them: what
- * had no effect then must have none in the migration target's QEMU.
+ * The options of a guest that 0.1.0 started, as that release interpreted them: what had no effect
+ * then must have none in the migration target's QEMU.
  */
 final class LegacyOptions {
   private static final String IDLE =

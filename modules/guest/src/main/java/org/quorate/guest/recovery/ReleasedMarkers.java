@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the marker files of releases without a journal into records. An invalid file is logged
- * and kept.
+ * Converts the marker files of 0.1.0 and 0.2.0, which have no journal, into records. An invalid
+ * file is logged and kept.
  *
  * <pre>
  * /var/lib/quorate/moves/
@@ -105,7 +105,7 @@ public final class ReleasedMarkers {
     try {
       List<String> lines = ReadLimit.DEFAULT.readLines(file);
       if (lines.isEmpty() && suffix.equals(".incoming")) {
-        return Optional.empty(); // written by this release, along with a record
+        return Optional.empty(); // written since 0.3.0, along with a record
       }
       return Optional.of(parser.parse(name.substring(0, name.length() - suffix.length()), lines));
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException invalid) {

@@ -10,7 +10,7 @@ import org.quorate.operations.journal.Recovery;
 
 /**
  * Routes what a recovery reports about a guest. A record without a task, such as a marker file of
- * an earlier release, reports to all interrupted tasks of the guest.
+ * 0.2.0, reports to all interrupted tasks of the guest.
  */
 record Reports(RecoveryListener findings) {
   private record Lines(Consumer<String> lines, Consumer<String> warnings) implements Progress {

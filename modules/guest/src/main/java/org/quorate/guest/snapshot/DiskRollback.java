@@ -22,7 +22,7 @@ public final class DiskRollback {
   /** No snapshot of a guest can have this name. */
   public static final String SAFETY = "before.rollback";
 
-  /** Its name in earlier releases, in qcow2 files only. */
+  /** Its name in development builds before 0.2.0, in qcow2 files only. */
   private static final String FORMER_SAFETY = "before rollback";
 
   /** The snapshots of volumes that nothing uses. A change is durable when it returns. */

@@ -45,7 +45,7 @@ public final class GuestWiring {
   }
 
   /**
-   * @param journal the daemon's; the marker files of earlier releases are imported into it
+   * @param journal the daemon's; the marker files of 0.1.0 and 0.2.0 are imported into it
    */
   public GuestWiring(
       GuestSettings settings,

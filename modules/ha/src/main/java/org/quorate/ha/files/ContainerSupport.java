@@ -12,7 +12,7 @@ import org.quorate.model.NodeName;
  * Which nodes' LRMs can run containers, as each announces in its {@code lrm_status}. Proxmox VE's
  * can.
  *
- * @param older nodes with a version of Quorate that cannot, as during a rolling update
+ * @param older nodes with Quorate 0.2.0, which cannot, as during a rolling update
  */
 public record ContainerSupport(Set<NodeName> capable, Set<NodeName> older) {
   static final ContainerSupport UNRESTRICTED = new ContainerSupport(Set.of(), Set.of());

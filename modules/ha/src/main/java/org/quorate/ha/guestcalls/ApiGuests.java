@@ -239,7 +239,7 @@ public final class ApiGuests implements Guests {
     if (!isContainer(sid)) {
       return startWith(sid, Map.of("recovered", "1"));
     }
-    // A master of an earlier version drops the name. The start then waits for the protection.
+    // A master of 0.2.0 drops the name. The start then waits for the protection.
     return startWith(
         sid,
         proof

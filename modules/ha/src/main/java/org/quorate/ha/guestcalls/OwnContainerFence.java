@@ -81,7 +81,7 @@ final class OwnContainerFence implements ContainerFence {
     }
   }
 
-  /** The proof is the state now, never the result of an earlier release. */
+  /** The proof is the state now, never the result of an earlier attempt to release the volumes. */
   private boolean advance(VmId vmid) {
     if (!containers.mayWrite(vmid)) {
       if (logged.remove(vmid) != null) {

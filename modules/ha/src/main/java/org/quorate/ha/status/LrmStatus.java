@@ -143,7 +143,7 @@ public record LrmStatus(
     return with(CONTAINERS, 1);
   }
 
-  /** Whether the LRM can run containers: all can but those of earlier versions of Quorate. */
+  /** Whether the LRM can run containers: all can but those of Quorate 0.2.0 and earlier. */
   public boolean runsContainers() {
     return !isByQuorate() || extra.containsKey(CONTAINERS);
   }

@@ -175,7 +175,7 @@ public record QuorumChecks(ClusterFacts cluster) {
             Finding.warning(
                     "nodes/silent:" + node.name(),
                     "node %s does not report its status".formatted(node.name()),
-                    "If it has just booted, wait a minute. Run 'systemctl status %s' on that node. If it runs an older release, upgrade it."
+                    "If it has just booted, wait a minute. Run 'systemctl status %s' on that node. If it runs Quorate 0.2.0 or earlier, upgrade it."
                         .formatted(daemon))
                 .about(Finding.NODE, node.name())
                 .notifiedAfter(DAEMON_START));

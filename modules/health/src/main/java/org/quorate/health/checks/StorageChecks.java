@@ -37,7 +37,7 @@ public record StorageChecks(ClusterFacts cluster) {
         unavailable
             .computeIfAbsent(storage, _ -> new TreeSet<>())
             .add(String.valueOf(row.get("node")));
-        if (row.get("reason") instanceof String reason) { // earlier releases publish none
+        if (row.get("reason") instanceof String reason) { // 0.2.0 publishes none
           reasons.putIfAbsent(storage, ": " + reason);
         }
       } else if ("available".equals(row.get("status"))) {

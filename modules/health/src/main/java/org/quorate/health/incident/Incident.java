@@ -84,7 +84,7 @@ public record Incident(
       long placedMs,
       long runningMs,
       String dataLoss) {
-    /** Records of earlier releases have no type. */
+    /** Records of development builds before 0.3.0 have no type. */
     public AffectedGuest {
       type = Objects.requireNonNullElse(type, GuestType.VM);
     }
@@ -107,7 +107,8 @@ public record Incident(
   public Incident {
     nodes = List.copyOf(nodes);
     guests = List.copyOf(guests);
-    quorumLoss = Objects.requireNonNullElse(quorumLoss, Optional.empty()); // earlier releases
+    // Records of development builds before 0.3.0 lack it.
+    quorumLoss = Objects.requireNonNullElse(quorumLoss, Optional.empty());
   }
 
   static Incident suspected(long detectionMs) {

@@ -25,7 +25,7 @@ import org.quorate.operations.journal.TrackedOperation;
  * back, well before a watchdog would fence it.
  */
 public final class NetworkReload {
-  /** The state is in {@code interfaces.before}, where released versions keep it too. */
+  /** The state is in {@code interfaces.before}, where 0.2.0 keeps it too. */
   public static final OperationKind KIND = OperationKind.persistent("network-reload", "testing");
 
   private static final String SUBJECT = "interfaces";

@@ -29,8 +29,8 @@ import org.quorate.model.io.DurableFile;
  *          means, peaks (float, 4 bytes each); big-endian
  * </pre>
  *
- * A row that was never written, or is torn, is unknown; other rows are not affected. A file of an
- * earlier release lacks the last metrics: they read as unknown, and the first write converts it.
+ * A row that was never written, or is torn, is unknown; other rows are not affected. A file of
+ * 0.2.0 lacks the last metrics: they read as unknown, and the first write converts it.
  */
 final class RingFile implements Closeable {
   private static final int HEADER = 1024;

@@ -58,7 +58,7 @@ public final class BatchSocket implements AutoCloseable {
    *
    * @param root the directory to which their paths are relative
    * @return empty if nothing was done and the caller must use plain files: the directory is not the
-   *     mount, or the daemon is absent, is an earlier release, or has declined
+   *     mount, or the daemon is absent, is that of 0.2.0, or has declined
    */
   public Optional<BatchResult> send(Path root, List<BatchStep> steps, Duration limit) {
     if (!root.equals(mountPoint)) {

@@ -57,7 +57,7 @@ public record MappingFile(Map<String, Entry> entries) {
 
   /**
    * The files of a kind of mapping ({@code pci}, {@code usb} or {@code dir}), in the order of their
-   * precedence. Proxmox VE has {@code directory.cfg}; earlier releases wrote {@code dir.cfg}.
+   * precedence. Proxmox VE has {@code directory.cfg}; 0.2.0 wrote {@code dir.cfg}.
    */
   public static List<String> paths(String kind) {
     return kind.equals("dir")

@@ -46,7 +46,7 @@ public final class PercentText {
   }
 
   /**
-   * Decodes a comment that may have been stored without encoding, by hand or by an earlier release.
+   * Decodes a comment that may have been stored without encoding, by hand or by 0.1.0 or 0.2.0.
    * What {@link #encode} cannot have written stands for itself: a whole text with a colon or a
    * character outside ASCII, such as a URL, and escapes such as {@code %20} or invalid UTF-8.
    */

@@ -90,7 +90,7 @@ public final class ReplicaLookup {
     return vm.isPresent() ? vm : files.read(GuestType.CONTAINER.configPath(owner, vmid));
   }
 
-  /** Whether a node of an earlier release, which keeps no catalog, has synced the guest since. */
+  /** Whether a node of 0.2.0, which keeps no catalog, has synced the guest since. */
   public boolean isSuperseded(VmId vmid, ReplicaCatalog catalog) throws IOException {
     long newest =
         catalog.points().stream().mapToLong(RecoveryPoint::seconds).max().orElse(Long.MAX_VALUE);

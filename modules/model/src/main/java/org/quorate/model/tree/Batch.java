@@ -10,8 +10,8 @@ import org.quorate.model.batch.BatchStep;
  * Changes of {@code /etc/pve} that wait for a majority once; {@link Tree} and {@link
  * ReplicatedFiles} apply them. They take effect in order, and none without those before it.
  *
- * <p>A batch is not a transaction. Beside pmxcfs or an earlier release its changes are made one by
- * one, so the state after each must be safe. Paths are relative, such as {@code ha/manager_status}.
+ * <p>A batch is not a transaction. Beside pmxcfs or Quorate 0.2.0 its changes are made one by one,
+ * so the state after each must be safe. Paths are relative, such as {@code ha/manager_status}.
  */
 public final class Batch {
   /** What the writer must still be sure of whenever changes leave its process. */

@@ -222,8 +222,8 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * Replaces the marker file of an earlier release by a record. Call it before anything uses the
-   * kind; an import that a crash interrupts is then simply repeated.
+   * Replaces the marker file of 0.1.0 or 0.2.0 by a record. Call it before anything uses the kind;
+   * an import that a crash interrupts is then simply repeated.
    */
   public void importMarker(Path marker, Operation operation) {
     claims(operation.kind()).change(operation.id(), () -> files.importMarker(marker, operation));

@@ -44,7 +44,7 @@ final class RecordFiles {
   /** The records without a file, by ID; dropped when the record is written or removed. */
   private final Map<String, Operation> held = new ConcurrentHashMap<>();
 
-  /** The marker files of an earlier release that are not deleted yet, by record ID. */
+  /** The marker files of 0.1.0 or 0.2.0 that are not deleted yet, by record ID. */
   private final Map<String, Path> markers = new ConcurrentHashMap<>();
 
   RecordFiles(Path persistent, Path untilReboot) {

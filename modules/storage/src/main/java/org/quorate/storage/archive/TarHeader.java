@@ -18,7 +18,7 @@ record TarHeader(String name, long bytes, boolean withDigests) {
   /** Two blocks of zeros end an archive. */
   static final int END_LENGTH = 2 * LENGTH;
 
-  /** In the field for the owner's group name, which earlier releases left empty and ignore. */
+  /** In the field for the owner's group name, which 0.2.0 leaves empty and ignores. */
   private static final String WITH_DIGESTS = "quorate-sha256";
 
   private static final int GROUP_AT = 297;

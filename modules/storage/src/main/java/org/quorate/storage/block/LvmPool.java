@@ -224,7 +224,7 @@ final class LvmPool implements Pool {
     return volume.autoactivation() && belongs(volume) && OF_GUEST.matcher(volume.name()).matches();
   }
 
-  /** For volumes that an earlier release created: each node would map them at boot. */
+  /** For volumes that 0.2.0 created: each node would map them at boot. */
   private List<String> disableAutoactivation() throws IOException {
     List<String> volumes =
         group.volumes().values().stream()

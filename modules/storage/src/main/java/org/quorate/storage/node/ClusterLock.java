@@ -57,7 +57,7 @@ final class ClusterLock implements BlockStorage.Exclusion {
 
   /**
    * The lock for a storage. It covers each storage on the same volume group, under Proxmox VE's
-   * name, {@code storage-ID}, and under that of earlier releases, {@code pve-storage-ID}.
+   * name, {@code storage-ID}, and under that of 0.2.0, {@code pve-storage-ID}.
    *
    * @param locks normally {@code /etc/pve/priv/lock}
    */

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param status {@code running} if it has a process, else {@code stopped}
  * @param qmpStatus {@code running}, {@code stopped}, {@code paused}, {@code io-error}, …; a node of
- *     an earlier release tells only the first two
+ *     0.2.0 tells only the first two
  * @param reason why it does not execute, where that is known
  */
 public record GuestState(String status, String qmpStatus, Optional<String> reason) {

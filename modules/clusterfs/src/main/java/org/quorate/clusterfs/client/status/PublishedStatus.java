@@ -27,8 +27,8 @@ public final class PublishedStatus {
   public static final String MANY_GUESTS = "quorate-guests-compressed";
 
   /**
-   * Stopped guests whose start waits, in the same form. They have a key of their own because
-   * earlier releases take every guest under {@link #GUESTS} for running.
+   * Stopped guests whose start waits, in the same form. They have a key of their own because 0.2.0
+   * takes every guest under {@link #GUESTS} for running.
    */
   public static final String WAITING = "quorate-guests-waiting";
 
@@ -41,7 +41,7 @@ public final class PublishedStatus {
   /** The newest tasks, as /nodes/{node}/tasks shows them. */
   public static final String TASKS = "quorate-tasks";
 
-  /** Present if the node's guest states include its containers; earlier releases omit them. */
+  /** Present if the node's guest states include its containers; 0.2.0 omits them. */
   public static final String CONTAINERS = "quorate-containers";
 
   /** Present if the node migrates emulated VMs in a single pass where their memory requires it. */

@@ -210,7 +210,7 @@ public final class MigrationSource {
     contact.begin(asked);
     if (memory.isSinglePass() && !cluster.migratesInSinglePass(there)) {
       progress.line(
-          "WARN: node '%s' runs an earlier release, which can corrupt this emulated VM's memory in a live migration: upgrade that node or restart the VM before it leaves there"
+          "WARN: node '%s' runs Quorate 0.2.0 or earlier, which can corrupt this emulated VM's memory in a live migration: upgrade that node or restart the VM before it leaves there"
               .formatted(there));
     }
     return StageResult.of(StageOutcome.DONE);

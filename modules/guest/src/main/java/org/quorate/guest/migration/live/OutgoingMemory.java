@@ -154,7 +154,7 @@ final class OutgoingMemory {
     if (to.multifd()) {
       progress.line("using several connections for the memory transfer (multifd)");
     }
-    if (to.encrypted() && !options.encrypted()) { // a node of an earlier release always encrypts
+    if (to.encrypted() && !options.encrypted()) { // a node of 0.1.0 always encrypts
       StageResult again = prepare(true);
       if (again.answer() != StageOutcome.DONE) {
         return again;

@@ -46,7 +46,7 @@ public interface Cluster {
 
   /**
    * Whether a node is known to send a guest's memory in a single pass where {@link
-   * org.quorate.guest.qemu.EmulatedMemory} requires it. Earlier releases do not.
+   * org.quorate.guest.qemu.EmulatedMemory} requires it. 0.2.0 does not.
    */
   default boolean migratesInSinglePass(NodeName node) {
     return false;

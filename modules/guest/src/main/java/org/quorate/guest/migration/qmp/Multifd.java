@@ -21,7 +21,7 @@ final class Multifd {
   /** Spreads encryption over several cores without taking all of a small host. */
   private static final int CHANNELS = 4;
 
-  /** Nodes of earlier releases expect this number. */
+  /** Nodes of 0.2.0 expect this number. */
   private static final int COMPRESSED_CHANNELS = 2;
 
   private Multifd() {}

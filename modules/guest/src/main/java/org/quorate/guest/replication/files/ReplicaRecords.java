@@ -32,7 +32,7 @@ import org.quorate.model.io.ReadLimit;
  * </pre>
  *
  * <p>The last word of {@code arriving} names the snapshot that the sync takes on a block storage.
- * Earlier releases omit it, and ignore it when they read.
+ * 0.2.0 omits it, and ignores it when it reads.
  *
  * <p>A record is renamed to {@code VMID.promoted} when a live migration resumes the guest on the
  * replica. It then describes no replica any more, only the cleanup that is left.

@@ -30,14 +30,14 @@ final class ReplicaVolumes implements ReplicaStore {
   /** The snapshot of the last complete recovery point. No user's snapshot can have this name. */
   static final String PREVIOUS = "before.sync";
 
-  /** Its name in a sync that an earlier release began. Users can choose this name, too. */
+  /** Its name in a sync that 0.2.0 began. Users can choose this name, too. */
   private static final String LEGACY_PREVIOUS = "replica";
 
   private final Storages storages;
   private final List<String> snapshotNames;
 
   /**
-   * @param legacySync whether an earlier release began the sync
+   * @param legacySync whether 0.2.0 began the sync
    */
   ReplicaVolumes(Storages storages, boolean legacySync) {
     this.storages = storages;

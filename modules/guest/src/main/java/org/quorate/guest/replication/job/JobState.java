@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param error the last error; empty if there was none
  * @param wanted whether an immediate sync was requested
  * @param subject the identity of the guest and the target that this state refers to; null in the
- *     states of earlier releases
+ *     states of 0.2.0
  */
 public record JobState(
     long lastSync,

@@ -170,7 +170,7 @@ public final class ReplicationJobs {
     long now = clock.instant().getEpochSecond();
     List<JobStatus> due = new ArrayList<>();
     for (JobStatus status : statuses(here())) {
-      // A replica of an earlier release has no identities until it was synced once more.
+      // A replica of 0.2.0 has no identities until it was synced once more.
       boolean upgraded = status.state().subject() == null;
       if (status.next(now).filter(time -> time <= now || upgraded).isPresent()) {
         due.add(status);
@@ -296,7 +296,7 @@ public final class ReplicationJobs {
     if (JobReversal.on(node, stored, catalogs().read(guest)).equals(stored)) {
       return stored;
     }
-    // A new catalog finds the replicas of an earlier release by the job's former direction.
+    // A new catalog finds the replicas of 0.2.0 by the job's former direction.
     Optional<ReplicaCatalog> catalog = guests.replication().register(guest);
     if (catalog.isEmpty()) {
       return stored; // the guest has left again
@@ -335,7 +335,7 @@ public final class ReplicationJobs {
     publish();
   }
 
-  /** Keeps the file up to date from which HA managers of earlier releases learn of replicas. */
+  /** Keeps the file up to date from which HA managers of 0.2.0 learn of replicas. */
   private synchronized void publish() throws IOException {
     List<ReplicaTimes.Replica> replicas = new ArrayList<>();
     for (JobStatus status : statuses(here())) {

@@ -13,8 +13,8 @@ import org.quorate.model.replication.ReplicaCatalog;
  * @param job distinguishes the replicas of a guest
  * @param disks those of the complete recovery point
  * @param arriving those of the incoming recovery point
- * @param legacySync an earlier release began to receive that point, and named its snapshots
- *     differently; only the node with the replica knows this
+ * @param legacySync 0.2.0 began to receive that point, and named its snapshots differently; only
+ *     the node with the replica knows this
  */
 public record ReplicaInventory(
     int job,

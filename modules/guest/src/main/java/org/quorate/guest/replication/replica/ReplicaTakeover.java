@@ -72,7 +72,7 @@ record ReplicaTakeover(
     ReplicaCatalog catalog = catalogs.change(guest, UnaryOperator.identity()).orElseThrow();
     Optional<RecoveryPoint> listed =
         catalog.point(node, catalog.listedId(node, whole.id(), whole.seconds()));
-    // A node of an earlier release lists no points; the guest's age shows whose replica it made.
+    // A node of 0.2.0 lists no points; the guest's age shows whose replica it made.
     boolean migrated = ConfigLock.isMigrating(config);
     boolean unlistedCounts =
         config.type() == GuestType.VM && (migrated || whole.seconds() >= disks.createdSeconds());
@@ -190,7 +190,7 @@ record ReplicaTakeover(
   private void keepRemoved(VmId guest, VolumeId volume) throws IOException {
     try {
       if (Drive.isSeedVolume(volume)) {
-        return; // earlier releases replicated it, and the guest still names it
+        return; // 0.2.0 replicated it, and the guest still names it
       }
       files.keepAsConflict(
           volume, "it was removed from " + store.label(guest) + " after the last sync");

@@ -109,7 +109,7 @@ public final class ReplicaHandOver {
       last.prepare();
     } catch (MirroredDisks.Unsupported earlierRelease) {
       progress.line(
-          "node '" + target + "' runs an earlier release: the last sync is part of the downtime");
+          "node '" + target + "' runs Quorate 0.2.0: the last sync is part of the downtime");
       last.close();
       ReplicaSource paused = source(alive, true, true);
       prepared = paused;

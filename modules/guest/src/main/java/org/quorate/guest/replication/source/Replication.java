@@ -150,7 +150,7 @@ public final class Replication {
         replicaSourceFactory.create(request, cluster.replicas(target), held, progress);
     SyncRound end = source.run();
     if (end.stage() == SyncRound.Stage.WHOLE) {
-      // A node of an earlier release ignores the note; later it would apply to other disks.
+      // A node of 0.2.0 ignores the note; later it would apply to other disks.
       catalogs().notes().clearAbandoned(target, vmid);
       for (ReplicaDisk disk : source.copied()) {
         storages.deleteForeignReplicationSnapshots(disk.volume());

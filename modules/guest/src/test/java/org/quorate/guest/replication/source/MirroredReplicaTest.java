@@ -346,7 +346,7 @@ class MirroredReplicaTest extends ReplicaScenario {
 
     migrate(source, NODE2, TERMS);
 
-    assertThat(log).anyMatch(line -> line.contains("runs an earlier release"));
+    assertThat(log).anyMatch(line -> line.contains("runs Quorate 0.2.0"));
     holds(file(NODE2, disk), "-P 2 0 1M", "-P 1 1M 1M");
     assertThat(replicaOn(NODE1)).isEqualTo("OK");
   }

@@ -213,7 +213,7 @@ public final class HaResources {
     }
   }
 
-  /** An older node could become master, and would place the container on nodes like itself. */
+  /** A node of 0.2.0 could become master, and would place the container on nodes like itself. */
   private void refuseUnsupported(ServiceId sid) throws IOException {
     if (!GuestType.CONTAINER.matches(sid)) {
       return;
