@@ -54,6 +54,7 @@
     <errorprone.version>2.50.0</errorprone.version>
     <helidon.version>4.5.0</helidon.version>
     <jackson.version>3.2.4</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -67,6 +68,10 @@
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.speed>
     <!-- For tests that need C2: its thresholds are twenty times the default. -->
     <test.jvm.hot>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000 -XX:+UseSerialGC</test.jvm.hot>
+    <test.jvm.agents /> <!-- for coverage -->
+    <test.compiled>${maven.test.skip}</test.compiled>
+    <maven.test.skip>false</maven.test.skip>
+    <test.concurrent>false</test.concurrent>
     <test.jvms>1</test.jvms>
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- Jazzer's instrumentation, wanted only while it searches (bin/fuzz). -->
@@ -234,6 +239,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
+                <skip>${test.compiled}</skip>
                 <compilerArgs combine.self="override">
                   <arg>-parameters</arg>
                   <arg>-XDcompilePolicy=simple</arg>
@@ -263,7 +269,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${test.jvm.args} ${test.jvm.speed}</argLine>
+          <argLine>${test.jvm.args} ${test.jvm.speed} ${test.jvm.agents}</argLine>
           <forkCount>${test.jvms}</forkCount>
           <groups>none() | jazzer</groups> <!-- any other tag names a suite; @FuzzTest brings this one -->
           <reportsDirectory>${test.reports}</reportsDirectory>
@@ -274,6 +280,11 @@
           <properties>
             <configurationParameters>
               jazzer.hooks = ${fuzz.hooks}
+              <!-- Only for the classes that ask for it with @Execution(CONCURRENT). -->
+              junit.jupiter.execution.parallel.enabled = ${test.concurrent}
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+              junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
             </configurationParameters>
           </properties>
         </configuration>
@@ -322,6 +333,16 @@
         <lint.test>-Xdiags:compact</lint.test>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs tests that have just been compiled, without looking for changes. -->
+      <id>compiled</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <test.compiled>true</test.compiled>
+        <exec.skip>true</exec.skip>
       </properties>
     </profile>
     <profile>

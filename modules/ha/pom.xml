@@ -12,6 +12,9 @@
   <artifactId>ha</artifactId>
   <name>Quorate ha</name>
   <description>Cluster and local resource managers</description>
+  <properties>
+    <test.concurrent>true</test.concurrent>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.quorate</groupId>

@@ -3,11 +3,14 @@
 if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
   ../../bin/install-packages console
 fi
+exec 9<. # the lock of ./build
+flock 9
 if ! cmp -s package-lock.json node_modules/.installed-all; then
   npm ci --no-progress --loglevel=error
   cp package-lock.json node_modules/.installed
   cp package-lock.json node_modules/.installed-all
 fi
+exec 9<&-
 
 install_browser() { command -v "${CHROMIUM:-chromium}" >/dev/null || ../../bin/install-packages browser; }
 

@@ -2,12 +2,21 @@
 # shellcheck shell=bash
 : "${test_roots:?}"
 
+# The test classes of the gate that contain a pattern. A tag at the start of a line is that of the whole class.
+untagged_sources() { grep -rlE --include='*Test.java' "$1" -- "${test_roots[@]}" | xargs -r grep -L '^@Tag('; }
+
+# One Maven would start a module's tests only after those of all modules that it uses. Three keep two cores busy.
 untagged_tests() {
-  local sources code=0
-  # A tag at the start of a line is that of the whole class.
-  mapfile -t sources < <(grep -rL --include='*Test.java' '^@Tag(' -- "${test_roots[@]}")
-  maven_tests -T 2 || code=$?
-  require_reports "${sources[@]}"
+  local sources group tests pids=() pid code=0
+  sources=$(untagged_sources .)
+  [ -n "$sources" ] || { echo "no test class was found"; return 1; }
+  for group in '^(modules/(api|cli)|dist)/' '^(modules/(guest|storage)|tools/simulator)/' .; do
+    tests=$(grep -E "$group" <<<"$sources") || continue
+    sources=$(grep -vE "$group" <<<"$sources") || true
+    beside test_classes "$tests"
+    pids+=($!)
+  done
+  for pid in "${pids[@]}"; do wait "$pid" || code=$?; done
   return $code
 }
 
@@ -16,16 +25,21 @@ gate_lab() {
   tagged_tests gate
 }
 
-run_fast() { # further sets of packages
-  stage "Debian packages" bin/install-packages build unit scripts "$@"
-  stage "shellcheck" bin/check-scripts
+checks_without_java() {
   stage "console: ESLint, type check, unit tests" bin/check-console
-  stage "build with Error Prone and NullAway" bin/build-product --lint
-  stage "Java formatting" mvn -q -B -ntp -T 2 --fail-at-end spotless:check
+  stage "shellcheck" bin/check-scripts
+}
+
+run_fast() { # further sets of packages
+  essential_stage "Debian packages" bin/install-packages build console unit scripts "$@"
+  beside checks_without_java
+  stage "build with Error Prone and NullAway" build --lint
+  beside stage "Java formatting" mvn -q -B -ntp --fail-at-end spotless:check
   stage "unit, property, simulator, architecture and document tests" untagged_tests
+  wait
 }
 
 run_gate() {
-  run_fast lab
+  run_fast demo
   stage "lab: write to /etc/pve, migration, failover" gate_lab
 }

@@ -5,6 +5,8 @@ mapfile -t test_roots < <(compgen -G "*/src/test/java" || true; compgen -G "*/*/
 
 suite_rows() { grep -v '^#' tools/testing/check/suites.tsv; }
 suite_names() { suite_rows | cut -f 1 | grep -vxF '*'; }
+# The others only repeat what these do once.
+distinct_suites() { suite_rows | awk -F '\t' '$2 != "-" { print $1 }'; }
 is_suite() { suite_names | grep -xF -- "$1" >/dev/null; }
 
 # The Java tests with a tag, one file a line.
@@ -13,14 +15,16 @@ tagged_sources() { # tag
 }
 
 list_suites() { # names; none for all
-  local name minutes subject paths
-  printf '%-15s %7s  %s\n' SUITE MINUTES 'SUBJECT, AND THE PATHS THAT IT COVERS'
-  while IFS=$'\t' read -r name minutes subject paths; do
+  local name minutes round subject paths total=0
+  printf '%-17s %7s %5s  %s\n' SUITE MINUTES SOAK 'SUBJECT, AND THE PATHS THAT IT COVERS'
+  while IFS=$'\t' read -r name minutes round subject paths; do
     if [ $# = 0 ] || [[ " $* " == *" $name "* ]]; then
-      printf '%-15s %7s  %s\n' "$name" "$minutes" "$subject"
-      fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                           /'
+      printf '%-17s %7s %5s  %s\n' "$name" "$minutes" "$round" "$subject"
+      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                   /'
+      total=$((total + ${minutes/-/0}))
     fi
   done < <(suite_rows)
+  echo "Together $total minutes. SOAK is the length of a round in --soak; a suite without MINUTES runs only there, or by name."
   echo "MODULE:PACKAGE is a Java package of that module. A suite also covers its own tests."
 }
 
@@ -38,7 +42,7 @@ base_revision() { # [revision]
 
 covered_paths() { # suite
   local path module
-  for path in $(suite_rows | awk -F '\t' -v suite="$1" '$1 == suite || $1 == "*" { print $4 }'); do
+  for path in $(suite_rows | awk -F '\t' -v suite="$1" '$1 == suite || $1 == "*" { print $5 }'); do
     if [[ $path == *:* ]]; then
       module=${path%:*}
       path=$module/src/main/java/org/quorate/${module/laboratory/lab}/${path#*:}
@@ -52,7 +56,7 @@ covered_paths() { # suite
 
 suites_changed_since() { # revision
   local name paths
-  for name in $(suite_names); do
+  for name in $(distinct_suites); do
     mapfile -t paths < <(covered_paths "$name")
     if [ -n "$(git diff --name-only --no-renames "$1" -- "${paths[@]}"; git ls-files --others --exclude-standard -- "${paths[@]}")" ]; then
       echo "$name"

@@ -1,10 +1,14 @@
 # Runs the gate and suites stage by stage. A failed stage is recorded, and the next one runs.
-# Everything that is counted is a JUnit XML report below target/check/RUN.
-# shellcheck shell=bash
+# Everything that is counted is a JUnit XML report below target/check/RUN/STAGE, beside the stage's output.log.
+# shellcheck shell=bash disable=SC2034,SC2154 # the files of this directory share their variables
 
-seed=''    # from --seed
+seed=''    # from --seed, or of the soak's round
+soak=no    # whether tests repeat their cases, as in the soak
+verbose=no # from --verbose
 reports='' # directory of the run in progress
-stages=0   # number of the stage in progress
+finished=() # the report directories of the runs so far
+
+readonly failure_lines=30 # of a failed stage's output, on the terminal
 
 record() { # name, exit code, seconds: as a report with one test
   local failure=''
@@ -13,97 +17,109 @@ record() { # name, exit code, seconds: as a report with one test
     "$(tr -d '<>&"' <<<"$1")" "$3" "$failure" >"$QUORATE_TEST_REPORTS/stage.xml"
 }
 
-# Runs a command or function with 'set -e'. Tests write their reports to $QUORATE_TEST_REPORTS; a stage without reports,
-# such as a linter, counts as one test.
+# On a terminal, a line that the next one overwrites.
+progress() { [ ! -t 1 ] || [ $verbose = yes ] || printf '\r\033[K%s' "${1:0:78}${1:+$'\r'}"; }
+
+logged() { # file, command
+  if [ $verbose = yes ]; then
+    (set -e; "${@:2}") 2>&1 | tee "$1"
+  else
+    (set -e; "${@:2}") >"$1" 2>&1
+  fi
+}
+
+# Runs a command or function with 'set -e', and prints one line. Tests write their reports to $QUORATE_TEST_REPORTS; a
+# stage without reports, such as a linter, counts as one test.
 stage() { # name, command
-  local name=$1 began=$SECONDS code
+  local name=$1 began=$SECONDS code verdict=ok log
   shift
-  printf '== %s (at %d s)\n' "$name" $SECONDS
-  export QUORATE_TEST_REPORTS=$reports/$((++stages))
+  QUORATE_TEST_REPORTS=$reports/$(tr -cs 'a-z0-9' - <<<"${name,,}" | cut -c 1-48 | sed 's/-$//')
+  export QUORATE_TEST_REPORTS
+  log=$QUORATE_TEST_REPORTS/output.log
   mkdir -p "$QUORATE_TEST_REPORTS"
+  progress "  ...             $name"
   set +e
-  (set -e; "$@") </dev/null 7>&-
+  logged "$log" "$@" </dev/null 7>&-
   code=$?
   set -e
-  if [ $code != 0 ]; then
-    echo "== FAILED: $name (exit code $code)"
-  fi
-  if [ $code != 0 ] || ! compgen -G "$QUORATE_TEST_REPORTS/*.xml" >/dev/null; then
+  ! grep -rqsE --include='*.xml' '^ *<(failure|error)[ />]|><failure ' "$QUORATE_TEST_REPORTS" || verdict=FAILED
+  [ $code = 0 ] || verdict=FAILED
+  if [ $code != 0 ] || [ -z "$(find "$QUORATE_TEST_REPORTS" -name '*.xml' -print -quit)" ]; then
     record "$name" $code $((SECONDS - began))
   fi
+  progress ''
+  printf '  %-6s %5d s  %s\n' $verdict $((SECONDS - began)) "$name"
+  [ $code = 0 ] || [ $verbose = yes ] || tail -n $failure_lines "$log" | cut -c 1-300 | sed 's/^/         | /'
+  [ $verdict = ok ] || echo "         see ${log#"$PWD/"}"
+  return $((code == 0 ? 0 : ${essential:-0}))
 }
 
-# Test failures do not stop Maven, so that they hide no other module's; the counts fail the run.
-maven_tests() { # options
-  mvn -B -ntp --fail-at-end -Dmaven.test.failure.ignore=true -Dlint.main=-Xdiags:compact -Dlint.test=-Xdiags:compact \
-    -Dtest.reports="$QUORATE_TEST_REPORTS" ${seed:+"-Dquorate.seed=$seed"} "$@" test
+# A stage without which the later ones of its run would only fail too.
+essential_stage() { essential=1 stage "$@"; }
+
+# Runs a function's stages in the background, until 'wait'.
+beside() {
+  (
+    trap 'exit 130' INT # bash lets background commands ignore it
+    "$@"
+  ) &
 }
 
-# Fails for each class that left no report: a crashed JVM, a module that did not compile, a filter that missed it.
-require_reports() { # source files
-  local source class missing=0
-  [ $# -gt 0 ] || { echo "no test class was selected"; return 1; }
-  for source in "$@"; do
-    class=${source#*/src/test/java/}
-    class=${class%.java}
-    if ! grep -qs '<testcase ' "$QUORATE_TEST_REPORTS/TEST-${class//\//.}.xml"; then
-      echo "did not run: $source"
-      missing=1
-    fi
-  done
-  return $missing
-}
-
-modules_of() { printf '%s\n' "$@" | sed 's#/src/.*##' | sort -u | paste -sd ,; }
-classes_of() { printf '%s\n' "$@" | sed 's#.*/src/test/java/##' | paste -sd ,; }
-
-# Runs test classes and fails unless each of them left a report.
-test_classes() { # source files (one per line), Maven options
-  local sources code=0
-  mapfile -t sources < <(grep . <<<"$1")
-  shift
-  [ ${#sources[@]} = 0 ] || maven_tests -pl "$(modules_of "${sources[@]}")" -am \
-    -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false "$@" || code=$?
-  require_reports "${sources[@]}"
-  return $code
-}
-
-# The Java tests with a tag, one class at a time.
-tagged_tests() { # tag, Maven options
-  test_classes "$(tagged_sources "$1")" -Dsuite="$1" "${@:2}"
-}
-
-# What a lab logged when its test failed; the first failure tends to explain the others.
-show_first_lab_failure() {
+# What the labs logged when their tests failed; the first failure tends to explain the others.
+keep_lab_failures() {
   local files
   mapfile -t files < <(find tools/laboratory/target/lab-reports -name 'last-words-*.txt' -printf '%T@ %p\n' 2>/dev/null | sort -n | cut -d ' ' -f 2-)
   [ ${#files[@]} != 0 ] || return 0
-  echo "== ${#files[@]} lab tests failed; the logs of the first:"
-  cat "${files[0]}"
   mv "${files[@]}" "$reports/"
+  echo "         the nodes' logs at the first failure: ${reports#"$PWD/"}/${files[0]##*/}"
 }
 
-run_all() { # gate, fast or names of suites
-  local run began directories=()
+busy_seconds() { # of all processors of this machine since it booted
+  awk -v hertz="$(getconf CLK_TCK)" '$1 == "cpu" { printf "%d\n", ($2 + $3 + $4 + $7 + $8) / hertz }' /proc/stat
+}
+
+begin_runs() {
   # A second run would delete the reports and classes of the first.
   mkdir -p target
   exec 7>target/check.lock
   flock -n 7 || refuse "another ./check is running in this checkout. Wait for it, or use a second clone."
   trap 'exit 130' INT # a JVM catches the signal, and bash would go on with the next stage
+  rm -f "$compiled_sources"
+  busy_before=$(busy_seconds)
   JAVA_HOME=$(bin/find-jdk)
   # The option silences a warning of Debian's Maven about its own libraries.
   export JAVA_HOME MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow"
-  for run in "$@"; do
-    reports=$PWD/target/check/$run stages=0 began=$SECONDS
-    directories+=("$reports")
-    rm -rf "$reports" tools/laboratory/target/lab-reports
-    case $run in
-      gate | fast) "run_$run" ;;
-      *) echo "==== suite $run"; "suite_${run//-/_}" ;;
-    esac
-    show_first_lab_failure
-    echo $((SECONDS - began)) >"$reports/seconds"
-  done
-  echo "== counts (at $SECONDS s)"
-  bin/count-tests "${directories[@]}"
+}
+
+new_reports() { # name of the directory
+  reports=$PWD/target/check/$1
+  finished+=("$reports")
+  rm -rf "$reports" tools/laboratory/target/lab-reports
+  mkdir -p "$reports"
+}
+
+execute() { # gate, fast or the name of a suite
+  local began=$SECONDS function=suite_${1//-/_} code
+  [[ $1 != gate && $1 != fast ]] || function=run_$1
+  set +e
+  (
+    set -e
+    trap 'exit 130' INT
+    measure_coverage
+    "$function"
+  )
+  code=$?
+  set -e
+  [ $code != 130 ] || exit 130
+  [ $code = 0 ] || QUORATE_TEST_REPORTS=$reports record "the remaining stages did not run" $code 0
+  keep_lab_failures
+  echo $((SECONDS - began)) >"$reports/seconds"
+}
+
+has_passed() { bin/count-tests "$reports" >/dev/null; }
+
+# Prints the failures and the counts, and fails if a test did.
+end_runs() {
+  echo "$SECONDS s; this machine used $((($(busy_seconds) - busy_before + 30) / 60)) CPU minutes. Reports: target/check"
+  bin/count-tests "${finished[@]}"
 }

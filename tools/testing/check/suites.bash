@@ -1,23 +1,30 @@
 # The stages of each suite in suites.tsv. Stages run one at a time: the product keeps real deadlines, and a node that
 # another test starves of processor time is rightly fenced.
 # shellcheck shell=bash
-: "${test_roots:?}"
+: "${test_roots:?}" "${seed?}"
 
 prepared() { # sets of packages
-  bin/install-packages build "$@"
-  bin/build-product
+  bin/install-packages build console "$@"
+  build
   [[ " $* " != *" lab "* ]] || ./lab fetch # the tests' own hosts have no network to the outside
 }
-prepare() { stage "Debian packages and build" prepared "$@"; }
+prepare() { essential_stage "Debian packages and build" prepared "$@"; }
 prepare_package() {
   prepare installation "$@"
-  stage "Debian package of Quorate" fresh_package
+  essential_stage "Debian package of Quorate" ./package
 }
-fresh_package() {
-  rm -f dist/target/*.deb # an older one must not be tested if this build fails
-  ./package
-}
+
+usual_or_soak() { if [ "${soak:?}" = no ]; then echo "$1"; else echo "$2"; fi; }
+
 tagged() { stage "tests tagged $1" tagged_tests "$1"; }
+
+# The gate has these too. They are a suite so that a change of a document repeats nothing else.
+document_tests() { test_classes "$(untagged_sources '\.md"|\bDocuments\b')"; }
+suite_documents() {
+  prepare unit
+  stage "the tests that read documents" document_tests
+  stage "the console's tests that read documents" bin/check-console --tests
+}
 
 suite_clusterfs() {
   prepare lab
@@ -92,19 +99,19 @@ suite_storage() {
 
 suite_storage_model() {
   prepare lab
-  stage "200 random sequences on directories" bin/test-storage-model dir 1001 200
+  stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
 }
 
 suite_rbd_model() {
   prepare lab ceph
-  stage "20 random sequences on RBD" bin/test-storage-model rbd 1 20
+  stage "random sequences on RBD" bin/test-storage-model rbd "${seed:-1}" "$(usual_or_soak 4 20)"
 }
 
 suite_kernel_model() {
   local type
   prepare lab
   for type in lvm lvmthin zfs; do
-    stage "a random sequence on $type" bin/test-storage-model "$type" 1 1
+    stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
   done
 }
 
@@ -201,31 +208,22 @@ suite_beside() {
   stage "quorate-ha on mock Proxmox VE hosts" bin/test-beside
 }
 
-seeded_tests() {
-  test_classes "$(grep -rlE --include='*Test.java' 'Seeds\.ofRun|@Property\b' -- "${test_roots[@]}" | xargs grep -L '^@Tag(')" -T 2
-}
-fresh_seed() { echo "${seed:-$((SRANDOM * 1000))}"; }
-simulate() { # simulator
-  stage "20,000 runs of the $1 simulator from seed $seed" ./quorate simulate "$1" --seeds 20000 --from "$seed"
-}
-simulate_large() { # simulator, runs
-  stage "$2 runs of the $1 simulator with 32 nodes" ./quorate simulate "$1" --nodes 32 --seeds "$2" --from "$seed"
+seeded_tests() { test_classes "$(untagged_sources 'Seeds\.(ofRun|repetitions)|@Property\b')" -T 2; }
+simulate() { # simulator, runs, further options
+  local first=${seed:-1000000} # the gate's runs begin at 1
+  stage "$2 runs of the $1 simulator${3:+ with $4 nodes} from seed $first" ./quorate simulate "$1" --seeds "$2" --from "$first" "${@:3}"
 }
 
 suite_seeds() {
-  local -r seed=$(fresh_seed)
   prepare unit
-  stage "properties and random tests with seed $seed" seeded_tests
-  simulate ha
-  simulate_large ha 40
-  simulate update
-  echo "To replay: ./check --suite seeds --seed $seed"
+  [ -z "$seed" ] || stage "properties and random tests with seed $seed" seeded_tests # the gate has the fixed seed
+  simulate ha "$(usual_or_soak 1000 20000)"
+  simulate ha "$(usual_or_soak 3 40)" --nodes 32
+  simulate update "$(usual_or_soak 1000 20000)"
 }
 
 suite_seeds_clusterfs() {
-  local -r seed=$(fresh_seed)
   prepare
-  simulate clusterfs
-  simulate_large clusterfs 20
-  echo "To replay: ./check --suite seeds-clusterfs --seed $seed"
+  simulate clusterfs "$(usual_or_soak 1000 20000)"
+  simulate clusterfs "$(usual_or_soak 2 20)" --nodes 32
 }

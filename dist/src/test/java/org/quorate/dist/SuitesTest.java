@@ -1,5 +1,6 @@
 package org.quorate.dist;
 
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.dist.Documents.ROOT;
 
@@ -133,14 +134,23 @@ class SuitesTest {
         .containsExactlyInAnyOrderElementsOf(
             found(Pattern.compile("(?m)^suite_(\\w+)\\(\\)"), stages()));
     assertThat(suites)
-        .allSatisfy(row -> assertThat(Integer.parseInt(row[1])).isBetween(1, MINUTES_MAX));
+        .allSatisfy(
+            row -> {
+              List<String> lengths = Stream.of(row[1], row[2]).filter(not("-"::equals)).toList();
+              assertThat(lengths)
+                  .as("minutes of %s, in --all or in the soak", row[0])
+                  .isNotEmpty()
+                  .allSatisfy(
+                      minutes -> assertThat(Integer.parseInt(minutes)).isBetween(1, MINUTES_MAX));
+            });
   }
 
   @Test
   void thePathsOfTheTableExistAndCoverTheProduct() throws IOException {
     List<Path> covered =
         rows().stream()
-            .flatMap(row -> Stream.of(row[3].split(" ")))
+            .filter(row -> row.length > 4)
+            .flatMap(row -> Stream.of(row[4].split(" ")))
             .map(path -> path.replaceFirst("(\\w+):", "modules/$1/src/main/java/org/quorate/$1/"))
             .map(
                 path ->

@@ -29,9 +29,9 @@ import org.quorate.testing.Seeds;
 import org.quorate.testing.Suite;
 
 /**
- * Injects each fault into each phase of a disk move, 20 cases in all, while the guest writes to
- * that disk. Afterwards one instance of the guest runs, its disk has every block, and nothing else
- * is allocated.
+ * Injects each fault into each phase of a disk move, while the guest writes to that disk.
+ * Afterwards one instance of the guest runs, its disk has every block, and nothing else is
+ * allocated.
  */
 @Tag(Suite.DISK_MOVES)
 @SuppressWarnings("SystemOut") // the outcome of each fault belongs in the test's output
@@ -42,7 +42,8 @@ class DiskMovesUnderFaultsTest {
   @RegisterExtension
   static final TestLab LAB = new TestLab("moves-state", 3, LIMIT).freshAfterFailure();
 
-  private static final int ROUNDS = 20;
+  /** For each phase in the soak; otherwise each of its faults occurs once. */
+  private static final int SOAK_ROUNDS = 20;
 
   /** Selects rounds while debugging: {@code mvn -Dlab.only="COPYING .*_POWER"}. */
   private static final String ONLY = System.getProperty("lab.only", ".*");
@@ -93,7 +94,7 @@ class DiskMovesUnderFaultsTest {
   void theGuestKeepsEveryBlock(TaskPhase phase) {
     Random delays = new Random(Seeds.ofRun() + phase.ordinal());
     int faults = phase.betweenNodes ? Fault.values().length : Fault.TARGET_DAEMON.ordinal();
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < Seeds.repetitions(faults, SOAK_ROUNDS); round++) {
       Fault fault = Fault.values()[round % faults];
       int delayMs = delays.nextInt(phase.usualMs);
       String name = phase + " " + fault;
@@ -104,9 +105,7 @@ class DiskMovesUnderFaultsTest {
         HeldTask.aim(phase, delayMs, ms -> moveWith(fault, phase, ms));
       } catch (Exception | AssertionError failure) {
         throw new AssertionError(
-            "round %d, %s, failed; replay: ./check --suite %s --seed %d"
-                .formatted(round, name, Suite.DISK_MOVES, Seeds.ofRun()),
-            failure);
+            "round %d, %s, failed; %s".formatted(round, name, Seeds.replay(getClass())), failure);
       }
     }
   }

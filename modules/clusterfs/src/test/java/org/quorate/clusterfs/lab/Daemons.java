@@ -18,6 +18,8 @@ final class Daemons {
                 "-XX:TieredStopAtLevel=1",
                 "-Xshare:auto",
                 "-Xmx128m"),
+            Stream.of(System.getenv().getOrDefault("QUORATE_JAVA_OPTIONS", "").split(" "))
+                .filter(option -> !option.isEmpty()),
             settings.stream().map(setting -> "-Dquorate.clusterfs." + setting),
             Stream.of(
                 "-cp", System.getProperty("java.class.path"), ClusterFsDaemon.class.getName()))

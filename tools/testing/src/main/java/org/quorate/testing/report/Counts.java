@@ -12,9 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.testing.report.Result.Outcome;
 
-/** Adds up the reports of runs of {@code ./check}, and gives the verdict. */
+/**
+ * Adds up the reports of runs of {@code ./check}, and gives the verdict. Each run also gets a file
+ * {@code slowest.txt}.
+ */
 public final class Counts {
-  private static final int SLOWEST_SHOWN = 10;
   private static final int REASON_CHARACTERS_MAX = 300;
 
   private Counts() {}
@@ -27,10 +29,13 @@ public final class Counts {
   static boolean passed(List<Path> runs, PrintStream out) throws IOException {
     Map<Path, List<Result>> byRun = new LinkedHashMap<>();
     for (Path run : runs) {
-      byRun.put(run, results(run));
+      List<Result> results = results(run);
+      byRun.put(run, results);
+      if (Files.isDirectory(run)) {
+        Files.write(run.resolve("slowest.txt"), slowest(results));
+      }
     }
     List<Result> all = byRun.values().stream().flatMap(List::stream).toList();
-    printSlowest(all, out);
     for (Outcome outcome : List.of(Outcome.SKIPPED, Outcome.FAILED)) {
       for (Result result : all) {
         if (result.outcome() == outcome) {
@@ -48,7 +53,7 @@ public final class Counts {
       Path seconds = run.resolve("seconds");
       String time = Files.exists(seconds) ? Files.readString(seconds).strip() : "?";
       out.printf(
-          "%-15s %5s s  %s%n", run.getFileName(), time, line(byRun.getOrDefault(run, List.of())));
+          "%-17s %5s s  %s%n", run.getFileName(), time, line(byRun.getOrDefault(run, List.of())));
     }
     out.println(line(all));
     return count(all, Outcome.FAILED) == 0 && count(all, Outcome.PASSED) > 0;
@@ -67,9 +72,8 @@ public final class Counts {
     return results.isEmpty() ? List.of(Result.failure(run.toString(), "no test ran")) : results;
   }
 
-  private static void printSlowest(List<Result> all, PrintStream out) {
-    out.println("slowest:");
-    all.stream()
+  private static List<String> slowest(List<Result> results) {
+    return results.stream()
         .collect(
             Collectors.groupingBy(
                 result -> result.group().equals("stage") ? result.name() : result.group(),
@@ -77,8 +81,8 @@ public final class Counts {
         .entrySet()
         .stream()
         .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-        .limit(SLOWEST_SHOWN)
-        .forEach(group -> out.printf("%6.0f s  %s%n", group.getValue(), group.getKey()));
+        .map(group -> "%6.0f s  %s".formatted(group.getValue(), group.getKey()))
+        .toList();
   }
 
   private static String line(List<Result> results) {

@@ -1,0 +1,71 @@
+# Compiles once, and runs Java tests with Maven.
+# shellcheck shell=bash
+: "${seed?}" "${soak:?}" "${documents:?}"
+
+# Holds the digest of the sources whose tests this ./check has compiled.
+readonly compiled_sources=target/check.compiled
+# Tells bin/compile-tests the same.
+export QUORATE_COMPILED_SOURCES=$PWD/$compiled_sources
+
+compile_tests() {
+  local stamp=dist/target/tests-compiled
+  bin/build-product
+  # Maven would keep tests that were compiled against an older product.
+  [ $stamp -nt dist/target/quorate/classpath ] || rm -rf {modules/*,tools/*,dist}/target/test-classes
+  mvn -q -B -ntp -T 2 -Dmaven.main.skip -Dlint.test=-Xdiags:compact test-compile
+  touch $stamp
+}
+
+# Builds the product and its tests, unless an earlier run of this ./check has. With --lint, always and with the linters.
+build() { # [--lint]
+  local sources
+  sources=$(manifest | grep -vE "$documents" | sha256sum)
+  [ $# != 0 ] || [ "$(cat $compiled_sources 2>/dev/null)" != "$sources" ] || return 0
+  rm -f $compiled_sources
+  if [ $# = 0 ]; then compile_tests; else bin/build-product --lint; fi
+  echo "$sources" >$compiled_sources
+}
+
+# Test failures do not stop Maven, so that they hide no other module's; the counts fail the run.
+maven_tests() { # options
+  local options=(-Dtest.reports="$QUORATE_TEST_REPORTS" -Dtest.jvm.agents="${QUORATE_COVERAGE_OPTIONS:-}")
+  [ ! -e $compiled_sources ] || options+=(-Pcompiled)
+  [ -z "$seed" ] || options+=("-Dquorate.seed=$seed")
+  [ "$soak" = no ] || options+=(-Dquorate.soak)
+  mvn -B -ntp --fail-at-end -Dmaven.test.failure.ignore=true -Dlint.main=-Xdiags:compact -Dlint.test=-Xdiags:compact \
+    "${options[@]}" "$@" test
+}
+
+# Fails for each class that left no report: a crashed JVM, a module that did not compile, a filter that missed it.
+require_reports() { # source files
+  local source class missing=0
+  [ $# -gt 0 ] || { echo "no test class was selected"; return 1; }
+  for source in "$@"; do
+    class=${source#*/src/test/java/}
+    class=${class%.java}
+    if ! grep -qs '<testcase ' "$QUORATE_TEST_REPORTS/TEST-${class//\//.}.xml"; then
+      echo "did not run: $source"
+      missing=1
+    fi
+  done
+  return $missing
+}
+
+modules_of() { printf '%s\n' "$@" | sed 's#/src/.*##' | sort -u | paste -sd ,; }
+classes_of() { printf '%s\n' "$@" | sed 's#.*/src/test/java/##' | paste -sd ,; }
+
+# Runs test classes and fails unless each of them left a report.
+test_classes() { # source files (one per line), Maven options
+  local sources code=0
+  mapfile -t sources < <(grep . <<<"$1")
+  shift
+  [ ${#sources[@]} = 0 ] || maven_tests -pl "$(modules_of "${sources[@]}")" -am \
+    -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false "$@" || code=$?
+  require_reports "${sources[@]}"
+  return $code
+}
+
+# The Java tests with a tag, one class at a time.
+tagged_tests() { # tag, Maven options
+  test_classes "$(tagged_sources "$1")" -Dsuite="$1" "${@:2}"
+}

@@ -1,0 +1,109 @@
+# Remembers each run that passed, under a digest of its inputs, so that --all and --changed repeat only what is missing.
+# Every file is an input unless a rule here shows that the run does not read it.
+# shellcheck shell=bash
+: "${test_roots:?}" "${reports?}" "${coverage:?}"
+
+readonly verdicts=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/verdicts
+readonly verdict_days=30
+readonly documents=' (docs/.*|[^/]*\.md)$' # in lines of the manifest
+
+# A line for each file of the checkout, with its digest and path, and another for each program.
+manifest() {
+  local files
+  mapfile -t files < <({
+    git ls-files --cached --others --exclude-standard 2>/dev/null || # an unpacked archive has no repository
+      find . \( -name target -o -name node_modules -o -name .lab \) -prune -o -type f -printf '%P\n'
+  } | LC_ALL=C sort -u)
+  { find "${files[@]}" -maxdepth 0 -type f -exec sha256sum {} + 2>/dev/null || true; } # some may be deleted
+  { find "${files[@]}" -maxdepth 0 \( -type l -printf '%l  %p\n' -o -perm -100 -printf 'program  %p\n' \) 2>/dev/null || true; }
+}
+
+# The shell code that a suite runs: its function, the functions of suites.bash that it calls, and its scripts.
+code_of() { # suite
+  local code name script
+  code=$(declare -f "suite_${1//-/_}")
+  for name in $(sed -n '/^suite_/d; s/^\([a-z_]*\)() .*/\1/p' tools/testing/check/suites.bash | tac); do # callers come last
+    ! grep -qw "$name" <<<"$code" || code+=$'\n'$(declare -f "$name")
+  done
+  echo "$code"
+  for script in $(grep -oE 'bin/test-[a-z-]+' <<<"$code" | sort -u); do
+    echo "$script"
+    cat "$script"
+    ! grep -q dist/src/test "$script" || cat dist/src/test/*/*.bash
+  done
+}
+
+# The test classes that other tests or their fixtures name.
+shared_test_classes() {
+  grep -rIowE '[A-Z][A-Za-z0-9]*Test' -- "${test_roots[@]%/java}" |
+    awk -F : '{ file = $1; sub(/.*\//, "", file) } file != $2 ".java" && !seen[$2]++ { print $2 }' || true
+}
+
+# Filters the manifest. A suite reads neither the scripts of other suites, nor the tests of modules that it does not
+# name, nor test classes that it does not select.
+files_of_suite() { # its code
+  local tag
+  awk '
+    FILENAME == ARGV[1] { named[$0] = 1; next }
+    FILENAME == ARGV[2] { selected[$0] = 1; sub(/\/src\/test\/.*/, ""); sub(/.*\//, ""); named[$0] = 1; next }
+    { path = $0; sub(/^[^ ]*  /, "", path); name = path; sub(/.*\//, "", name); module = path }
+    path ~ /^(\.github\/|tools\/benchmarks\/|tools\/testing\/check\/suites\.)/ { next }
+    path ~ /^bin\/test-/ && !(name in named) { next }
+    sub(/\/src\/test\/.*/, "", module) && sub(/^(modules\/|tools\/)?/, "", module) && !(module in named) { next }
+    sub(/Test\.java$/, "", name) && !(path in selected) && !(name in named) && !((name "Test") in named) { next }
+    { print }' \
+    <(grep -oE '[A-Za-z0-9]+' <<<"$1"; grep -oE 'test-[a-z-]+' <<<"$1"; shared_test_classes) \
+    <(grep -oE '\btagged(_tests|_sources)? [a-z-]+' <<<"$1" | while read -r _ tag; do tagged_sources "$tag"; done) -
+}
+
+inputs_of() { # gate or suite
+  local code page
+  grep -hE '^(ID|VERSION_ID)=' /etc/os-release
+  grep '^JAVA_VERSION=' "$JAVA_HOME/release"
+  echo "coverage $coverage, recordings $([ -d ../shared ] && echo present || echo absent)"
+  case $1 in
+    documents) manifest ;;
+    gate) manifest | grep -vE "$documents" ;;
+    *)
+      code=$(code_of "$1")
+      echo "$code"
+      manifest | grep -vE "$documents" | files_of_suite "$code"
+      # Some suites type the commands of a page.
+      for page in $(covered_paths "$1" | grep '^docs/'); do grep '^    ' "$page" || true; done
+      ;;
+  esac
+}
+
+verdict_of() { echo "$verdicts/$1-$(inputs_of "$1" | sha256sum | cut -c 1-32).tar.gz"; } # gate or suite
+
+# The reports are the verdict, so that counts and coverage include the runs that were not repeated.
+store_verdict() { # its file
+  mkdir -p "$verdicts"
+  tar -C "$reports" --exclude=output.log -czf "$1.$$" .
+  sync "$1.$$"
+  mv "$1.$$" "$1"
+  find "$verdicts" -type f -mtime +$verdict_days -delete
+}
+
+restore_verdict() { # its file
+  [ -e "$1" ] || return 1
+  tar -C "$reports" -xzf "$1" 2>/dev/null || { find "$reports" -mindepth 1 -delete; return 1; }
+}
+
+# Executes a run, unless it may be skipped because it has passed with the same inputs.
+run_once() { # gate, fast or suite; whether it may be skipped: yes or no
+  local verdict=''
+  new_reports "$1"
+  [ "$1" = fast ] || [ -n "${seed:-}" ] || verdict=$(verdict_of "$1")
+  if [ "$2" = yes ] && restore_verdict "$verdict"; then
+    echo "$1: passed with the same inputs on $(date -r "$verdict" '+%F at %R')"
+    return
+  fi
+  echo "$1"
+  [ -z "$verdict" ] || rm -f "$verdict" # a failure, or an interruption, outweighs an earlier pass
+  execute "$1"
+  # A file that changed meanwhile may or may not have been tested.
+  if [ -n "$verdict" ] && has_passed && [ "$(verdict_of "$1")" = "$verdict" ]; then
+    store_verdict "$verdict"
+  fi
+}
