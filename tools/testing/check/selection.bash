@@ -25,7 +25,7 @@ list_suites() { # names; none for all
     fi
   done < <(suite_rows)
   echo "Together $total minutes. SOAK is the length of a round in --soak; a suite without MINUTES runs only there, or by name."
-  echo "MODULE:PACKAGE is a Java package of that module. A suite also covers its own tests."
+  echo "MODULE:PACKAGE is a Java package of that module, MODULE:. its top package alone. A suite also covers its own tests."
 }
 
 base_revision() { # [revision]
@@ -47,17 +47,26 @@ covered_paths() { # suite
       module=${path%:*}
       path=$module/src/main/java/org/quorate/${module/laboratory/lab}/${path#*:}
       if [ -d "tools/$module" ]; then path=tools/$path; else path=modules/$path; fi
+      [[ $path != */. ]] || path=":(glob)${path%.}*"
     fi
     echo "$path"
   done
-  # With the directories of its tests, where their fixtures are.
-  tagged_sources "$1" | sed 's#/[^/]*$##; s#.*#:(glob)&/*#' | sort -u
+}
+
+# A suite's tests, and the classes in their directories that they name.
+test_paths() { # suite
+  local sources
+  mapfile -t sources < <(tagged_sources "$1")
+  [ ${#sources[@]} != 0 ] || return 0
+  printf '%s\n' "${sources[@]}"
+  grep -HoE '\b[A-Z][a-z][A-Za-z0-9]*' "${sources[@]}" | sed 's#[^/]*:\(.*\)#\1.java#' | sort -u |
+    while read -r file; do [ ! -e "$file" ] || echo "$file"; done
 }
 
 suites_changed_since() { # revision
   local name paths
   for name in $(distinct_suites); do
-    mapfile -t paths < <(covered_paths "$name")
+    mapfile -t paths < <(covered_paths "$name"; test_paths "$name")
     if [ -n "$(git diff --name-only --no-renames "$1" -- "${paths[@]}"; git ls-files --others --exclude-standard -- "${paths[@]}")" ]; then
       echo "$name"
     fi

@@ -74,7 +74,7 @@ class CheckScriptTest {
 
   @Test
   void changesSelectTheSuitesThatCoverThem() throws Exception {
-    checkout.write("modules/ha/src/test/java/a/Moves.java", "@" + "Tag(Suite.DISK_MOVES)");
+    checkout.write("modules/ha/src/test/java/a/Moves.java", "@" + "Tag(Suite.DISK_MOVES) Fixture");
     checkout.git("init -b main", "add .", "commit -m first");
     checkout.write("LICENSE", "");
     assertThat(checkout.run("./check --changed").output())
@@ -84,9 +84,9 @@ class CheckScriptTest {
     checkout.git("switch -c topic", "add .", "commit -m next");
     assertThat(selected()).as("what the branch has committed").containsExactly("console");
     checkout.write("modules/ha/src/test/java/a/Fixture.java", "");
-    assertThat(selected()).containsExactly("ha", "disk-moves", "console");
+    checkout.write("modules/api/src/main/java/org/quorate/api/Top.java", "");
     checkout.write("README.md", "");
-    assertThat(selected()).containsExactly("documents", "ha", "disk-moves", "console");
+    assertThat(selected()).containsExactly("documents", "cluster", "disk-moves", "console");
     checkout.write("pom.xml", "");
     assertThat(selected()).contains("clusterfs", "seeds").doesNotContain("container-power");
   }

@@ -163,6 +163,7 @@ class SuitesTest {
         .filteredOn(file -> file.toString().contains("/src/main/"))
         .filteredOn(file -> !file.startsWith("tools/benchmarks")) // ./bench runs them
         .filteredOn(file -> covered.stream().noneMatch(file::startsWith))
+        .filteredOn(file -> !covered.contains(file.resolveSibling(".")))
         .as("sources that no suite covers")
         .isEmpty();
   }

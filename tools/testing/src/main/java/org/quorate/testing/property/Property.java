@@ -24,4 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface Property {
   /** The number of random inputs. Discarded inputs do not count. */
   int tries() default 1000;
+
+  /** The number under {@code ./check --soak}, if it is higher. */
+  int soakTries() default 0;
 }

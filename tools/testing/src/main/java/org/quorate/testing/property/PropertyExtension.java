@@ -31,7 +31,9 @@ final class PropertyExtension implements ParameterResolver, InvocationIntercepto
       ExtensionContext context) {
     invocation.skip();
     Method method = call.getExecutable();
-    int tries = Objects.requireNonNull(method.getAnnotation(Property.class)).tries();
+    Property property = Objects.requireNonNull(method.getAnnotation(Property.class));
+    int tries =
+        Seeds.repetitions(property.tries(), Math.max(property.tries(), property.soakTries()));
     new PropertyRun(context.getRequiredTestInstance(), method, Seeds.ofRun()).check(tries);
   }
 }
