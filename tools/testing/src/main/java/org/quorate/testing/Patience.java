@@ -13,8 +13,18 @@ public final class Patience implements BeforeAllCallback {
   /** How long a test waits for a state, unless it needs longer. */
   public static final Duration LIMIT = Duration.ofSeconds(90);
 
+  private static final Duration FIRST_POLL = Duration.ofMillis(2);
+  private static final Duration LONGEST_POLL = Duration.ofMillis(100);
+
   @Override
   public void beforeAll(ExtensionContext context) {
     Awaitility.setDefaultTimeout(LIMIT);
+    Awaitility.setDefaultPollInterval(Patience::interval);
+  }
+
+  /** Most states are reached at once or within milliseconds; the others are polled less often. */
+  private static Duration interval(int polls, Duration previous) {
+    Duration next = polls <= 1 ? FIRST_POLL : previous.multipliedBy(2);
+    return next.compareTo(LONGEST_POLL) < 0 ? next : LONGEST_POLL;
   }
 }
