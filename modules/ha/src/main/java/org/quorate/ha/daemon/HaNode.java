@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.ledger.Timestamp;
@@ -213,6 +214,13 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   /** Starts accepting root's requests for watchdog drills. */
   void takeDrills(WatchdogDrill.Daemon daemon) {
+    takeDrills(daemon, node.monotonicMs());
+  }
+
+  /**
+   * @param countdownMs the clock by which a watchdog is late
+   */
+  void takeDrills(WatchdogDrill.Daemon daemon, LongSupplier countdownMs) {
     ShutdownRequest restart =
         new ShutdownRequest(
             ShutdownRequest.Kind.RESTART_DAEMON, ShutdownRequest.Policy.CONDITIONAL);
@@ -220,7 +228,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         new Rounds(
             "drill",
             settings.period(),
-            new WatchdogDrill(node, settings, guests, peers, () -> shutDown(restart), daemon));
+            new WatchdogDrill(
+                node, settings, guests, peers, () -> shutDown(restart), daemon, countdownMs));
     drills = rounds;
     rounds.start();
   }

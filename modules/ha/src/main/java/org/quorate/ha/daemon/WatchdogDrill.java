@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import org.quorate.ha.guestcalls.GuestProcesses;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.profile.ProfileSettings;
@@ -49,12 +50,14 @@ final class WatchdogDrill implements Rounds.Round {
   private final ShutdownPeers peers;
   private final Callable<Boolean> endManagers;
   private final Daemon daemon;
+  private final LongSupplier countdownMs;
 
   /** The deadline of the running drill; empty while none is running. */
   private OptionalLong failedAtMs = OptionalLong.empty();
 
   /**
    * @param endManagers stops CRM and LRM permanently; returns whether they stopped cleanly
+   * @param countdownMs the clock by which a watchdog is late
    */
   WatchdogDrill(
       Node node,
@@ -62,7 +65,8 @@ final class WatchdogDrill implements Rounds.Round {
       Guests guests,
       ShutdownPeers peers,
       Callable<Boolean> endManagers,
-      Daemon daemon) {
+      Daemon daemon,
+      LongSupplier countdownMs) {
     this.node = node;
     this.requests = new DrillRequests(settings.run(), node.monotonicMs());
     this.processes = GuestProcesses.of(settings.guestRun(), Host.of(settings).containers());
@@ -70,11 +74,12 @@ final class WatchdogDrill implements Rounds.Round {
     this.peers = peers;
     this.endManagers = endManagers;
     this.daemon = daemon;
+    this.countdownMs = countdownMs;
   }
 
   @Override
   public Duration run() throws Exception {
-    if (failedAtMs.isPresent() && node.monotonicMs().getAsLong() >= failedAtMs.getAsLong()) {
+    if (failedAtMs.isPresent() && countdownMs.getAsLong() >= failedAtMs.getAsLong()) {
       giveUp();
     }
     if (failedAtMs.isPresent() && processes.anyGuest()) {
@@ -136,8 +141,7 @@ final class WatchdogDrill implements Rounds.Round {
       }
       return;
     }
-    failedAtMs =
-        OptionalLong.of(node.monotonicMs().getAsLong() + armed.resetWithinMs() + MARGIN_MS);
+    failedAtMs = OptionalLong.of(countdownMs.getAsLong() + armed.resetWithinMs() + MARGIN_MS);
     LOG.warn(
         "watchdog {} is no longer fed: this node will be reset within {} ms",
         armed.watchdog(),

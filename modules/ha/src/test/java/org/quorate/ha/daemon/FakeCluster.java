@@ -42,6 +42,9 @@ import org.quorate.model.tree.Tree;
 /**
  * Three nodes' HA managers over one shared directory. Membership, locks, power switches and guests
  * are faked; everything else is the real daemon.
+ *
+ * <p>The daemons keep real deadlines and mostly wait. Clusters share nothing, so the tests of one
+ * class run concurrently.
  */
 final class FakeCluster implements AutoCloseable {
   private static final int NODES = 3;

@@ -2,6 +2,7 @@ package org.quorate.ha.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
@@ -139,6 +141,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void twoOutletsOfOnePduAreSwitchedInTurnAndStayOff() throws IOException {
     startVerified();
     loseNode1AndRecover();
@@ -150,6 +153,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void anOutletThatSaysOffForAMemberIsNoProofButAnOperatorsWordIs() throws Exception {
     outletsOff.add("12");
     startAll();
@@ -170,6 +174,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void anOffFromANodeThatHasJustLostItsPowerIsNoLie() throws Exception {
     FenceControl operator = cluster.control(2);
     FenceSwitch outlet = files.fence().of(NODE1).getFirst();
@@ -187,6 +192,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void anOffIsNoLieWhileTheWitnessDelaysTheNewMembership() throws Exception {
     FenceControl operator = cluster.control(2);
     FenceSwitch outlet = files.fence().of(NODE1).getFirst();
@@ -204,6 +210,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aRepeatedConfirmationCountsForDaemonsThatMissedTheFirst() throws Exception {
     write("ha/fence.cfg", "");
     write("quorate.cfg", "ha: watchdog=none\n");
@@ -226,6 +233,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aSwitchIsCheckedAgainAfterAnEditANewPasswordAReturnAndADay() throws Exception {
     startVerified();
     write("ha/fence.cfg", PDU.replace("plug=12", "plug=13"));
@@ -251,6 +259,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aFencedNodeIsPoweredOnAfterItsRecoveryUnlessAnOperatorSwitchedItOff() throws Exception {
     write("ha/fence.cfg", PDU + "options power-on=1\n");
     startVerified();
@@ -266,6 +275,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void powerOnWaitsForTheProofAndTheLocks() throws Exception {
     write("ha/fence.cfg", PDU + "options power-on=1\n");
     startVerified();
@@ -274,6 +284,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aNodeWithOneLinkWaitsBeforeItIsFenced() throws IOException {
     write("ha/fence.cfg", "");
     write(
@@ -296,6 +307,7 @@ class FenceDevicesTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aNodeThatReturnsWithinTheDelayKeepsItsPower() throws IOException {
     write("ha/fence.cfg", PDU + "options node=node1 delay=100\n");
     startVerified();

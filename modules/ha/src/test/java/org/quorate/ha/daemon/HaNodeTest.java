@@ -2,6 +2,7 @@ package org.quorate.ha.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.ha.files.FenceStates;
@@ -54,6 +56,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void theMastersAndGuestsNodeIsLostAndTheGuestRunsElsewhereWithinSeconds() throws Exception {
     cluster.start(1);
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
@@ -89,6 +92,7 @@ class HaNodeTest {
   }
 
   @ParameterizedTest(name = "{0}")
+  @Execution(CONCURRENT)
   @CsvSource({"ceph, 'rbd: disks\n\tpool vms\n'", "scsi, 'lvm: disks\n\tvgname vms\n\tshared 1\n'"})
   void aStorageThatRefusesTheNodeFreesItsGuestWithoutAFenceDevice(String how, String storage)
       throws Exception {
@@ -119,6 +123,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aFailoverSeesTheLatestSyncEvenIfItsChangeEventWasMissed() throws Exception {
     write("nodes/node1/qemu-server/100.conf", "scsi0: local:100/vm-100-disk-0.raw\n");
     write("replication.cfg", "local: 100-0\n\ttarget node2\n\nlocal: 100-1\n\ttarget node3\n");
@@ -141,6 +146,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aMemberThatFindsItselfRefusedAsksToBeTakenAgain() throws Exception {
     cluster.start(1);
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
@@ -149,6 +155,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aKilledDaemonFindsItsGuestRunningAndLeavesItAlone() throws Exception {
     for (int id = 1; id <= 3; id++) {
       cluster.start(id);
@@ -168,6 +175,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void anOrderlyEndFreezesTheGuestAndClosesTheWatchdog() throws Exception {
     for (int id = 1; id <= 3; id++) {
       cluster.start(id);
@@ -186,6 +194,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGuestThatRunsAndDoesNotAnswerIsStartedAgain() throws Exception {
     write(
         "ha/quorate-probes.cfg",
@@ -206,6 +215,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void theStateThatALostHostHeldIsRestoredByAnyOtherNode() throws Exception {
     write("ha/resources.cfg", "vm: 100\n\tstate disabled\n\nvm: 300\n\tstate disabled\n");
     HeldStates.hold(files, VM, NODE1);
@@ -218,6 +228,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void anUnmountedFileSystemDoesNotEmptyTheListOfGuestsToStop() throws Exception {
     cluster.start(1);
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
@@ -233,6 +244,7 @@ class HaNodeTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aNodeWithoutAnyHaLockIsNotShot() throws Exception {
     for (int id = 1; id <= 3; id++) {
       cluster.start(id);

@@ -2,6 +2,7 @@ package org.quorate.ha.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +125,7 @@ class NodeShutdownTest {
   }
 
   @ParameterizedTest
+  @Execution(CONCURRENT)
   @EnumSource(Policy.class)
   void whenAllPowerOffOneEmptyNodeKeepsItsVoteAndTheGuestRunsAgainAfterwards(Policy policy)
       throws Exception {
@@ -146,6 +149,7 @@ class NodeShutdownTest {
   }
 
   @ParameterizedTest
+  @Execution(CONCURRENT)
   @EnumSource(names = {"MIGRATE", "FREEZE"})
   void aNodeThatPowersOffIsMarkedToStayOffUntilItReturns(Policy policy) throws Exception {
     OperatorOff mark = new OperatorOff(files);
@@ -156,6 +160,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void theSecondEmptyNodeWaitsForANodeThatBeginsLater() throws Exception {
     new PowerOff(1, Policy.CONDITIONAL).assertItEnds();
     PowerOff three = new PowerOff(3, Policy.CONDITIONAL);
@@ -166,6 +171,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGuestMayTakeLongerThanARestartOfTheDaemon() throws Exception {
     PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
     two.assertItKeepsWaiting(40); // 8 s: more than twice the limit
@@ -176,6 +182,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGuestThatCannotMigrateIsShutDown() throws Exception {
     guestIsDown.complete(null);
     new PowerOff(2, Policy.MIGRATE).assertItEnds();
@@ -183,6 +190,7 @@ class NodeShutdownTest {
   }
 
   @ParameterizedTest
+  @Execution(CONCURRENT)
   @ValueSource(strings = {"freeze", "ignore"})
   void aDisarmedNodeWaitsForItsGuestWithoutQuorum(String mode) throws Exception {
     files.queueCommand("disarm-ha " + mode);
@@ -199,6 +207,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aNodeThatLosesQuorumGoesOffWhenItsGuestIsGone() throws Exception {
     PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
     until("the guest shuts down", buttonPressed::isDone);
@@ -212,6 +221,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void duringAShutdownOfTheClusterAStoppedGuestStaysStopped() throws Exception {
     ClusterShutdownMark mark =
         new ClusterShutdownMark(directory.resolve("run/node2"), SystemCalls::bootMs);
@@ -223,6 +233,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGuestThatArrivesDuringTheShutdownIsShutDownUnderTheLease() throws Exception {
     PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
     until("the guest shuts down", buttonPressed::isDone);
@@ -236,6 +247,7 @@ class NodeShutdownTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void anIncomingMigrationIsEndedBeforeTheNodeWaitsWithoutItsLease() throws Exception {
     addOtherGuest("node1", "disabled");
     String pidFile = directory.resolve("run/guests/101.pid").toString();

@@ -3,6 +3,7 @@ package org.quorate.ha.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +14,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.ServiceId;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
-import org.quorate.testing.Patience;
 
 /** node1 is master and empty; node2 runs the guest. */
 class WatchdogDrillTest implements WatchdogDrill.Daemon {
@@ -26,6 +27,9 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
   private FakeCluster cluster;
   private HaFiles files;
   private volatile boolean restarted;
+
+  /** The clock of the drills' countdown; only the test advances it. */
+  private final AtomicLong countdownMs = new AtomicLong();
 
   @Override
   public void sync() {}
@@ -46,8 +50,8 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
     cluster.start(2);
     cluster.start(3);
     await().until(() -> cluster.running.containsKey(ServiceId.parse("vm:100")));
-    cluster.daemon(1).takeDrills(this);
-    cluster.daemon(2).takeDrills(this);
+    cluster.daemon(1).takeDrills(this, countdownMs::get);
+    cluster.daemon(2).takeDrills(this, countdownMs::get);
   }
 
   @AfterEach
@@ -60,24 +64,29 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void theMasterResignsAndAWatchdogThatDoesNotFireIsDisarmedAgain() throws IOException {
     assertThat(drill(1)).isEqualTo(new DrillRequests.Armed("played", 10_000));
     int feeds = cluster.feeds(1);
     assertThat(cluster.watchdogs).contains(1);
     await().until(() -> !FakeCluster.name(1).equals(files.managerStatus().masterNode()));
     assertThatThrownBy(() -> drill(1)).hasMessageContaining("already running");
-    await().atMost(Patience.LIMIT.plusSeconds(25)).until(() -> restarted);
+    countdownMs.set(24_999); // the watchdog's 10 s and nearly all of the margin
+    await().during(Duration.ofSeconds(3)).until(() -> !restarted); // three feeding periods
+    countdownMs.incrementAndGet();
+    await().until(() -> restarted);
     assertThat(cluster.feeds(1)).isEqualTo(feeds);
     assertThat(cluster.watchdogs).doesNotContain(1);
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGuestThatStartsBeforeTheResetCancelsTheDrill() throws IOException {
     drill(1);
     String pidFile = directory.resolve("run/guests/101.pid").toString();
     Process guest = new ProcessBuilder("sh", "-c", "read line", "sh", "-pidfile", pidFile).start();
     try {
-      await().atMost(Patience.LIMIT.plusSeconds(25)).until(() -> restarted);
+      await().until(() -> restarted);
     } finally {
       guest.destroy();
     }
@@ -86,6 +95,7 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aNodeWithAGuestOrAVoteThatIsNeededRefuses() {
     assertThatThrownBy(() -> drill(2)).hasMessageContaining("node 'node2' has running guests");
     cluster.cutPower(3);
@@ -94,6 +104,7 @@ class WatchdogDrillTest implements WatchdogDrill.Daemon {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aRequestThatNobodyTookInTimeResetsNothingLater() throws IOException {
     AtomicLong nowMs = new AtomicLong(1_000);
     DrillRequests requests = new DrillRequests(directory, () -> nowMs.addAndGet(5_000));
