@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 
@@ -26,6 +28,9 @@ public record HostProcess(Path directory) {
   /** PF_KTHREAD in the kernel's sched.h: a kernel thread. */
   private static final long KERNEL_THREAD = 0x0020_0000;
 
+  /** The pid of the parent of all kernel threads, outside a PID namespace. */
+  private static final long KTHREADD = 2;
+
   /** The index of the flags among the fields after the name in /proc/PID/stat. */
   private static final int FLAGS = 6;
 
@@ -41,7 +46,8 @@ public record HostProcess(Path directory) {
   }
 
   /**
-   * All pids. {@link ProcessHandle#allProcesses} reads several files per process and takes ten
+   * All pids, except those that the kernel is known to have started itself, which are the majority
+   * on most hosts. {@link ProcessHandle#allProcesses} reads several files per process and takes ten
    * times as long.
    */
   public static List<Long> all() throws IOException {
@@ -50,7 +56,31 @@ public record HostProcess(Path directory) {
         Files.newDirectoryStream(PROC, entry -> NUMBER.matcher(name(entry)).matches())) {
       processes.forEach(process -> numbers.add(Long.valueOf(name(process))));
     }
+    // After the listing: a listed process whose pid the kernel has taken since then has ended.
+    numbers.removeAll(startedByKernel());
     return numbers;
+  }
+
+  /** The children of kthreadd; none in a PID namespace, or if the kernel does not list them. */
+  private static Set<Long> startedByKernel() {
+    HostProcess parent = of(KTHREADD);
+    if (stat(parent.directory).filter(HostProcess::isKernelThread).isEmpty()) {
+      return Set.of();
+    }
+    try {
+      Path children = parent.directory.resolve("task/" + KTHREADD + "/children");
+      return NUMBER
+          .matcher(ReadLimit.DEFAULT.readString(children))
+          .results()
+          .map(pid -> Long.valueOf(pid.group()))
+          .collect(Collectors.toSet());
+    } catch (IOException notListed) {
+      return Set.of();
+    }
+  }
+
+  private static boolean isKernelThread(String[] stat) {
+    return stat.length > FLAGS && (Long.parseLong(stat[FLAGS]) & KERNEL_THREAD) != 0;
   }
 
   private static String name(Path entry) {
@@ -151,10 +181,7 @@ public record HostProcess(Path directory) {
    */
   public boolean hangsAtItsEnd() {
     return commandLine().isEmpty()
-        && stat(directory)
-            .filter(stat -> stat.length > FLAGS)
-            .filter(stat -> (Long.parseLong(stat[FLAGS]) & KERNEL_THREAD) == 0)
-            .isPresent()
+        && stat(directory).filter(stat -> stat.length > FLAGS && !isKernelThread(stat)).isPresent()
         && !ended();
   }
 }

@@ -52,6 +52,16 @@ class HostProcessTest {
   }
 
   @Test
+  void theListOfProcessesHasEveryProgram() throws IOException {
+    Process child = new ProcessBuilder("cat").start();
+    try {
+      assertThat(HostProcess.all()).contains(1L, ProcessHandle.current().pid(), child.pid());
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+
+  @Test
   void whatCannotBeReadHasNotEnded() throws IOException {
     Files.createDirectories(proc.resolve("42"));
     assertThat(process().ended()).isFalse();
