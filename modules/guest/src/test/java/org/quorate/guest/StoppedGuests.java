@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.vm.RuntimeWiring;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
@@ -25,6 +26,7 @@ public final class StoppedGuests {
   public static final NodeName NODE = new NodeName("node1");
 
   public final Guests guests;
+  private final GuestWiring own;
   private final Path dir;
   private final BiFunction<Path, NodeName, VmConfigStore> stores;
 
@@ -46,7 +48,8 @@ public final class StoppedGuests {
     Path cfg = dir.resolve("pve/storage.cfg");
     Files.writeString(
         cfg, storage("store") + storage("other") + storage("sharing").replaceFirst("dir", "btrfs"));
-    guests = new Guests(wiring());
+    own = wiring();
+    guests = new Guests(own);
   }
 
   private String storage(String name) {
@@ -62,7 +65,12 @@ public final class StoppedGuests {
     return wiring(Quorum.of(Cluster.ALONE::quorate));
   }
 
-  /** The same with another quorum. */
+  /** The very objects that {@link #guests} works with. */
+  public RuntimeWiring runtime() {
+    return own.runtime;
+  }
+
+  /** As {@link #wiring()}, with another quorum. */
   public GuestWiring wiring(Quorum quorum) {
     GuestSettings settings = TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run"));
     return new GuestWiring(

@@ -63,6 +63,7 @@ public final class RuntimeCleanup {
     HostResources.end(files, vmid);
     ZeroFilter.removeFiles(processes.blocks(vmid));
     Files.deleteIfExists(processes.pauseMark(vmid));
+    processes.removePidFile(vmid);
     for (String file : files.all(vmid)) {
       Files.deleteIfExists(Path.of(file));
     }

@@ -1,8 +1,6 @@
 package org.quorate.guest.lifecycle;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.BootQueue;
@@ -22,7 +20,6 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.storage.node.Storages;
 
 /** Stops one guest, either immediately or by a graceful shutdown. */
@@ -168,7 +165,7 @@ public final class GuestStop {
       deaf = request(vmid, process, force, progress);
     }
     boolean ended = deaf.isEmpty() && (process.awaitEnd(limit) || process.awaitRelease());
-    boolean killed = ended && leftPidFile(vmid, process);
+    boolean killed = ended && processes.wasKilled(vmid, process);
     String failure =
         "VM "
             + vmid
@@ -193,16 +190,6 @@ public final class GuestStop {
       progress.line("WARN: " + failure + ": stopped by force");
     }
     return ended;
-  }
-
-  /** QEMU removes its pid file at every orderly exit. */
-  private boolean leftPidFile(VmId vmid, QemuProcess process) throws IOException {
-    try {
-      String pid = ReadLimit.DEFAULT.readString(Path.of(runFiles.pid(vmid))).strip();
-      return pid.equals(Long.toString(process.pid()));
-    } catch (NoSuchFileException removed) {
-      return false;
-    }
   }
 
   private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)

@@ -3,11 +3,14 @@ package org.quorate.guest.runtime;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
@@ -16,6 +19,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
 
 /** Finds, connects to and kills the QEMU processes of this node. */
 public final class QemuProcesses {
@@ -24,6 +28,9 @@ public final class QemuProcesses {
   private final GuestSettings settings;
   private final RunFiles files;
   private final VmConfigStore store;
+
+  /** For each guest, the content of the last pid file that was removed after its QEMU's end. */
+  private final Map<VmId, String> removedPidFiles = new ConcurrentHashMap<>();
 
   public QemuProcesses(GuestSettings settings, RunFiles files, VmConfigStore store) {
     this.settings = settings;
@@ -95,8 +102,37 @@ public final class QemuProcesses {
     if (process.isPresent() && !process.get().awaitExit(settings.quitLimit())) {
       return process;
     }
-    Files.deleteIfExists(Path.of(files.pid(vmid)));
+    removePidFile(vmid);
     return Optional.empty();
+  }
+
+  /** Removes the pid file of a QEMU that has ended; {@link #wasKilled} keeps its answer. */
+  public void removePidFile(VmId vmid) throws IOException {
+    try {
+      readPidFile(vmid).ifPresent(pid -> removedPidFiles.put(vmid, pid));
+    } catch (IOException unreadable) {
+      removedPidFiles.remove(vmid); // the file must go all the same
+    }
+    Files.deleteIfExists(Path.of(files.pid(vmid)));
+  }
+
+  /**
+   * Whether a QEMU that has ended was killed or crashed: it removes its pid file at every orderly
+   * exit. Needs no lock, and the cleanup may have run already.
+   */
+  public boolean wasKilled(VmId vmid, QemuProcess ended) throws IOException {
+    String pid = Long.toString(ended.pid());
+    // The file first: its content is remembered before it is removed.
+    return readPidFile(vmid).filter(pid::equals).isPresent()
+        || pid.equals(removedPidFiles.get(vmid));
+  }
+
+  private Optional<String> readPidFile(VmId vmid) throws IOException {
+    try {
+      return Optional.of(ReadLimit.DEFAULT.readString(Path.of(files.pid(vmid))).strip());
+    } catch (NoSuchFileException removed) {
+      return Optional.empty();
+    }
   }
 
   /** The file that exists while an administrator has paused the guest. */

@@ -116,6 +116,24 @@ class ShutdownRequestTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theCleanupAfterAnExitDoesNotHideAKill(boolean kill) throws Exception {
+    start("ebfe", "0");
+    var runtime = node.runtime();
+    QemuProcess qemu = qemu();
+    // The lock keeps the node's own cleanup away.
+    try (var held = runtime.locker.lock(VM)) {
+      Runnable signal = kill ? qemu::kill : qemu::terminate;
+      signal.run();
+      assertThat(qemu.awaitEnd(LIMIT)).isTrue();
+      assertThat(runtime.processes.wasKilled(VM, qemu)).isEqualTo(kill);
+      runtime.cleanup.afterExit(VM);
+    }
+    assertThat(Path.of(runtime.runFiles.pid(VM))).doesNotExist();
+    assertThat(runtime.processes.wasKilled(VM, qemu)).isEqualTo(kill);
+  }
+
   @Test
   void neitherAGuestNorAProgramInheritsTheDaemonsOomScore() throws Exception {
     Path own = Path.of("/proc/self/oom_score_adj");
