@@ -1,6 +1,7 @@
 package org.quorate.guest.backup.job;
 
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,7 +160,12 @@ public record BackupRequest(
     if (!path.matches("/\\P{Cntrl}*")) {
       throw new InvalidInput("dumpdir: '" + Quoted.of(path) + "' is not an absolute path");
     }
-    return Optional.of(Path.of(path));
+    try {
+      return Optional.of(Path.of(path));
+    } catch (InvalidPathException unencodable) {
+      throw new InvalidInput(
+          "dumpdir: '" + Quoted.of(path) + "' is not a valid file name in this node's locale");
+    }
   }
 
   /** The requested mode, as in vzdump(1). */

@@ -58,6 +58,12 @@ class BackupDefaultsTest {
         .returns(2, FileNotice::line);
   }
 
+  /** No locale can encode half a surrogate pair. */
+  @Test
+  void aDirectoryThatTheLocaleCannotEncodeIsIgnored() {
+    noValueKeepsABackupFromBeingRequested("/" + Character.MIN_HIGH_SURROGATE);
+  }
+
   @Property(tries = 300)
   void noValueKeepsABackupFromBeingRequested(@ForAll String value) {
     for (String key : new String[] {"dumpdir", "storage", "script", "maxfiles", "exclude-path"}) {
