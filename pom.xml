@@ -68,7 +68,7 @@
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.speed>
     <!-- For tests that need C2: its thresholds are twenty times the default. -->
     <test.jvm.hot>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000 -XX:+UseSerialGC</test.jvm.hot>
-    <test.jvm.agents /> <!-- for coverage -->
+    <test.jvm.more /> <!-- from ./check: coverage, the temporary directory -->
     <test.compiled>${maven.test.skip}</test.compiled>
     <maven.test.skip>false</maven.test.skip>
     <test.concurrent>false</test.concurrent>
@@ -269,7 +269,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${test.jvm.args} ${test.jvm.speed} ${test.jvm.agents}</argLine>
+          <argLine>${test.jvm.args} ${test.jvm.speed} ${test.jvm.more}</argLine>
           <forkCount>${test.jvms}</forkCount>
           <groups>none() | jazzer</groups> <!-- any other tag names a suite; @FuzzTest brings this one -->
           <reportsDirectory>${test.reports}</reportsDirectory>

@@ -35,7 +35,7 @@ run_fast() { # further sets of packages
   beside checks_without_java
   stage "build with Error Prone and NullAway" build --lint
   beside stage "Java formatting" mvn -q -B -ntp --fail-at-end spotless:check
-  stage "unit, property, simulator, architecture and document tests" untagged_tests
+  stage "unit, property, simulator, architecture and document tests" in_memory untagged_tests
   wait
 }
 

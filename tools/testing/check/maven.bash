@@ -2,6 +2,8 @@
 # shellcheck shell=bash
 : "${seed?}" "${soak:?}" "${documents:?}"
 
+memory='' # see in_memory
+
 # Holds the digest of the sources whose tests this ./check has compiled.
 readonly compiled_sources=target/check.compiled
 # Tells bin/compile-tests the same.
@@ -26,13 +28,29 @@ build() { # [--lint]
   echo "$sources" >$compiled_sources
 }
 
+with_tmpfs() { # directory, command: which sees a tmpfs of its own there
+  # shellcheck disable=SC2016
+  unshare --mount sh -c 'mount -t tmpfs -o mode=1777 tests "$0" && exec "$@"' "$@"
+}
+
+# Runs a function whose tests keep their temporary files in memory, where they need not wait for fsync.
+# That takes root, and Linux 6.6 for the direct I/O of QEMU.
+in_memory() { # function, arguments
+  local directory memory='' code=0
+  directory=$(mktemp -d /tmp/q.XXXX) # short, because the tests make Unix sockets below it
+  ! with_tmpfs "$directory" dd if=/dev/zero of="$directory/probe" bs=4k count=1 oflag=direct 2>/dev/null || memory=$directory
+  "$@" || code=$?
+  rmdir "$directory"
+  return $code
+}
+
 # Test failures do not stop Maven, so that they hide no other module's; the counts fail the run.
 maven_tests() { # options
-  local options=(-Dtest.reports="$QUORATE_TEST_REPORTS" -Dtest.jvm.agents="${QUORATE_COVERAGE_OPTIONS:-}")
+  local options=(-Dtest.reports="$QUORATE_TEST_REPORTS" -Dtest.jvm.more="${QUORATE_COVERAGE_OPTIONS:-} ${memory:+-Djava.io.tmpdir=$memory}")
   [ ! -e $compiled_sources ] || options+=(-Pcompiled)
   [ -z "$seed" ] || options+=("-Dquorate.seed=$seed")
   [ "$soak" = no ] || options+=(-Dquorate.soak)
-  mvn -B -ntp --fail-at-end -Dmaven.test.failure.ignore=true -Dlint.main=-Xdiags:compact -Dlint.test=-Xdiags:compact \
+  ${memory:+with_tmpfs "$memory"} mvn -B -ntp --fail-at-end -Dmaven.test.failure.ignore=true -Dlint.main=-Xdiags:compact -Dlint.test=-Xdiags:compact \
     "${options[@]}" "$@" test
 }
 
