@@ -1,5 +1,5 @@
-# The stages of each suite in suites.tsv. Stages run one at a time: the product keeps real deadlines, and a node that
-# another test starves of processor time is rightly fenced.
+# The stages of each suite in suites.tsv. A lab runs alone: the product keeps real deadlines, and a node that another test
+# starves of processor time is rightly fenced. An emulated machine uses one core, so one other stage may run beside it.
 # shellcheck shell=bash
 : "${test_roots:?}" "${seed?}"
 
@@ -107,12 +107,17 @@ suite_rbd_model() {
   stage "random sequences on RBD" bin/test-storage-model rbd "${seed:-1}" "$(usual_or_soak 4 20)"
 }
 
-suite_kernel_model() {
+model_sequences() { # storage types
   local type
-  prepare lab
-  for type in lvm lvmthin zfs; do
+  for type in "$@"; do
     stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
   done
+}
+suite_kernel_model() {
+  prepare lab
+  beside model_sequences zfs
+  model_sequences lvm lvmthin
+  wait
 }
 
 class_names() {
@@ -123,17 +128,21 @@ suite_kernel_storage() {
   local classes
   mapfile -t classes < <(tagged_sources kernel-storage | class_names)
   prepare lab
-  stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options; iSCSI" bin/test-storages \
-    org.quorate.storage.{StorageContractTest,block.LvmStorageTest} "${classes[@]}"
-  stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
+  beside stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options" bin/test-storages \
+    org.quorate.storage.{StorageContractTest,block.LvmStorageTest}
+  stage "containers' volumes on them; iSCSI" bin/test-storages "${classes[@]}"
   stage "SCSI reservations on an iSCSI server" bin/test-reservations
+  wait
+  stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
 }
 
 suite_kernel_guests() {
-  local classes
-  mapfile -t classes < <(tagged_sources kernel-guests | class_names)
+  local largest=org.quorate.guest.vm.KernelStoragesTest others
+  mapfile -t others < <(tagged_sources kernel-guests | class_names | grep -vxF $largest)
   prepare lab
-  stage "running guests and replicas on thin LVM, ZFS and NFS" bin/test-storages "${classes[@]}"
+  beside stage "running guests on thin LVM, ZFS and NFS" bin/test-storages $largest
+  stage "backups, copies and replicas on them" bin/test-storages "${others[@]}"
+  wait
 }
 
 suite_disk_moves() {
@@ -143,10 +152,11 @@ suite_disk_moves() {
 
 suite_rbd() {
   prepare lab ceph
+  beside stage "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
   stage "the storage contract on a real RBD pool" test_classes \
     modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
   stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
-  stage "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
+  wait
 }
 
 suite_ceph() {
