@@ -1,5 +1,6 @@
 package org.quorate.health;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -11,6 +12,7 @@ import org.quorate.model.VmId;
  * see only some of them.
  *
  * @param title what they have in common
+ * @param guests kept in the order of their IDs
  */
 public record AffectedGuests(String title, List<Guest> guests) {
   public static final AffectedGuests NONE = new AffectedGuests("", List.of());
@@ -36,7 +38,7 @@ public record AffectedGuests(String title, List<Guest> guests) {
   }
 
   public AffectedGuests {
-    guests = List.copyOf(guests);
+    guests = guests.stream().sorted(Comparator.comparingInt(one -> one.vmid().value())).toList();
   }
 
   AffectedGuests only(Predicate<Guest> shown) {
