@@ -16,6 +16,9 @@ public final class ClusterLog {
   /** Oldest first, never changed in place: readers hold it. */
   private List<LogEntry> entries = List.of();
 
+  /** What {@link #entries} take in the ring; changes with them. */
+  private long bytes;
+
   /**
    * Each node's latest entry, by the digest of its name; entries that are not newer are duplicates.
    */
@@ -40,7 +43,7 @@ public final class ClusterLog {
     }
     List<LogEntry> next = new ArrayList<>(entries);
     next.add(entry);
-    keep(next);
+    keep(next, bytes + LogRing.rounded(entry));
     lastByNode.put(entry.nodeDigest(), new Last(entry.time(), entry.uid()));
   }
 
@@ -67,7 +70,7 @@ public final class ClusterLog {
         unreadable++;
       }
     }
-    keep(new ArrayList<>(all));
+    keep(new ArrayList<>(all), all.stream().mapToLong(LogRing::rounded).sum());
     for (LogEntry entry : entries) {
       Last last = lastByNode.get(entry.nodeDigest());
       if (last == null || last.isBefore(entry)) {
@@ -78,15 +81,11 @@ public final class ClusterLog {
   }
 
   /** Keeps the newest that fit. */
-  private void keep(List<LogEntry> oldestFirst) {
-    int bytes = 0;
-    int from = oldestFirst.size();
-    while (from > 0) {
-      bytes += LogRing.rounded(oldestFirst.get(from - 1));
-      if (bytes > LogRing.BYTES_OF_ENTRIES) {
-        break;
-      }
-      from--;
+  private void keep(List<LogEntry> oldestFirst, long bytesOfAll) {
+    bytes = bytesOfAll;
+    int from = 0;
+    while (bytes > LogRing.BYTES_OF_ENTRIES) {
+      bytes -= LogRing.rounded(oldestFirst.get(from++));
     }
     entries =
         Collections.unmodifiableList(
