@@ -106,9 +106,12 @@ final class SingleUseClient {
                 .responseParserFactory(_ -> new HeaderLimits())
                 .build());
     connections.setSocketConfig(SocketConfig.custom().setSoTimeout(readTimeout).build());
+    // This limit covers the TLS handshake too, so it must not exceed the one for reads.
+    Timeout connectTimeout =
+        readTimeout.compareTo(CONNECT_TIMEOUT) < 0 ? readTimeout : CONNECT_TIMEOUT;
     connections.setConnectionConfig(
         ConnectionConfig.custom()
-            .setConnectTimeout(CONNECT_TIMEOUT)
+            .setConnectTimeout(connectTimeout)
             .setSocketTimeout(readTimeout)
             .build());
     return connections;
