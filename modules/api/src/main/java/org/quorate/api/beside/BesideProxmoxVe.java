@@ -79,7 +79,7 @@ public final class BesideProxmoxVe {
                     devices,
                     cluster,
                     BesideProxmoxVe::noWatchdogDrill,
-                    PowerCommands.OFF_TIME,
+                    PowerCommands.Waits.DEFAULT,
                     log),
                 new HaStartOrderMethods(resources)));
   }

@@ -133,7 +133,7 @@ final class HaWiring {
         new HaStartOrderMethods(resources),
         new HaSiteMethods(resources),
         new HaFenceMethods(resources, control),
-        new FencingMethods(control, cluster, watchdogs, PowerCommands.OFF_TIME, log),
+        new FencingMethods(control, cluster, watchdogs, PowerCommands.Waits.DEFAULT, log),
         new WatchdogDrillMethods(new DrillRequests(run, SystemCalls::bootMs)));
   }
 

@@ -1,7 +1,6 @@
 package org.quorate.api.ha;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,18 +64,17 @@ public final class FencingMethods implements MethodSet {
   private final BiConsumer<UserId, String> auditLog;
 
   /**
-   * @param offTime how long a power cycle leaves the node off; see {@link PowerCommands#OFF_TIME}
    * @param auditLog writes a user's line into the cluster log
    */
   public FencingMethods(
       FenceControl control,
       ClusterView cluster,
       Watchdogs watchdogs,
-      Duration offTime,
+      PowerCommands.Waits waits,
       BiConsumer<UserId, String> auditLog) {
     this.cluster = cluster;
     this.reports = new FenceDeviceReports(control);
-    this.power = new PowerCommands(control, cluster, VoteQuorum::hasDeviceVote, offTime);
+    this.power = new PowerCommands(control, cluster, VoteQuorum::hasDeviceVote, waits);
     this.watchdogs = watchdogs;
     this.auditLog = auditLog;
   }

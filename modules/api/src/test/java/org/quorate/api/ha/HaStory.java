@@ -40,6 +40,7 @@ import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.fence.PowerCommands;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -111,7 +112,7 @@ abstract class HaStory {
                     devices,
                     cluster(),
                     (node, call) -> watchdogs.starve(node, call),
-                    Duration.ZERO,
+                    new PowerCommands.Waits(Duration.ZERO, Duration.ZERO),
                     (user, line) -> audit.add(user + " " + line)),
                 new HaSiteMethods(resources),
                 new HaRuleMethods(resources)),

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /** The operator's commands that change a node's actual or recorded power state. */
 public final class PowerCommands {
   /** Power supplies must discharge, and BMCs ignore an "on" right after an "off". */
-  public static final Duration OFF_TIME = Duration.ofSeconds(5);
+  private static final Duration OFF_TIME = Duration.ofSeconds(5);
 
   /** The node aborts a drill this long after its watchdog should have fired. */
   private static final Duration WATCHDOG_MARGIN = Duration.ofSeconds(15);
@@ -48,7 +48,17 @@ public final class PowerCommands {
 
   private final FenceControl control;
   private final PowerOffRules rules;
-  private final Duration offTime;
+  private final Waits waits;
+
+  /**
+   * The fixed waits of the commands.
+   *
+   * @param offTime how long a power cycle leaves the node off
+   * @param watchdogMargin how long a drill waits for a late reset, at least
+   */
+  public record Waits(Duration offTime, Duration watchdogMargin) {
+    public static final Waits DEFAULT = new Waits(OFF_TIME, WATCHDOG_MARGIN);
+  }
 
   /** Makes another node stop feeding its watchdog. */
   @FunctionalInterface
@@ -59,13 +69,12 @@ public final class PowerCommands {
 
   /**
    * @param hasDeviceVote asks Corosync whether the QDevice votes for the node with this ID
-   * @param offTime how long a power cycle leaves the node off; see {@link #OFF_TIME}
    */
   public PowerCommands(
-      FenceControl control, ClusterView cluster, IntPredicate hasDeviceVote, Duration offTime) {
+      FenceControl control, ClusterView cluster, IntPredicate hasDeviceVote, Waits waits) {
     this.control = control;
     this.rules = new PowerOffRules(control.files(), cluster, hasDeviceVote);
-    this.offTime = offTime;
+    this.waits = waits;
   }
 
   /** Rounded to tenths. */
@@ -121,7 +130,7 @@ public final class PowerCommands {
       if (booting.isEmpty() || control.membership().isMember(node)) {
         break;
       }
-      Thread.sleep(offTime);
+      Thread.sleep(waits.offTime());
       answers.removeIf(one -> booting.contains(one.device()));
       answers.addAll(control.power().on(booting, () -> control.membership().isMember(node)));
     }
@@ -155,7 +164,7 @@ public final class PowerCommands {
 
   private Map<String, Object> restore(NodeName node, NodePower.Off off)
       throws IOException, InterruptedException {
-    Thread.sleep(offTime);
+    Thread.sleep(waits.offTime());
     switchOn(node, off.switches(), node + " is off and could not be powered on again");
     return answer(node, "on", off);
   }
@@ -324,8 +333,8 @@ public final class PowerCommands {
     long beganNs = System.nanoTime();
     Duration within = Duration.ofMillis(armed.resetWithinMs());
     Duration detection = control.checker().detectionTime();
-    Duration limit =
-        within.plus(detection.compareTo(WATCHDOG_MARGIN) > 0 ? detection : WATCHDOG_MARGIN);
+    Duration margin = waits.watchdogMargin();
+    Duration limit = within.plus(detection.compareTo(margin) > 0 ? detection : margin);
     if (control.membership().staysMember(node, limit)) {
       List<String> objections = rules.objections(quorate("drill " + node), node);
       if (!objections.isEmpty()) {
