@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,9 @@ class PermissionMatrixTest {
   private static final String REFERENCE = "reference-permissions.tsv";
   private static final String ALLOWED = "allowed";
   private static final String DENIED = "denied";
+
+  /** The method of each row, which hundreds of accounts call. */
+  private static final Map<MatrixRow, MethodTable.Found> FOUND = new IdentityHashMap<>();
 
   @TempDir private static Path directory;
   private static MatrixCluster cluster;
@@ -211,7 +215,8 @@ class PermissionMatrixTest {
 
   private static String dispatched(MatrixRow row, Caller caller) {
     try {
-      MethodTable.Found found = cluster.table.find(row.verb(), row.requestPath());
+      MethodTable.Found found =
+          FOUND.computeIfAbsent(row, _ -> cluster.table.find(row.verb(), row.requestPath()));
       var unused = cluster.table.answer(found, caller, row.parameters(), MatrixCluster.NO_TASKS);
       return ALLOWED;
     } catch (ApiException refused) {

@@ -33,8 +33,6 @@ class ClusterKeysTest {
   private static final NodeName NODE = new NodeName("node1");
   private static final List<String> ADDRESSES = List.of("10.70.3.1", "fd00:0:0:0:0:0:0:1");
 
-  private static final int QUICK_BITS = 1024;
-
   @TempDir private Path directory;
 
   @Test
@@ -83,10 +81,9 @@ class ClusterKeysTest {
       throws Exception {
     Path cluster = directory.resolve("cluster");
     List<Path> clusterWide =
-        new ClusterKeys(cluster, bits -> KeyPairs.rsa(QUICK_BITS))
-            .ensure(new NodeName("member"), ADDRESSES, Instant.now()).stream()
-                .filter(file -> !file.toString().endsWith(".srl"))
-                .toList();
+        QuickKeys.in(cluster).ensure(new NodeName("member"), ADDRESSES, Instant.now()).stream()
+            .filter(file -> !file.toString().endsWith(".srl"))
+            .toList();
     Map<Path, String> before = new HashMap<>();
     for (Path file : clusterWide) {
       before.put(file, Files.readString(file));
@@ -106,7 +103,7 @@ class ClusterKeysTest {
                         })
                     .doesNotThrowAnyException();
               }
-              return KeyPairs.rsa(QUICK_BITS);
+              return KeyPairs.rsa(QuickKeys.BITS);
             });
 
     keys.ensure(NODE, ADDRESSES, Instant.now());
@@ -119,7 +116,7 @@ class ClusterKeysTest {
   @Test
   void joiningReplacesTheIdentityOfARunningNode() throws IOException {
     Path alone = directory.resolve("alone");
-    ClusterKeys keys = new ClusterKeys(alone);
+    ClusterKeys keys = QuickKeys.in(alone);
     keys.ensure(NODE, List.of(), Instant.now());
     NodeTls tls = NodeTls.load(keys, NODE);
     Fingerprint before = Fingerprint.of(tls.certificate());
@@ -127,7 +124,7 @@ class ClusterKeysTest {
 
     CertificateAuthority its =
         CertificateAuthority.create(
-            "cluster", KeyPairs.rsa(KeyPairs.AUTHORITY_BITS), BigInteger.TWO, Instant.now());
+            "cluster", KeyPairs.rsa(QuickKeys.BITS), BigInteger.TWO, Instant.now());
     Files.writeString(alone.resolve("pve-root-ca.pem"), Pem.write(its.certificate()));
     Files.writeString(alone.resolve("priv/pve-root-ca.key"), Pem.write(its.key()));
     Files.setLastModifiedTime(

@@ -24,7 +24,7 @@ class TicketKeyFilesTest {
   private Path host(String name) throws IOException {
     Path etcPve = Files.createDirectories(dir.resolve(name));
     var made =
-        new ClusterKeys(etcPve)
+        QuickKeys.in(etcPve)
             .ensure(
                 new NodeName(name), List.of("127.0.0.1"), Instant.parse("2026-12-24T12:00:00Z"));
     for (String file : FILES) {
