@@ -26,7 +26,7 @@ class PrivilegeResolverOrderTest {
     return values.get(random.nextInt(values.size()));
   }
 
-  @Property(tries = 300)
+  @Property(tries = 100, soakTries = 300)
   void aCachedAnswerIsTheFreshAnswer(@ForAll long seed) {
     Random random = new Random(seed);
     StringBuilder text =

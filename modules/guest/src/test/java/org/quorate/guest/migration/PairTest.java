@@ -525,7 +525,7 @@ class PairTest {
   private int settled;
   private int moved;
 
-  @Property(tries = 20_000)
+  @Property(tries = 5_000, soakTries = 20_000)
   void neverBothAndInTheEndOne(@ForAll @Size(max = 40) List<Fault> faults) {
     World world = after(faults);
     boolean target = world.target == Qemu.RUNNING;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ha.TransitionTable;
 import org.quorate.ha.probe.HealthReading.Limits;
 import org.quorate.model.ServiceId;
+import org.quorate.testing.Seeds;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -21,14 +22,14 @@ class HealthTransitionsTest {
   @Test
   void theTableIsCompleteAndHoldsNothingThatNeverHappens() {
     TreeSet<String> seen = new TreeSet<>();
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < Seeds.repetitions(40, 200); seed++) {
       seen.addAll(randomWard(seed).changes);
     }
     assertThat(seen).isEqualTo(TransitionTable.in("probe/Health.java"));
   }
 
   /** No restart storm, whatever happens. */
-  @Property(tries = 100)
+  @Property(tries = 30, soakTries = 100)
   void theBrakeHolds(@ForAll long seed) {
     Ward ward = randomWard(seed);
     assertThat(ward.second).isLessThan(Health.WINDOW_MS / 1000);

@@ -166,7 +166,7 @@ class NetworkEditorTest {
         .isInstanceOf(Refused.class);
   }
 
-  @Property(tries = 200)
+  @Property(tries = 70, soakTries = 200)
   void oneSettingChangesAndEveryOtherLineStays(@ForAll long seed) {
     String before = file(new Random(seed));
     for (Edit edit : EDITS) {

@@ -18,6 +18,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.notifications.Fixture;
 import org.quorate.notifications.match.FieldRule;
+import org.quorate.testing.Seeds;
 
 /** Matchers select targets, and a mistake in the file affects only its own section. */
 class NotificationConfigTest {
@@ -157,7 +158,7 @@ class NotificationConfigTest {
             "\uD83D",
             "\uFEFF",
             "é");
-    for (int seed = 0; seed < 1500; seed++) {
+    for (int seed = 0; seed < Seeds.repetitions(400, 1500); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       StringBuilder text = new StringBuilder(FILE);
       for (int edit = 0; edit < 6; edit++) {

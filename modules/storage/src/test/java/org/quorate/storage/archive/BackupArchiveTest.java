@@ -31,7 +31,7 @@ class BackupArchiveTest {
 
   private static final List<String> NAMES =
       List.of(BackupArchive.CONFIG, "scsi0.qcow2", "scsi1.qcow2", BackupArchive.DIGESTS);
-  private static final int FUZZ_ROUNDS = 1500;
+  private static final int FUZZ_ROUNDS = Seeds.repetitions(500, 1500);
 
   @TempDir Path dir;
   private Path archive;

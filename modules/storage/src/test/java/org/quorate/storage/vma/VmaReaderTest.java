@@ -102,7 +102,7 @@ class VmaReaderTest {
     return new Entry[] {new Entry(1, 0), new Entry(1, 1), new Entry(1, 2)};
   }
 
-  @Property(tries = 100)
+  @Property(tries = 30, soakTries = 100)
   void devicesOfAnySizeAreReadInAnyOrder(@ForAll long seed) throws Exception {
     Random random = new Random(seed);
     VmaSample sample = new VmaSample();

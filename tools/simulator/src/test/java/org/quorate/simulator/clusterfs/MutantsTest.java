@@ -30,6 +30,7 @@ import org.quorate.simulator.clusterfs.invariant.ReadOnlyWithoutQuorum;
 import org.quorate.simulator.clusterfs.invariant.SameTreeAfterHeal;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
 import org.quorate.simulator.clusterfs.world.World;
+import org.quorate.testing.Seeds;
 
 /** Breaking each rule violates the invariant that it serves: a checker must be able to fail. */
 class MutantsTest {
@@ -96,8 +97,18 @@ class MutantsTest {
 
   private static void assertNoticedIn(
       Plan plan, Supplier<Invariant> invariant, BrokenRules broken) {
+    assertNoticedIn(plan, 1, invariant, broken);
+  }
+
+  /**
+   * @param first the seed at which the search begins and wraps around: one that has shown a rare
+   *     violation before
+   */
+  private static void assertNoticedIn(
+      Plan plan, int first, Supplier<Invariant> invariant, BrokenRules broken) {
     List<String> found =
-        LongStream.rangeClosed(1, SEEDS_MAX)
+        LongStream.range(0, SEEDS_MAX)
+            .map(i -> 1 + (first - 1 + i) % SEEDS_MAX)
             .mapToObj(
                 seed ->
                     Run.of(
@@ -130,6 +141,7 @@ class MutantsTest {
   void answeringBeforeAMajorityHasIt() {
     assertNoticedIn(
         cutOffAgainAndAgain(),
+        240,
         NoLostAcknowledgedWrite::new,
         with(new Rules(true, true, false, true, true)));
   }
@@ -162,7 +174,7 @@ class MutantsTest {
   @Test
   void whatAMajorityAcknowledgedOutlivesAnEpochWithLoweredVotes() {
     List<Run.Report> reports =
-        LongStream.rangeClosed(1, 40)
+        LongStream.rangeClosed(1, Seeds.repetitions(10, 40))
             .mapToObj(
                 seed ->
                     Run.of(
@@ -191,7 +203,7 @@ class MutantsTest {
   @Test
   void applyingWhatTheLeaderHasNotOrdered() {
     assertNoticedIn(
-        brokenRings(), PrefixAgreement::new, with(new Rules(true, true, true, true, false)));
+        brokenRings(), 18, PrefixAgreement::new, with(new Rules(true, true, true, true, false)));
   }
 
   @Test

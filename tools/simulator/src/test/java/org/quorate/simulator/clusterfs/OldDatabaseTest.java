@@ -8,10 +8,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.simulator.clusterfs.fault.OldDatabase;
 import org.quorate.simulator.clusterfs.world.World;
+import org.quorate.testing.Seeds;
 
 /** A host that returns with an old database adopts the others' data and damages nothing. */
 class OldDatabaseTest {
-  private static final int SEEDS = 60;
+  private static final int SEEDS = Seeds.repetitions(15, 60);
 
   /** One host after the other gets an old copy, and has time to catch up before the next. */
   private static Plan oneAfterTheOther(int hosts) {

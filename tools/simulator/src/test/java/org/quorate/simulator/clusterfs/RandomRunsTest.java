@@ -14,10 +14,10 @@ import org.quorate.testing.Seeds;
  * No seed violates an invariant, and after healing every host has the same tree and can change it.
  */
 class RandomRunsTest {
-  private static final int SEEDS = 1000;
+  private static final int SEEDS = Seeds.repetitions(150, 1000);
 
   @Test
-  void aThousandSeeds() {
+  void consecutiveSeeds() {
     List<Run.Report> reports =
         LongStream.range(0, SEEDS)
             .map(i -> Seeds.ofRun() + i)

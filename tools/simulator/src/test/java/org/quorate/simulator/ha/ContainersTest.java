@@ -27,7 +27,7 @@ import org.quorate.testing.Seeds;
  * A container never has two writers, although its host writes on after its processes have ended.
  */
 class ContainersTest {
-  private static final int SEEDS = 200;
+  private static final int SEEDS = Seeds.repetitions(60, 200);
   private static final ServiceId GUEST = new ServiceId("ct", "200");
   private static final NodeName HOME = new NodeName("node3");
   private static final NodeName OTHER = new NodeName("node1");

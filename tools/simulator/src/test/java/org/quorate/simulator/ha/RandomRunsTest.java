@@ -12,12 +12,12 @@ import org.quorate.testing.Seeds;
 
 /** No seed violates an invariant. A failure prints the seed's command and the end of its trace. */
 class RandomRunsTest {
-  private static final int SEEDS = 2000;
+  private static final int SEEDS = Seeds.repetitions(300, 2000);
   private static final int INVARIANTS = 14;
   private static final int KINDS_OF_FAULTS = 36;
 
   @Test
-  void twoThousandSeeds() {
+  void consecutiveSeeds() {
     List<Run.Report> reports =
         LongStream.range(0, SEEDS)
             .map(i -> Seeds.ofRun() + i)

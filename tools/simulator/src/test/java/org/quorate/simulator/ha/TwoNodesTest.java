@@ -31,6 +31,7 @@ import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
+import org.quorate.testing.Seeds;
 
 /** Two nodes, a witness and no fence device: leases decide. Each node runs one guest. */
 class TwoNodesTest {
@@ -121,7 +122,7 @@ class TwoNodesTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("attacks")
   void everyInvariantHolds(String what, List<Plan.Trouble> troubles) {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= Seeds.repetitions(6, SEEDS); seed++) {
       assertThat(Run.of(seed, new Plan(SHAPE, troubles), Run.Terms.usual()).violation())
           .as("%s, seed %d", what, seed)
           .isEmpty();

@@ -150,7 +150,7 @@ class ContainerConfigTest {
     assertThat(ContainerConfig.parse(bytes).bytes()).isEqualTo(bytes);
   }
 
-  @Property
+  @Property(tries = 300, soakTries = 1000)
   void aDamagedFileIsUsableOrNamesItsInvalidOptions(@ForAll("damaged") String text) {
     ContainerConfig config = ContainerConfig.parse(text);
     assertThat(config.bytes()).isEqualTo(text.getBytes(StandardCharsets.UTF_8));

@@ -51,7 +51,7 @@ class RandomChangesTest implements Hotplug {
     return Optional.empty();
   }
 
-  @Property(tries = 10)
+  @Property(tries = 4, soakTries = 10)
   void noVolumeIsOrphanedLostOrMountedTwice(@ForAll long seed) throws Exception {
     Random random = new Random(seed);
     EditedNode node = new EditedNode(Files.createTempDirectory(dir, "node"));
