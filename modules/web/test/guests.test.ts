@@ -5,7 +5,7 @@ import { changed, inverse } from '../src/guests/changes';
 import type { Guest } from '../src/guests/guests';
 import { freeId, idFlaw, nameFlaw } from '../src/guests/names';
 import { nested } from '../src/guests/snapshots';
-import { way } from '../src/guests/ways';
+import { doubts, way } from '../src/guests/ways';
 
 const guests = [100, 101, 103].map(vmid => ({ vmid, name: `vm${vmid}` }) as Guest);
 
@@ -42,6 +42,9 @@ test('a CD and local disks keep no guest that can do without or take them along'
   };
   assert.deepEqual(way(conditions, 'node1', {}), { eject: [], copy: [], obstacles: [] });
   assert.deepEqual(way(conditions, 'node2', {}), { eject: ['ide2'], copy: ['scsi0'], obstacles: [] });
+  const unsure = { ...conditions, unknown_nodes: { node4: { reasons: ['an earlier release'] } } };
+  assert.deepEqual(doubts(unsure, 'node4'), ['an earlier release']);
+  assert.deepEqual(doubts(unsure, 'node1'), []);
   assert.deepEqual(way(conditions, 'node3', {}).obstacles, ['hostpci0 is a device of this host']);
   assert.deepEqual(way(conditions, 'node2', { hastate: 'started' }).obstacles, ['scsi0: not shared']);
   assert.deepEqual(way({ ...conditions, running: 0 }, 'node2', {}).obstacles, ['scsi0: not shared']);

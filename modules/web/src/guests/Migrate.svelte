@@ -15,7 +15,7 @@
   import { isUnknown, label, onlineIn, pathOf, type Guest, type Resource } from './guests';
   import { move } from './migration';
   import { mayUse } from './operations';
-  import { way, type Conditions, type Prediction, type Way } from './ways';
+  import { doubts, way, type Conditions, type Prediction, type Way } from './ways';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
@@ -155,6 +155,7 @@
             <p class="dim">{t('waiting')}</p>
           {:else}
             {#if its?.obstacles.length}<p class="warn"><Icon shape="warn" /> {told(its.obstacles.join('; '))}</p>{/if}
+            {#each place ? doubts(conditions.get(guest.id), place.node) : [] as doubt (doubt)}<p class="warn"><Icon shape="warn" /> {told(doubt)}</p>{/each}
             {#if its?.eject.length}<p><Icon shape="dot" tone="off" /> {t('The CD in {drive} is ejected first: it is only available on {node}.', { drive: list(its.eject), node: guest.node })}</p>{/if}
             {#if its?.copy.length}<p><Icon shape="dot" tone="off" /> {t('{drive} is also copied: it is on local storage of {node}.', { drive: list(its.copy), node: guest.node })}</p>{/if}
             {#if restarts(guest)}

@@ -7,6 +7,8 @@ export interface Conditions {
   not_allowed_nodes?: Record<string, { reasons?: string[] }>;
   /** A container's name for the same. */
   'not-allowed-nodes'?: Conditions['not_allowed_nodes'];
+  /** The nodes that could not be checked. */
+  unknown_nodes?: Conditions['not_allowed_nodes'];
   /** Drives on local storage. */
   local_disks?: { drivename: string; cdrom: number }[];
 }
@@ -41,4 +43,9 @@ export function way(conditions: Conditions, target: string, { hastate }: Pick<Gu
     }
   }
   return found;
+}
+
+/** Why it is not known whether the guest can migrate there; it may still be tried. */
+export function doubts(conditions: Conditions | Error | undefined, target: string): string[] {
+  return conditions instanceof Error ? [] : (conditions?.unknown_nodes?.[target]?.reasons ?? []);
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
@@ -157,6 +158,12 @@ public abstract class TwoNodes {
     @Override
     public List<String> obstacles(VmId vmid, boolean running) throws IOException {
       return surely(() -> there.launchPlanner().obstacles(vmid, running));
+    }
+
+    @Override
+    public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
+      return Optional.of(
+          surely(() -> there.migrationConditions().arrivals().obstacles(vmid, arrival)));
     }
 
     @Override

@@ -24,8 +24,10 @@ import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationPlan;
 import org.quorate.guest.migration.MigrationRequest;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.guest.vm.Guests;
@@ -76,17 +78,29 @@ final class MigrateMethods {
             Verb.GET,
             QemuMethods.GUEST + "/quorate/obstacles",
             "List the VM's requirements that this node does not meet. The VM may be on another node.",
-            Parameters.builder()
-                .optional(
-                    "running",
-                    Type.BOOLEAN,
-                    "The VM is running, so its memory must be available on this node immediately")
+            HardwareParameters.details(
+                    Parameters.builder()
+                        .optional(
+                            "running",
+                            Type.BOOLEAN,
+                            "The VM is running, so its memory must be available on this node immediately")
+                        .optional(
+                            HardwareParameters.MACHINE,
+                            Type.text(40),
+                            "Machine type of the running VM: check its live migration instead of its next start")
+                        .optional("kvm", Type.BOOLEAN, "Whether the running VM uses KVM")
+                        .optional(
+                            "memory",
+                            Type.integer(1, 1L << 32),
+                            "Memory size of the running VM in KiB")
+                        .optional("network", Type.text(64), "Migration network (CIDR)")
+                        .optional(
+                            "copied",
+                            Type.text(2048),
+                            "Drives that the migration copies: scsi0,sata1"))
                 .build(),
             MAY,
-            call ->
-                Map.of(
-                    "missing",
-                    guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false)))),
+            call -> Map.of("missing", obstacles(call))),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/volume",
@@ -158,6 +172,18 @@ final class MigrateMethods {
                     "only root@pam may use `migration_type=insecure`, unless datacenter.cfg sets that type",
                     this::requireMayChoose)),
             this::migrate));
+  }
+
+  private List<String> obstacles(Call call) throws IOException, InterruptedException {
+    if (call.optional(HardwareParameters.MACHINE).isEmpty()) {
+      return guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false));
+    }
+    Arrival arrival =
+        new Arrival(
+            HardwareParameters.read(call),
+            HardwareParameters.keys(call, "copied"),
+            call.optional("network"));
+    return guests.migrationConditions().arrivals().obstacles(call.vmid(), arrival);
   }
 
   private Object findVolume(Call call) throws IOException {
@@ -319,21 +345,29 @@ final class MigrateMethods {
     MigrationPreconditions conditions = guests.migrationConditions();
     List<String> allowed = new ArrayList<>();
     Map<String, Object> refused = new TreeMap<>();
+    Map<String, Object> unknown = new TreeMap<>();
+    boolean running = guests.driver().running(vmid);
+    MigrationOptions options =
+        MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
     for (NodeName node : conditions.allOthers()) {
       if (call.optional("target").map(node.value()::equals).orElse(true)) {
-        List<String> why =
-            conditions.reasonsWithCpu(vmid, config, node, guests.driver().running(vmid));
-        if (why.isEmpty()) {
-          allowed.add(node.value());
+        MigrationVerdict verdict = conditions.forecast(vmid, config, node, running, options);
+        if (!verdict.refusals().isEmpty()) {
+          refused.put(node.value(), Map.of("reasons", verdict.refusals()));
+        } else if (!verdict.unknown().isEmpty()) {
+          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
         } else {
-          refused.put(node.value(), Map.of("reasons", why));
+          allowed.add(node.value());
         }
       }
     }
     Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("running", guests.driver().running(vmid) ? 1 : 0);
+    answer.put("running", running ? 1 : 0);
     answer.put("allowed_nodes", allowed);
     answer.put("not_allowed_nodes", refused);
+    if (!unknown.isEmpty()) {
+      answer.put("unknown_nodes", unknown);
+    }
     answer.put("local_disks", localDisks(config));
     answer.put("local_resources", conditions.localDevices(config));
     answer.put("mapped-resources", List.of());

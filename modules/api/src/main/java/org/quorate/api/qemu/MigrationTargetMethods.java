@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +23,6 @@ import org.quorate.guest.migration.live.LiveMigration;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
-import org.quorate.guest.qemu.DeviceTopology;
-import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
@@ -69,28 +66,23 @@ final class MigrationTargetMethods {
             Verb.POST,
             INCOMING,
             "Start QEMU for an incoming migration; used between nodes.",
-            identified()
-                .required("source", Type.NODE, "Source node")
-                .required("machine", Type.text(40), "Machine type of the running VM")
-                .required("kvm", Type.BOOLEAN, "Whether the VM uses KVM")
-                .required("memory", Type.integer(1, 1L << 32), "Memory size in KiB")
-                .optional("network", Type.text(64), "Network (CIDR) to listen on")
-                .optional("compressed", Type.BOOLEAN, "Whether the memory stream is compressed")
-                .optional(
-                    MULTIFD,
-                    Type.BOOLEAN,
-                    "Whether the migration may use several connections (multifd)")
-                .optional("post-copy", Type.BOOLEAN, "Whether the migration may use post-copy")
-                .optional(
-                    ENCRYPTED, Type.BOOLEAN, "Whether the memory stream is encrypted (default: 1)")
-                .optional(
-                    "mtus", Type.text(512), "MTUs of the running network devices: net0=9000,net1=…")
-                .optional(
-                    EJECTED, Type.text(512), "CD-ROM drives whose image is ejected: ide2,sata1")
-                .optional(
-                    "arrangement",
-                    Type.text(8192),
-                    "Device layout of the running VM: generation=2,dimms=512,scsihw1=pci.1/0x7.0"),
+            HardwareParameters.details(
+                identified()
+                    .required("source", Type.NODE, "Source node")
+                    .required("machine", Type.text(40), "Machine type of the running VM")
+                    .required("kvm", Type.BOOLEAN, "Whether the VM uses KVM")
+                    .required("memory", Type.integer(1, 1L << 32), "Memory size in KiB")
+                    .optional("network", Type.text(64), "Network (CIDR) to listen on")
+                    .optional("compressed", Type.BOOLEAN, "Whether the memory stream is compressed")
+                    .optional(
+                        MULTIFD,
+                        Type.BOOLEAN,
+                        "Whether the migration may use several connections (multifd)")
+                    .optional("post-copy", Type.BOOLEAN, "Whether the migration may use post-copy")
+                    .optional(
+                        ENCRYPTED,
+                        Type.BOOLEAN,
+                        "Whether the memory stream is encrypted (default: 1)")),
             this::prepare),
         method(
             Verb.POST,
@@ -189,17 +181,7 @@ final class MigrationTargetMethods {
     StreamAddress streamAddress =
         migrations.prepare(
             migration,
-            new RunningHardware(
-                call.string("machine"),
-                call.flag("kvm", false),
-                Long.parseLong(call.string("memory")),
-                mtus(call.optional("mtus").orElse("")),
-                call.optional("arrangement")
-                    .map(DeviceTopology::parse)
-                    .orElse(DeviceTopology.FIRST),
-                call.optional(EJECTED)
-                    .map(keys -> Set.copyOf(List.of(keys.split(","))))
-                    .orElse(Set.of())),
+            HardwareParameters.read(call),
             new StreamOptions(
                     call.optional("network"),
                     call.flag("compressed", false),

@@ -21,12 +21,12 @@ import org.quorate.api.Verb;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.CpuFlags;
-import org.quorate.guest.qemu.DeviceTopology;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -39,6 +39,8 @@ import org.quorate.storage.VolumeId;
 
 /** The client for another node's {@link MigrationTargetMethods}, called as root. */
 final class RemoteTargetNode implements TargetNode {
+  private static final int NO_SUCH_METHOD = 501;
+
   /** The request was not sent. */
   private static final int CONNECT_FAILED = 595;
 
@@ -78,6 +80,47 @@ final class RemoteTargetNode implements TargetNode {
     } catch (Refused unknown) {
       return List.of(); // 0.1.0, which reports obstacles only when its QEMU is started
     }
+  }
+
+  @Override
+  public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
+    Map<String, String> parameters = HardwareParameters.of(arrival.hardware());
+    arrival.network().ifPresent(cidr -> parameters.put("network", cidr));
+    if (!arrival.copied().isEmpty()) {
+      parameters.put("copied", String.join(",", new TreeSet<>(arrival.copied())));
+    }
+    String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/obstacles";
+    try {
+      if (call(Verb.GET, url, parameters).get("missing") instanceof List<?> missing) {
+        return Optional.of(missing.stream().map(String::valueOf).toList());
+      }
+      return Optional.empty();
+    } catch (Refused no) {
+      if (no.getCause() instanceof ApiException refusal
+          && (refusal.status() == NO_SUCH_METHOD
+              || refusal.errors().keySet().stream().anyMatch(parameters::containsKey))) {
+        return Optional.empty(); // release 0.3.0 knows none of the parameters
+      }
+      throw no;
+    }
+  }
+
+  @Override
+  public Set<String> machineTypes() throws IOException {
+    Set<String> types = new TreeSet<>();
+    try {
+      if (answer(Verb.GET, "/nodes/" + node + "/capabilities/qemu/machines", Map.of())
+          instanceof List<?> rows) {
+        for (Object row : rows) {
+          if (row instanceof Map<?, ?> machine && machine.get("id") instanceof String id) {
+            types.add(id);
+          }
+        }
+      }
+    } catch (Refused unknown) {
+      return Set.of();
+    }
+    return types;
   }
 
   @Override
@@ -126,26 +169,13 @@ final class RemoteTargetNode implements TargetNode {
       throws IOException {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("source", migration.source().value());
-    parameters.put("machine", hardware.machine());
-    parameters.put("kvm", hardware.kvm() ? "1" : "0");
-    parameters.put("memory", Long.toString(hardware.memoryKibibytes()));
+    parameters.putAll(HardwareParameters.of(hardware));
     options.network().ifPresent(cidr -> parameters.put("network", cidr));
     if (options.compressed()) {
       parameters.put("compressed", "1");
     }
     if (options.postCopy()) {
       parameters.put("post-copy", "1");
-    }
-    if (!hardware.mtus().isEmpty()) {
-      parameters.put("mtus", MigrationTargetMethods.text(hardware.mtus()));
-    }
-    if (!hardware.arrangement().equals(DeviceTopology.FIRST)) {
-      // A node that does not know this yet cannot build such a machine, and says so.
-      parameters.put("arrangement", hardware.arrangement().toString());
-    }
-    if (!hardware.ejected().isEmpty()) {
-      parameters.put(
-          MigrationTargetMethods.EJECTED, String.join(",", new TreeSet<>(hardware.ejected())));
     }
     if (!options.encrypted()) {
       parameters.put(MigrationTargetMethods.ENCRYPTED, "0");
@@ -262,9 +292,13 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   private Map<?, ?> call(Verb verb, String url, Map<String, String> parameters) throws IOException {
-    @Nullable Object answer;
+    return answer(verb, url, parameters) instanceof Map<?, ?> map ? map : Map.of();
+  }
+
+  private @Nullable Object answer(Verb verb, String url, Map<String, String> parameters)
+      throws IOException {
     try {
-      answer = others.ask(node, new Request(verb, url, parameters, Caller.LOCAL_ROOT));
+      return others.ask(node, new Request(verb, url, parameters, Caller.LOCAL_ROOT));
     } catch (ApiException failed) {
       switch (failed.status()) {
         case CONNECT_FAILED, MigrationTargetMethods.NOT_YET ->
@@ -273,6 +307,5 @@ final class RemoteTargetNode implements TargetNode {
         default -> throw new Refused(failed.sentence(), failed);
       }
     }
-    return answer instanceof Map<?, ?> map ? map : Map.of();
   }
 }

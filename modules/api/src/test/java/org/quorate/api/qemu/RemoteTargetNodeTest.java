@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
@@ -15,6 +16,7 @@ import org.quorate.api.NodeForwarder;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.DeviceTopology;
@@ -81,6 +83,34 @@ class RemoteTargetNodeTest {
     assertThat(MigrationTargetMethods.mtus("net0=9000,net1=70")).isEqualTo(jumbo.mtus());
     assertThatThrownBy(() -> MigrationTargetMethods.mtus("net0=9000,exec"))
         .isInstanceOf(ApiException.class);
+  }
+
+  @Test
+  void aTargetIsAskedAboutTheRunningHardwareAndAnEarlierReleaseCannotTell() throws IOException {
+    Arrival arrival = new Arrival(HARDWARE, Set.of("scsi0"), Optional.empty());
+    VmId vmid = MIGRATION.vmid();
+    assertThat(answering(Map.of("missing", List.of("no"))).arrivalObstacles(vmid, arrival))
+        .hasValue(List.of("no"));
+    assertThat(calls)
+        .containsExactly(
+            "GET /nodes/node2/qemu/100/quorate/obstacles {machine=pc-i440fx-7.2, kvm=0,"
+                + " memory=98312, copied=scsi0}");
+    TargetNode earlier =
+        target(
+            (node, request) -> {
+              if (request.parameters().containsKey("kvm")) {
+                throw ApiException.parameter("kvm", "property is not defined in schema");
+              }
+              return List.of(Map.of("id", "pc-q35-7.2"));
+            });
+    assertThat(earlier.arrivalObstacles(vmid, arrival)).isEmpty();
+    assertThat(earlier.machineTypes()).containsExactly("pc-q35-7.2");
+    TargetNode broken =
+        target(
+            (node, request) -> {
+              throw ApiException.failed("QEMU is missing");
+            });
+    assertThatThrownBy(() -> broken.arrivalObstacles(vmid, arrival)).hasMessage("QEMU is missing");
   }
 
   @Test

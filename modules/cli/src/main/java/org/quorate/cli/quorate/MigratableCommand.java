@@ -56,6 +56,10 @@ final class MigratableCommand {
       return field("not_allowed_nodes") instanceof Map<?, ?> nodes ? nodes : Map.of();
     }
 
+    Map<?, ?> unknown() {
+      return field("unknown_nodes") instanceof Map<?, ?> nodes ? nodes : Map.of();
+    }
+
     String cell(String other) {
       if (other.equals(node)) {
         return "here";
@@ -155,6 +159,7 @@ final class MigratableCommand {
       nodes.add(row.node());
       row.allowed().forEach(node -> nodes.add(String.valueOf(node)));
       row.refused().keySet().forEach(node -> nodes.add(String.valueOf(node)));
+      row.unknown().keySet().forEach(node -> nodes.add(String.valueOf(node)));
     }
     StringBuilder head = new StringBuilder(String.format("%10s %-20s", "VMID", "NAME"));
     nodes.forEach(node -> head.append(String.format(" %-12s", node)));
@@ -165,25 +170,23 @@ final class MigratableCommand {
       session.out().println(line.toString().stripTrailing());
     }
     for (Row row : rows) {
-      row.refused()
-          .forEach(
-              (node, told) -> {
-                if (told instanceof Map<?, ?> why
-                    && why.get("reasons") instanceof List<?> reasons) {
-                  reasons.forEach(
-                      reason ->
-                          session
-                              .out()
-                              .println(
-                                  row.type().label()
-                                      + " "
-                                      + row.vmid()
-                                      + " cannot migrate to "
-                                      + node
-                                      + ": "
-                                      + reason));
-                }
-              });
+      explain(session, row, row.refused(), "cannot migrate to");
+      explain(session, row, row.unknown(), "may not be able to migrate to");
     }
+  }
+
+  private static void explain(CommandSession session, Row row, Map<?, ?> nodes, String verdict) {
+    nodes.forEach(
+        (node, told) -> {
+          if (told instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> reasons) {
+            for (Object reason : reasons) {
+              session
+                  .out()
+                  .println(
+                      "%s %s %s %s: %s"
+                          .formatted(row.type().label(), row.vmid(), verdict, node, reason));
+            }
+          }
+        });
   }
 }

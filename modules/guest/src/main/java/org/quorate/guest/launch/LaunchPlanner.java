@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +31,7 @@ import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -187,17 +189,51 @@ public final class LaunchPlanner {
     } catch (InvalidInput wrong) {
       obstacles.add(String.valueOf(wrong.getMessage()));
     }
-    long wanted = config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
-    long free = freeMebibytes(ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")));
-    if (running && wanted > free) {
-      obstacles.add(
-          "it has "
-              + free
-              + " MiB of free memory and the VM needs "
-              + wanted
-              + " MiB: migrate another VM off it first");
+    if (running) {
+      memoryObstacle(config).ifPresent(obstacles::add);
     }
     return obstacles;
+  }
+
+  /**
+   * What this node lacks for the QEMU that {@link #of} plans for a VM that runs on another node.
+   *
+   * @param copied the keys of the drives whose volumes are yet to be created here
+   */
+  public List<String> arrivalObstacles(VmId vmid, RunningHardware hardware, Set<String> copied)
+      throws IOException, InterruptedException {
+    VmConfig config = store.requireOnAnyNode(vmid);
+    List<String> missing = new ArrayList<>();
+    try {
+      SortedMap<String, String> values =
+          names()
+              .resolved(
+                  vmid,
+                  CdImages.ejected(config.values(), hardware.ejected()),
+                  unknown -> missing.add(String.valueOf(unknown.getMessage())));
+      SortedMap<String, String> present = new TreeMap<>(values);
+      present.keySet().removeAll(copied);
+      Map<String, Image> images = new GuestImages(storages, true).expected(present, missing);
+      copied.forEach(key -> images.put(key, new Image("/dev/null", DiskFormat.RAW)));
+      missing.addAll(
+          lacking(
+              QemuCommand.build(
+                  vmid, values, images, inCluster(values), runFiles, Optional.of(hardware))));
+    } catch (InvalidInput wrong) {
+      missing.add(String.valueOf(wrong.getMessage()));
+    }
+    memoryObstacle(config).ifPresent(missing::add);
+    return missing.stream().distinct().toList();
+  }
+
+  private static Optional<String> memoryObstacle(VmConfig config) throws IOException {
+    long wanted = config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
+    long free = freeMebibytes(ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")));
+    return wanted <= free
+        ? Optional.empty()
+        : Optional.of(
+            "it has %d MiB of free memory and the VM needs %d MiB: migrate another VM off it first"
+                .formatted(free, wanted));
   }
 
   /**
@@ -237,10 +273,16 @@ public final class LaunchPlanner {
     SortedMap<String, String> values = nextStart(vmid, config, missing);
     Map<String, Image> images = new GuestImages(storages, true).expected(values, missing);
     LaunchSpec launch = QemuCommand.build(vmid, values, images, inCluster(values), runFiles);
+    missing.addAll(lacking(launch));
+    return new CommandPreview(launch.argv(), missing.stream().distinct().toList());
+  }
+
+  private List<String> lacking(LaunchSpec launch) throws IOException {
+    List<String> missing = new ArrayList<>();
     launch.taps().stream()
         .filter(tap -> !hostTaps.bridgeExists(tap.bridge()))
         .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));
     missing.addAll(HostResources.missing(launch.needs()));
-    return new CommandPreview(launch.argv(), missing.stream().distinct().toList());
+    return missing;
   }
 }

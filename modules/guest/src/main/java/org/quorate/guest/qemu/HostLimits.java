@@ -32,9 +32,9 @@ record HostLimits(VmId vmid, Options options, Host host) {
   }
 
   /** The other limits, as needs that the host cannot meet. */
-  List<HostRequirement> needs(MachineType machine, boolean kvm) {
+  List<HostRequirement> needs(MachineType machine, boolean kvm, boolean arriving) {
     List<String> unmet = new ArrayList<>();
-    machine(machine).ifPresent(unmet::add);
+    machine(machine, arriving).ifPresent(unmet::add);
     if (options.get(ForcedCpu.KEY).isEmpty()) {
       options.get("cpu").map(Cpu::parse).flatMap(cpu -> cpu(cpu, kvm)).ifPresent(unmet::add);
     }
@@ -81,7 +81,7 @@ record HostLimits(VmId vmid, Options options, Host host) {
         .map(CreationVersion::series);
   }
 
-  private Optional<String> machine(MachineType type) {
+  private Optional<String> machine(MachineType type, boolean arriving) {
     List<Integer> wanted = type.version();
     QemuVersion here = host.version();
     if (wanted.isEmpty()) {
@@ -89,8 +89,8 @@ record HostLimits(VmId vmid, Options options, Host host) {
     }
     String newest = new MachineType(type.q35() ? "q35" : "pc").explicit(here.machine());
     String remedy =
-        ": use 'qm set %s --machine %s' (Windows may then detect new network devices and disks)"
-            .formatted(vmid, newest);
+        ": use 'qm set %s --machine %s'%s (Windows may then detect new network devices and disks)"
+            .formatted(vmid, newest, arriving ? " and restart the VM" : "");
     String named = "machine type '" + type.type() + "' ";
     if (here.isBefore(wanted.get(0), wanted.get(1))) {
       return Optional.of(

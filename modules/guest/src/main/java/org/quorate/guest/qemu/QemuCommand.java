@@ -187,7 +187,7 @@ public final class QemuCommand {
     if (arriving.isEmpty()) { // an incoming guest keeps its accelerator
       limits.accelerator().ifPresent(reason -> needs.add(new HostRequirement("", reason)));
     }
-    needs.addAll(limits.needs(machine, kvm));
+    needs.addAll(limits.needs(machine, kvm, arriving.isPresent()));
     MachineFeatures features = new MachineFeatures(options, machine, kvm);
     identity(
         uefi.map(FirmwareArguments::machine).orElse("")

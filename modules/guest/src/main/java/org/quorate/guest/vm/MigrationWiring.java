@@ -1,5 +1,6 @@
 package org.quorate.guest.vm;
 
+import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
@@ -40,7 +41,18 @@ public final class MigrationWiring {
       ReplicationWiring replicating) {
     migrationPreconditions =
         new MigrationPreconditions(
-            runtime.settings, runtime.store, runtime.storages, volumes.cdImages, runtime.cluster);
+            runtime.settings,
+            runtime.store,
+            runtime.storages,
+            volumes.cdImages,
+            runtime.cluster,
+            new ArrivalCheck(
+                runtime.settings,
+                runtime.store,
+                runtime.processes,
+                volumes.cdImages,
+                configuration.launchPlanner,
+                runtime.cluster));
     incomingDisks =
         new IncomingDisks(
             runtime.settings,
@@ -128,7 +140,6 @@ public final class MigrationWiring {
             migrationTarget,
             targetPreparation,
             runtime.guestFreeze,
-            volumes.cdImages,
             migrationSourceFactory,
             replicating.replicaHandOverFactory,
             runtime.cluster,

@@ -37,17 +37,18 @@ public final class VmEvacuation implements EvacuationDriver {
     VmConfig config = guests.config(vmid);
     boolean running = guests.driver().running(vmid);
     MigrationPreconditions conditions = guests.migrationConditions();
+    MigrationOptions defaults =
+        MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
     return new Candidate() {
       @Override
       public List<String> obstacles(NodeName target) throws IOException {
-        return conditions.reasons(vmid, config, target, running, withLocalDisks);
+        MigrationOptions options = withLocalDisks ? defaults.withLocalDisks() : defaults;
+        return conditions.forecast(vmid, config, target, running, options).refusals();
       }
 
       @Override
       public void migrate(NodeName target, Progress progress)
           throws IOException, InterruptedException {
-        MigrationOptions defaults =
-            MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
         MigrationOptions options =
             withLocalDisks && conditions.needsCopies(vmid, config, target, TargetStorages.SAME)
                 ? defaults.withLocalDisks()

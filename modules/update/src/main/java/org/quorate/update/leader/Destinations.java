@@ -122,13 +122,13 @@ final class Destinations {
         field(told, "allowed_nodes") instanceof List<?> names
             ? names.stream().map(String::valueOf).collect(Collectors.toSet())
             : Set.of();
-    Set<String> reasons = new LinkedHashSet<>();
-    if (targets.isEmpty() && field(told, "not_allowed_nodes") instanceof Map<?, ?> refused) {
-      for (Object refusal : refused.values()) {
-        if (refusal instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> texts) {
-          texts.forEach(text -> reasons.add(String.valueOf(text)));
-        }
-      }
+    Set<String> reasons = targets.isEmpty() ? reasons(told, "not_allowed_nodes") : Set.of();
+    Set<String> unknown = reasons(told, "unknown_nodes");
+    if (targets.isEmpty() && !unknown.isEmpty() && isSettledOn(node, vmid)) {
+      // Neither a promise that it migrates, nor a reason to shut it down.
+      throw new IOException(
+          "cannot tell where %s can migrate: %s"
+              .formatted(type.label(new VmId(vmid)), String.join("; ", unknown)));
     }
     if (targets.isEmpty()) {
       // A node that does not answer is among the reasons too, but must not get a guest shut down.
@@ -140,6 +140,18 @@ final class Destinations {
         new Placement.Candidate(vmid, memory, required, targets, String.join("; ", reasons));
     answers.put(vmid, new Asked(node, candidate, nowMs));
     return Optional.of(candidate).filter(_ -> !targets.isEmpty() || isSettledOn(node, vmid));
+  }
+
+  private static Set<String> reasons(Map<?, ?> answer, String key) {
+    Set<String> reasons = new LinkedHashSet<>();
+    if (field(answer, key) instanceof Map<?, ?> nodes) {
+      for (Object node : nodes.values()) {
+        if (node instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> texts) {
+          texts.forEach(text -> reasons.add(String.valueOf(text)));
+        }
+      }
+    }
+    return reasons;
   }
 
   /** The method for containers spells its keys with dashes. */

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.model.GuestType;
@@ -101,25 +104,34 @@ final class NodeEvacuation {
   private NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest)
       throws IOException {
     List<NodeName> able = new ArrayList<>();
-    List<String> why = new ArrayList<>();
+    Map<NodeName, String> why = new LinkedHashMap<>();
     for (NodeName node : driver.targets()) {
       List<String> reasons = guest.obstacles(node);
       if (reasons.isEmpty()) {
         able.add(node);
       } else {
-        why.add(node + ": " + reasons.getFirst());
+        why.put(node, reasons.getFirst());
       }
     }
     synchronized (given) {
       NodeName chosen =
           able.stream()
               .min(Comparator.comparingInt(node -> given.getOrDefault(node, 0)))
-              .orElseThrow(
-                  () ->
-                      new Refused(
-                          why.isEmpty() ? "there is no other node" : String.join("; ", why)));
+              .orElseThrow(() -> new Refused(text(why)));
       given.merge(chosen, 1, Integer::sum);
       return chosen;
     }
+  }
+
+  /** A reason that several nodes all have, such as the guest's lock, is given once. */
+  private static String text(Map<NodeName, String> why) {
+    if (why.isEmpty()) {
+      return "there is no other node";
+    }
+    return why.size() > 1 && Set.copyOf(why.values()).size() == 1
+        ? why.values().iterator().next()
+        : why.entrySet().stream()
+            .map(node -> node.getKey() + ": " + node.getValue())
+            .collect(Collectors.joining("; "));
   }
 }

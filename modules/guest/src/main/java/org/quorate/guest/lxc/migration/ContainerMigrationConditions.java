@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.quorate.guest.ConfigLock;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -71,6 +70,10 @@ public record ContainerMigrationConditions(
     } catch (Refused offline) {
       return List.of(String.valueOf(offline.getMessage()));
     }
+    List<String> refusals = nodes.refusalsOfState(vmid, config, false);
+    if (!refusals.isEmpty()) {
+      return refusals;
+    }
     VolumeRoute route = route(vmid, config, target, mapping, noCopies);
     return route.obstacles().isEmpty() ? onTarget(vmid, config, target, route) : route.obstacles();
   }
@@ -98,9 +101,8 @@ public record ContainerMigrationConditions(
       throw new Refused("CT " + vmid + " is already on node '" + request.target() + "'");
     }
     nodes.requireOnline(request.target());
-    ConfigLock.requireUnlocked(vmid, config, request.ignoreLock());
-    if (!cluster.quorate()) {
-      throw new Refused("the cluster has no quorum: see 'pvecm status'");
+    for (String why : nodes.refusalsOfState(vmid, config, request.ignoreLock())) {
+      throw new Refused(why);
     }
     request.validate(processes.isRunning(vmid));
   }

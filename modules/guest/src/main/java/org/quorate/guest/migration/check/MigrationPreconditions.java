@@ -12,11 +12,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.disks.CopiedDisks;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -30,11 +31,11 @@ import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
-import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -43,24 +44,34 @@ import org.quorate.storage.node.Storages;
 
 /** Checks whether a guest can run on another node: its disks, its devices and the CPU. */
 public final class MigrationPreconditions {
+  private static final MigrationOptions DEFAULTS =
+      new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty());
+
   private final GuestSettings settings;
   private final VmConfigStore store;
   private final Storages nodeStorages;
   private final CdImages cdImages;
   private final Cluster cluster;
+  private final ArrivalCheck arrivals;
 
   public MigrationPreconditions(
       GuestSettings settings,
       VmConfigStore store,
       Storages nodeStorages,
       CdImages cdImages,
-      Cluster cluster) {
+      Cluster cluster,
+      ArrivalCheck arrivals) {
     this.settings = settings;
     this.store = store;
     this.nodeStorages = nodeStorages;
     this.cdImages = cdImages;
 
     this.cluster = cluster;
+    this.arrivals = arrivals;
+  }
+
+  public ArrivalCheck arrivals() {
+    return arrivals;
   }
 
   /**
@@ -181,38 +192,107 @@ public final class MigrationPreconditions {
    */
   public List<String> reasons(VmId vmid, VmConfig config, NodeName target, boolean running)
       throws IOException {
-    return reasons(vmid, config, target, running, false);
+    return forecast(vmid, config, target, running, DEFAULTS).refusals();
   }
 
   /**
-   * As {@link #reasons(VmId, VmConfig, NodeName, boolean)}.
-   *
-   * @param copies whether a running guest's local disks are copied
+   * The result of the checks that a migration with these options makes, without side effects. A
+   * stopped guest must also be able to start on the target.
    */
-  public List<String> reasons(
-      VmId vmid, VmConfig config, NodeName target, boolean running, boolean copies)
+  public MigrationVerdict forecast(
+      VmId vmid, VmConfig config, NodeName target, boolean running, MigrationOptions options)
       throws IOException {
     if (!cluster.online().contains(target)) {
-      return List.of(notOnline(target));
+      return MigrationVerdict.refusing(List.of(notOnline(target)));
     }
-    List<String> reasons = new ArrayList<>();
+    List<String> reasons = refusalsOfState(vmid, config, false);
     if (running) {
-      for (String device : localDevices(config)) {
-        reasons.add(stays(device));
-      }
+      localDevices(config).forEach(device -> reasons.add(stays(device)));
     }
-    VmConfig looked = running && !copies ? config : copyable(vmid, config, target);
+    boolean copies = !running || options.localDisks();
+    VmConfig looked = copies ? copyable(vmid, config, target) : config;
     boolean copied = !looked.text().equals(config.text());
-    reasons.addAll(obstacles(vmid, looked, target).values());
-    if (reasons.isEmpty()) {
-      reasons.addAll(copied ? withoutRoom(vmid, target) : there(vmid, target, running));
-      if (syncsReplica(vmid, config, target)) { // the migration creates what is missing there
-        for (Drive drive : localDrives(config)) {
-          reasons.removeIf(why -> why.startsWith(drive.key() + ": volume '"));
-        }
-      }
+    boolean asksTarget = reasons.isEmpty();
+    List<String> disks = List.copyOf(obstacles(vmid, looked, target).values());
+    reasons.addAll(disks);
+    if (disks.isEmpty()) { // unused disks and those of snapshots count too
+      boolean sends = copied || syncsReplica(vmid, config, target);
+      refusal(() -> requireDisks(vmid, config, target, sends ? options.withLocalDisks() : options))
+          .ifPresent(reasons::add);
     }
-    return reasons;
+    if (reasons.isEmpty() && copied) {
+      reasons.addAll(withoutRoom(vmid, target));
+    }
+    if (!running) {
+      if (reasons.isEmpty() && !copied) {
+        reasons.addAll(startObstacles(vmid, config, target));
+      }
+      return MigrationVerdict.refusing(reasons);
+    }
+    // Also with local disks, for which the caller may have a remedy.
+    if (!asksTarget) {
+      return MigrationVerdict.refusing(reasons);
+    }
+    MigrationVerdict there;
+    try {
+      there = onArrival(vmid, config, target, options);
+    } catch (Refused | TargetNode.Unreachable no) {
+      there = MigrationVerdict.refusing(List.of(String.valueOf(no.getMessage())));
+    }
+    there.refusals().stream().filter(why -> !reasons.contains(why)).forEach(reasons::add);
+    return new MigrationVerdict(reasons, there.unknown());
+  }
+
+  /** The refusals that do not depend on the guest's hardware. */
+  public List<String> refusalsOfState(VmId vmid, GuestConfig config, boolean ignoreLock)
+      throws IOException {
+    List<String> found = new ArrayList<>();
+    refusal(() -> ConfigLock.requireUnlocked(vmid, config, ignoreLock)).ifPresent(found::add);
+    if (!cluster.quorate()) {
+      found.add("the cluster has no quorum: see 'pvecm status'");
+    }
+    return found;
+  }
+
+  private interface Requirement {
+    void run() throws IOException;
+  }
+
+  private static Optional<String> refusal(Requirement requirement) throws IOException {
+    try {
+      requirement.run();
+      return Optional.empty();
+    } catch (Refused no) {
+      return Optional.of(String.valueOf(no.getMessage()));
+    }
+  }
+
+  /**
+   * Checks the running guest against the target.
+   *
+   * @throws Refused if the guest is in no state to be live-migrated
+   * @throws TargetNode.Unreachable if the target's daemon does not listen
+   */
+  private MigrationVerdict onArrival(
+      VmId vmid, VmConfig config, NodeName target, MigrationOptions options) throws IOException {
+    Set<String> copied =
+        new HashSet<>(new CopiedDisks(nodeStorages, options.storages()).of(vmid, config).keySet());
+    localDrives(vmid, config).forEach(drive -> copied.add(drive.key()));
+    ArrivalCheck.RunningVm vm;
+    try {
+      vm = Uninterruptible.get(() -> arrivals.running(vmid));
+    } catch (InvalidInput foreign) {
+      throw new Refused(String.valueOf(foreign.getMessage()), foreign);
+    } catch (IOException busy) {
+      return MigrationVerdict.undecided("cannot query the VM's QEMU: " + busy.getMessage());
+    }
+    try {
+      return arrivals.ask(vmid, target, vm, copied, options.network());
+    } catch (TargetNode.Unreachable starting) {
+      throw starting;
+    } catch (Refused | IOException silent) {
+      return MigrationVerdict.refusing(List.of(String.valueOf(silent.getMessage())));
+    }
   }
 
   /** An offline migration copies local disks. */
@@ -234,23 +314,26 @@ public final class MigrationPreconditions {
     }
   }
 
-  /** What that node lacks, but for CD images that the guest does without. */
-  private List<String> lacking(VmId vmid, NodeName target, boolean running) throws IOException {
-    List<String> lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, running));
-    if (!lacking.isEmpty()) {
-      for (String key : cdImages.unused(vmid, store.requireOnAnyNode(vmid))) {
-        lacking.removeIf(why -> why.startsWith(key + ": "));
-      }
-    }
-    return lacking;
-  }
-
-  private List<String> there(VmId vmid, NodeName target, boolean running) {
+  /** What that node lacks to start a stopped guest, but for CD images that it does without. */
+  private List<String> startObstacles(VmId vmid, VmConfig config, NodeName target)
+      throws IOException {
+    List<String> lacking;
     try {
-      return lacking(vmid, target, running);
+      lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, false));
     } catch (Refused | IOException silent) {
       return List.of(String.valueOf(silent.getMessage()));
     }
+    if (!lacking.isEmpty()) {
+      for (String key : cdImages.unused(vmid, config)) {
+        lacking.removeIf(why -> why.startsWith(key + ": "));
+      }
+      if (syncsReplica(vmid, config, target)) { // the migration creates what is missing there
+        for (Drive drive : localDrives(config)) {
+          lacking.removeIf(why -> why.startsWith(drive.key() + ": volume '"));
+        }
+      }
+    }
+    return lacking;
   }
 
   private static String stays(String device) {
@@ -384,23 +467,19 @@ public final class MigrationPreconditions {
    * @throws Refused one sentence with the remedy
    */
   public void check(VmId vmid, NodeName target, boolean ignoreLock) throws IOException {
-    check(
-        vmid,
-        target,
-        ignoreLock,
-        new MigrationOptions(0, MigrationOptions.DOWNTIME_MS, Optional.empty()));
+    check(vmid, target, ignoreLock, DEFAULTS);
   }
 
   /** As {@link #check(VmId, NodeName, boolean)}, for a migration with those options. */
   public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     checkHere(vmid, target, ignoreLock, options);
-    List<Drive> images = CdImages.in(store.require(vmid).values());
-    if (!options.localDisks()) {
-      requireWelcome(vmid, target, why -> true);
-    } else if (!images.isEmpty()) { // the disks are not there yet, but a CD image has to be
-      requireWelcome(
-          vmid, target, why -> images.stream().anyMatch(cd -> why.startsWith(cd.key() + ": ")));
+    try {
+      for (String why : onArrival(vmid, store.require(vmid), target, options).refusals()) {
+        throw new Refused("cannot migrate VM " + vmid + " to node '" + target + "': " + why);
+      }
+    } catch (TargetNode.Unreachable starting) {
+      // The migration itself retries until the node's daemon is up.
     }
   }
 
@@ -410,14 +489,19 @@ public final class MigrationPreconditions {
   public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     VmConfig config = store.require(vmid);
-    ConfigLock.requireUnlocked(vmid, config, ignoreLock);
     requireTarget(vmid, target);
-    if (!cluster.quorate()) {
-      throw new Refused("the cluster has no quorum: see 'pvecm status'");
+    for (String why : refusalsOfState(vmid, config, ignoreLock)) {
+      throw new Refused(why);
     }
     for (String device : localDevices(config)) {
       throw new Refused(stays(device));
     }
+    requireDisks(vmid, config, target, options);
+  }
+
+  /** Refuses a guest with a disk that the target would not get with these options. */
+  public void requireDisks(VmId vmid, VmConfig config, NodeName target, MigrationOptions options)
+      throws IOException {
     if (options.localDisks()) {
       requireCopiedDisks(vmid, config, target, options.storages());
     } else {
@@ -444,20 +528,6 @@ public final class MigrationPreconditions {
     return cluster.nodes().contains(target) || cluster.address(target).isPresent()
         ? "node '" + target + "' is not online: see 'pvecm status'"
         : "no such cluster node '" + target + "': see 'pvecm nodes'";
-  }
-
-  private void requireWelcome(VmId vmid, NodeName target, Predicate<String> counts) {
-    List<String> reasons;
-    try {
-      reasons = lacking(vmid, target, true).stream().filter(counts).toList();
-    } catch (TargetNode.Unreachable starting) {
-      return; // the migration itself retries until the node's daemon is up
-    } catch (Refused | IOException silent) {
-      reasons = List.of(String.valueOf(silent.getMessage()));
-    }
-    for (String why : reasons) {
-      throw new Refused("cannot migrate VM " + vmid + " to node '" + target + "': " + why);
-    }
   }
 
   /** Refuses a guest with a disk that would not be copied, given those target storages. */
@@ -494,54 +564,6 @@ public final class MigrationPreconditions {
       left = left.without(disk.getKey());
     }
     return left;
-  }
-
-  /**
-   * QEMU does not check this: the guest would resume and its programs would crash on illegal
-   * instructions.
-   */
-  public void requireSameCpu(VmId vmid, NodeName target, Progress progress) throws IOException {
-    Set<String> there = Set.of();
-    try {
-      there = cluster.target(target).cpuFlags();
-    } catch (Refused | IOException silent) {
-      progress.line(String.valueOf(silent.getMessage()));
-    }
-    if (there.isEmpty()) {
-      progress.warn(
-          "cannot determine whether the CPU of node '"
-              + target
-              + "' has all features of this node's CPU");
-      return;
-    }
-    Set<String> missing =
-        CpuFlags.missing(
-            CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))), there);
-    if (!missing.isEmpty()) {
-      throw new Refused(
-          "VM "
-              + vmid
-              + " has the CPU type 'host', and the CPU of node '"
-              + target
-              + "' lacks "
-              + String.join(", ", missing)
-              + ": shut the VM down to migrate it, or use a CPU type that both nodes support");
-    }
-  }
-
-  /** As {@link #reasons(VmId, VmConfig, NodeName, boolean)}, and what that node's CPU lacks. */
-  public List<String> reasonsWithCpu(VmId vmid, VmConfig config, NodeName target, boolean running)
-      throws IOException {
-    List<String> reasons = reasons(vmid, config, target, running);
-    String cpu = config.values().getOrDefault("cpu", "");
-    if (reasons.isEmpty() && running && cpu.matches("(|.*\\bcputype=)host(,.*)?")) {
-      try {
-        requireSameCpu(vmid, target, Progress.SILENT);
-      } catch (Refused lacking) {
-        return List.of(String.valueOf(lacking.getMessage()));
-      }
-    }
-    return reasons;
   }
 
   /** What prevents a migration because of the disks and devices of a VM of any node. */

@@ -11,13 +11,14 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.firewall.UnenforcedFirewall;
-import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationForecast;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.OutgoingState;
 import org.quorate.guest.migration.StreamOptions;
+import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.files.MigrationRecords;
@@ -27,7 +28,6 @@ import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.migration.qmp.SendingQemu;
-import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.replication.source.ReplicaHandOver;
@@ -35,7 +35,6 @@ import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
-import org.quorate.guest.volume.CdImages;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -54,7 +53,6 @@ public final class LiveMigration {
   private final MigrationTarget incoming;
   private final TargetPreparation preparation;
   private final GuestFreeze guestFreeze;
-  private final CdImages cdImages;
   private final MigrationSource.Factory migrationSourceFactory;
   private final ReplicaHandOver.Factory replicaHandOverFactory;
 
@@ -73,7 +71,6 @@ public final class LiveMigration {
       MigrationTarget incoming,
       TargetPreparation preparation,
       GuestFreeze guestFreeze,
-      CdImages cdImages,
       MigrationSource.Factory migrationSourceFactory,
       ReplicaHandOver.Factory replicaHandOverFactory,
       Cluster cluster,
@@ -87,7 +84,6 @@ public final class LiveMigration {
     this.incoming = incoming;
     this.preparation = preparation;
     this.guestFreeze = guestFreeze;
-    this.cdImages = cdImages;
     this.migrationSourceFactory = migrationSourceFactory;
     this.replicaHandOverFactory = replicaHandOverFactory;
 
@@ -146,25 +142,15 @@ public final class LiveMigration {
   /** The running guest's hardware, after all preconditions were checked. */
   private RunningHardware running(VmId vmid, NodeName target, Progress progress)
       throws IOException, InterruptedException {
-    QemuProcess process =
-        processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
-    RunningHardware hardware;
-    try (QmpClient qmp = processes.qmp(vmid)) {
-      String state = new SendingQemu(qmp).state();
-      if (!state.equals("running")) {
-        throw new Refused(
-            "VM "
-                + vmid
-                + " is in state '"
-                + state
-                + "': it can be live-migrated only while it is running");
+    ArrivalCheck.RunningVm vm = conditions.arrivals().running(vmid);
+    if (vm.hostCpu()) {
+      MigrationVerdict cpu = conditions.arrivals().sameCpu(vmid, target);
+      cpu.unknown().forEach(progress::warn);
+      for (String why : cpu.refusals()) {
+        throw new Refused(why);
       }
-      hardware = DeviceTopologyReader.of(process.argv(), qmp);
     }
-    if (hardware.kvm() && RunningHardware.hostCpu(process.argv())) {
-      conditions.requireSameCpu(vmid, target, progress);
-    }
-    return hardware.withEjected(cdImages.unused(vmid, store.require(vmid)));
+    return vm.hardware();
   }
 
   private static void judge(VmId vmid, NodeName target, OutgoingState end, Progress progress)

@@ -83,6 +83,20 @@ public interface TargetNode {
     return List.of();
   }
 
+  /**
+   * What the node lacks to receive a running VM, one sentence each.
+   *
+   * @return no list if the node cannot tell, as release 0.3.0 cannot
+   */
+  default Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
+    return Optional.empty();
+  }
+
+  /** The versioned machine types of the node's QEMU; empty if it does not report them. */
+  default Set<String> machineTypes() throws IOException {
+    return Set.of();
+  }
+
   /** What keeps a guest of the cluster from starting there now. */
   default List<StartObstacle> startObstacles(VmId vmid) throws IOException {
     throw new IOException("the target node does not report its volumes");

@@ -123,11 +123,7 @@ public final class OfflineMigration {
   private void withDisks(
       VmId vmid, VmConfig config, NodeName target, MigrationOptions terms, Progress progress)
       throws IOException, InterruptedException {
-    if (terms.localDisks()) {
-      conditions.requireCopiedDisks(vmid, config, target, terms.storages());
-    } else {
-      conditions.requireReachableDisks(vmid, config, target);
-    }
+    conditions.requireDisks(vmid, config, target, terms);
     CopiedDisks copied = new CopiedDisks(storages, terms.storages());
     if (conditions.syncsReplica(vmid, config, target)) {
       toReplica(vmid, config, target, copied, terms, progress);

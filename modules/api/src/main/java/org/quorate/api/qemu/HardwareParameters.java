@@ -1,0 +1,72 @@
+package org.quorate.api.qemu;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.api.Parameters;
+import org.quorate.api.Type;
+import org.quorate.guest.qemu.DeviceTopology;
+import org.quorate.guest.qemu.RunningHardware;
+
+/** A running VM's hardware as the parameters of a call from a migration's source to its target. */
+final class HardwareParameters {
+  static final String MACHINE = "machine";
+
+  private HardwareParameters() {}
+
+  /** Adds the parameters that are left out when they have their usual values. */
+  static Parameters.Builder details(Parameters.Builder parameters) {
+    return parameters
+        .optional("mtus", Type.text(512), "MTUs of the running network devices: net0=9000,net1=…")
+        .optional(
+            MigrationTargetMethods.EJECTED,
+            Type.text(512),
+            "CD-ROM drives whose image is ejected: ide2,sata1")
+        .optional(
+            "arrangement",
+            Type.text(8192),
+            "Device layout of the running VM: generation=2,dimms=512,scsihw1=pci.1/0x7.0");
+  }
+
+  static Map<String, String> of(RunningHardware hardware) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    parameters.put(MACHINE, hardware.machine());
+    parameters.put("kvm", hardware.kvm() ? "1" : "0");
+    parameters.put("memory", Long.toString(hardware.memoryKibibytes()));
+    if (!hardware.mtus().isEmpty()) {
+      parameters.put("mtus", MigrationTargetMethods.text(hardware.mtus()));
+    }
+    if (!hardware.arrangement().equals(DeviceTopology.FIRST)) {
+      // A node that does not know this yet cannot build such a machine, and says so.
+      parameters.put("arrangement", hardware.arrangement().toString());
+    }
+    if (!hardware.ejected().isEmpty()) {
+      parameters.put(
+          MigrationTargetMethods.EJECTED, String.join(",", new TreeSet<>(hardware.ejected())));
+    }
+    return parameters;
+  }
+
+  static RunningHardware read(Call call) {
+    return new RunningHardware(
+        call.string(MACHINE),
+        call.flag("kvm", false),
+        call.optional("memory")
+            .map(Long::parseLong)
+            .orElseThrow(() -> ApiException.parameter("memory", "It is required with 'machine'.")),
+        MigrationTargetMethods.mtus(call.optional("mtus").orElse("")),
+        call.optional("arrangement").map(DeviceTopology::parse).orElse(DeviceTopology.FIRST),
+        keys(call, MigrationTargetMethods.EJECTED));
+  }
+
+  /** The value of a parameter that lists drives. */
+  static Set<String> keys(Call call, String parameter) {
+    return call.optional(parameter)
+        .map(keys -> Set.copyOf(List.of(keys.split(","))))
+        .orElse(Set.of());
+  }
+}

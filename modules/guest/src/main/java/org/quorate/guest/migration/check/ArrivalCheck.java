@@ -1,0 +1,160 @@
+package org.quorate.guest.migration.check;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.quorate.guest.config.Layout;
+import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
+import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.migration.MigrationVerdict;
+import org.quorate.guest.migration.nodes.Arrival;
+import org.quorate.guest.migration.nodes.Cidr;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.qmp.SendingQemu;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qemu.CpuFlags;
+import org.quorate.guest.qemu.RunningHardware;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.CdImages;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * Checks a running VM against the target of its live migration, with the hardware that it has now.
+ * Its configuration would often give it another machine type, and pending changes do not migrate.
+ */
+public record ArrivalCheck(
+    GuestSettings settings,
+    VmConfigStore store,
+    QemuProcesses processes,
+    CdImages cdImages,
+    LaunchPlanner launches,
+    Cluster cluster) {
+  /**
+   * @param hostCpu whether it sees the CPU of this host
+   */
+  public record RunningVm(RunningHardware hardware, boolean hostCpu) {}
+
+  /**
+   * Asks the VM's QEMU.
+   *
+   * @throws Refused if the VM is in no state to be live-migrated
+   */
+  public RunningVm running(VmId vmid) throws IOException, InterruptedException {
+    QemuProcess process =
+        processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
+    RunningHardware hardware;
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      String state = new SendingQemu(qmp).state();
+      if (!state.equals("running")) {
+        throw new Refused(
+            "VM %s is in state '%s': it can be live-migrated only while it is running"
+                .formatted(vmid, state));
+      }
+      hardware = DeviceTopologyReader.of(process.argv(), qmp);
+    }
+    return new RunningVm(
+        hardware.withEjected(cdImages.unused(vmid, store.require(vmid))),
+        hardware.kvm() && RunningHardware.hostCpu(process.argv()));
+  }
+
+  /** On the target: what this node lacks to receive a VM of another node. */
+  public List<String> obstacles(VmId vmid, Arrival arrival)
+      throws IOException, InterruptedException {
+    List<String> found =
+        new ArrayList<>(launches.arrivalObstacles(vmid, arrival.hardware(), arrival.copied()));
+    try {
+      var unused = Cidr.localAddress(settings.node(), cluster, arrival.network());
+    } catch (Refused | InvalidInput none) {
+      found.add(String.valueOf(none.getMessage()));
+    }
+    return found;
+  }
+
+  /**
+   * On the source: asks the target.
+   *
+   * @throws TargetNode.Unreachable if its daemon does not listen
+   */
+  MigrationVerdict ask(
+      VmId vmid, NodeName target, RunningVm vm, Set<String> copied, Optional<String> network)
+      throws IOException {
+    Arrival arrival = new Arrival(vm.hardware(), copied, network);
+    Optional<List<String>> told = cluster.target(target).arrivalObstacles(vmid, arrival);
+    MigrationVerdict verdict =
+        told.isPresent()
+            ? MigrationVerdict.refusing(told.get())
+            : askEarlierRelease(vmid, target, arrival);
+    return verdict.refusals().isEmpty() && vm.hostCpu() ? withCpu(vmid, target, verdict) : verdict;
+  }
+
+  /** Release 0.3.0 checks only the configuration, but lists its machine types. */
+  private MigrationVerdict askEarlierRelease(VmId vmid, NodeName target, Arrival arrival)
+      throws IOException {
+    TargetNode node = cluster.target(target);
+    RunningHardware hardware = arrival.hardware();
+    List<String> lacking = new ArrayList<>(node.obstacles(vmid, true));
+    Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
+        .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
+    Set<String> machines = node.machineTypes();
+    if (!machines.isEmpty() && !machines.contains(hardware.machine())) {
+      lacking.add(
+          "the VM runs with machine type '%s', which the QEMU of node '%s' does not have: upgrade QEMU there, or shut the VM down to migrate it"
+              .formatted(hardware.machine(), target));
+    }
+    // The standard layout came with 0.3.0, as did the single pass.
+    boolean hasLayout =
+        hardware.arrangement().layout() != Layout.STANDARD || cluster.migratesInSinglePass(target);
+    return lacking.isEmpty() && (machines.isEmpty() || !hasLayout)
+        ? MigrationVerdict.undecided(
+            "node '%s' does not report whether it supports the running VM's hardware: upgrade Quorate there"
+                .formatted(target))
+        : MigrationVerdict.refusing(lacking);
+  }
+
+  private MigrationVerdict withCpu(VmId vmid, NodeName target, MigrationVerdict others)
+      throws IOException {
+    MigrationVerdict cpu = sameCpu(vmid, target);
+    return new MigrationVerdict(
+        cpu.refusals(), Stream.concat(others.unknown().stream(), cpu.unknown().stream()).toList());
+  }
+
+  /**
+   * For a VM that sees this host's CPU. QEMU does not check this: the guest would resume and its
+   * programs would crash on illegal instructions.
+   */
+  public MigrationVerdict sameCpu(VmId vmid, NodeName target) throws IOException {
+    String unknown =
+        "cannot determine whether the CPU of node '%s' has all features of this node's CPU"
+            .formatted(target);
+    Set<String> there;
+    try {
+      there = cluster.target(target).cpuFlags();
+    } catch (Refused | IOException silent) {
+      return MigrationVerdict.undecided(unknown + ": " + silent.getMessage());
+    }
+    if (there.isEmpty()) {
+      return MigrationVerdict.undecided(unknown);
+    }
+    Set<String> missing =
+        CpuFlags.missing(
+            CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))), there);
+    return MigrationVerdict.refusing(
+        missing.isEmpty()
+            ? List.of()
+            : List.of(
+                "VM %s has the CPU type 'host', and the CPU of node '%s' lacks %s: shut the VM down to migrate it, or use a CPU type that both nodes support"
+                    .formatted(vmid, target, String.join(", ", missing))));
+  }
+}

@@ -1,0 +1,17 @@
+package org.quorate.guest.migration.nodes;
+
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.qemu.RunningHardware;
+
+/**
+ * A running VM as a migration would bring it to its target.
+ *
+ * @param copied the keys of the drives whose volumes the migration creates there
+ * @param network the migration network; empty for the nodes' own addresses
+ */
+public record Arrival(RunningHardware hardware, Set<String> copied, Optional<String> network) {
+  public Arrival {
+    copied = Set.copyOf(copied);
+  }
+}
