@@ -24,6 +24,7 @@ final class VersionText {
           "ovmf",
           "swtpm",
           "fence-agents",
+          "fence-agents-common",
           "fuse3",
           "ceph-common",
           "lvm2",

@@ -27,6 +27,7 @@ import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.OsRelease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class AgentRunner {
   private static final Logger LOG = LoggerFactory.getLogger(AgentRunner.class);
 
-  /** The directory into which the package fence-agents installs the agents. */
+  /** The directory into which Debian installs the agents. */
   public static final Path PROGRAMS = Path.of("/usr/sbin");
 
   /** Valid agent names; the name becomes part of a path. */
@@ -285,7 +286,9 @@ public final class AgentRunner {
               + Quoted.of(agent)
               + "' not found in "
               + agents
-              + ": install the package fence-agents, or correct ha/fence.cfg");
+              + ": "
+              + AgentPackages.remedy(agent, OsRelease.read(Path.of("/")))
+              + ", or correct ha/fence.cfg");
     }
     return program;
   }

@@ -22,7 +22,8 @@ final class DisplayArguments {
   private static final int TABLET_SLOT = 0x1;
   private static final int VIEWER_SLOT = 0x2;
   private static final String MODULE =
-      ": install the package qemu-system-modules-spice, or use another display type";
+      ": install the package qemu-system-modules-spice (Debian 12: qemu-system-common), or use"
+          + " another display type";
 
   private final VmId vmid;
   private final Options options;
@@ -111,7 +112,7 @@ final class DisplayArguments {
             new HostRequirement(
                 "",
                 "vga 'virtio-gl': not supported by this node's QEMU: install the package"
-                    + " qemu-system-modules-opengl, or use virtio"));
+                    + " qemu-system-modules-opengl (Debian 12: qemu-system-gui), or use virtio"));
       }
       needs.add(
           new HostRequirement(

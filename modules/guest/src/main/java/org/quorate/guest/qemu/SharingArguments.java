@@ -52,7 +52,9 @@ final class SharingArguments {
       needs.add(
           new HostRequirement(
               String.join("|", SharedDirectory.PROGRAMS),
-              folder.key() + ": this node has no virtiofsd: install the package virtiofsd"));
+              folder.key()
+                  + ": this node has no virtiofsd: install the package virtiofsd"
+                  + " (Debian 12: qemu-system-common)"));
       needs.add(
           new HostRequirement(
               directory.path(),

@@ -36,7 +36,7 @@ public record Apt(CommandRunner host) {
   /** The packages that {@code /nodes/{node}/apt/versions} lists. */
   private static final Pattern IMPORTANT =
       Pattern.compile(
-          "quorate|linux-image-[0-9].*|corosync(-qdevice)?|libknet1.*|qemu-(system-x86|utils)|ceph(-common|-mon|-osd)?|fence-agents|ifupdown2|lvm2|ovmf|swtpm|systemd|zfsutils-linux");
+          "quorate|linux-image-[0-9].*|corosync(-qdevice)?|libknet1.*|qemu-(system-x86|utils)|ceph(-common|-mon|-osd)?|fence-agents(-common)?|ifupdown2|lvm2|ovmf|swtpm|systemd|zfsutils-linux");
 
   public static Apt ofThisHost() {
     return new Apt(
