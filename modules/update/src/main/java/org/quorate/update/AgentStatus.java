@@ -1,8 +1,11 @@
 package org.quorate.update;
 
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.io.OsRelease;
 
 /**
  * What a node publishes about its part of a run.
@@ -13,6 +16,7 @@ import java.util.TreeMap;
  * @param packages what it has downloaded, by name; only in the answer to that order
  * @param kept the versions of the cluster's own packages before the run; likewise
  * @param rebootNeeded whether the host or its new packages need a reboot
+ * @param release the host's distribution; empty if it is unknown, and from release 0.3.0
  */
 public record AgentStatus(
     String bootId,
@@ -21,13 +25,27 @@ public record AgentStatus(
     String error,
     Map<String, String> packages,
     Map<String, String> kept,
-    boolean rebootNeeded) {
+    boolean rebootNeeded,
+    Optional<OsRelease> release) {
   /** The status key, whose value is compressed JSON. */
   public static final String KEY = "quorate-update";
 
   public AgentStatus {
     packages = Map.copyOf(packages);
     kept = Map.copyOf(kept);
+    release = Objects.requireNonNullElse(release, Optional.empty());
+  }
+
+  /** An answer without the host's distribution. */
+  public AgentStatus(
+      String bootId,
+      String attemptId,
+      NodeOrder done,
+      String error,
+      Map<String, String> packages,
+      Map<String, String> kept,
+      boolean rebootNeeded) {
+    this(bootId, attemptId, done, error, packages, kept, rebootNeeded, Optional.empty());
   }
 
   /** An answer without the versions of unchanged packages. */

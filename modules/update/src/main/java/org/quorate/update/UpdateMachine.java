@@ -1,14 +1,13 @@
 package org.quorate.update;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.update.NodeProgress.Step;
@@ -20,7 +19,7 @@ import org.quorate.update.UpdateRun.State;
  *
  * <pre>
  * | step     | until                                                   | next
- * | DOWNLOAD | all nodes have the same versions of their packages      | PENDING, or DONE with nothing to do
+ * | DOWNLOAD | all nodes have their packages, in versions that agree   | PENDING, or DONE with nothing to do
  * | PENDING  | the node before it is done, and the run is not paused   | CHECK
  * | CHECK    | the cluster can spare it, and its guests can move       | EVACUATE
  * | EVACUATE | no guest runs on it, and the cluster can still spare it | INSTALL, or RECHECK without packages
@@ -131,7 +130,7 @@ public final class UpdateMachine {
     if (nowMs < run.startMs()) {
       return;
     }
-    Map<String, AgentStatus> ready = new TreeMap<>();
+    SortedMap<String, AgentStatus> ready = new TreeMap<>();
     for (NodeProgress node : run.nodes()) {
       Optional<AgentStatus> answer = answer(node);
       if (answer.filter(status -> !status.error().isEmpty()).isPresent()) {
@@ -151,23 +150,13 @@ public final class UpdateMachine {
     }
   }
 
-  private boolean haveSameVersions(Map<String, AgentStatus> downloads) {
-    Map<String, String> versions = new HashMap<>();
-    downloads.values().forEach(status -> status.packages().forEach(versions::putIfAbsent));
-    downloads.forEach(
-        (node, status) ->
-            status
-                .resultingVersions()
-                .forEach(
-                    (name, version) -> {
-                      String other = versions.get(name);
-                      if (other != null && !other.equals(version) && state != State.FAILED) {
-                        state = State.FAILED;
-                        reason =
-                            "node %s would have %s %s, and another node %s: give all nodes the same repositories and held packages"
-                                .formatted(node, name, version, other);
-                      }
-                    }));
+  private boolean haveSameVersions(SortedMap<String, AgentStatus> downloads) {
+    VersionComparison versions = VersionComparison.of(downloads);
+    warnings.addAll(versions.warnings());
+    if (versions.conflict().isPresent()) {
+      state = State.FAILED;
+      reason = versions.conflict().get();
+    }
     return state != State.FAILED;
   }
 

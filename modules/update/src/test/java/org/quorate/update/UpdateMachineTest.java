@@ -12,7 +12,9 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.model.GuestType;
 import org.quorate.update.apt.PackageChange;
 import tools.jackson.databind.json.JsonMapper;
@@ -126,6 +128,58 @@ class UpdateMachineTest {
     steps(5);
     assertThat(run.reason()).startsWith("node b would have quorate 1, and another node 2");
     assertThat(commands).isEmpty();
+  }
+
+  /** The node's answer, through JSON; without a release, as 0.3.0 publishes it. */
+  private void downloaded(String node, String release, String qemu, String quorate, String tool) {
+    String json =
+        """
+        {"bootId":"boot","attemptId":"%s","done":"DOWNLOAD","error":"","rebootNeeded":false,%s
+         "packages":{"quorate":"%s","tool":"%s"},"kept":{"quorate":"1","qemu-system-x86":"%s"}}
+        """
+            .formatted(
+                run.attemptId(),
+                release.isEmpty()
+                    ? ""
+                    : "\"release\":{\"id\":\"debian\",\"version\":\"" + release + "\"},",
+                quorate,
+                tool,
+                qemu);
+    AgentStatus status = JsonMapper.shared().readValue(json, AgentStatus.class);
+    assertThat(CompressedJson.read(CompressedJson.bytes(status), AgentStatus.class))
+        .hasValue(status);
+    agents.put(node, status);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          13 | 10                          | 2 | 1.13 | RUNNING | ''
+          13 | 10                          | 3 | 1.13 | FAILED  | node b would have quorate 3, and another node 2
+          12 | 7.2                         | 2 | 1.13 | FAILED  | node b would have tool 1.13, and another node 1.12
+          '' | 1:10.0.13+ds-0+deb13u1      | 2 | 1.13 | RUNNING | ''
+          '' | 1:7.2+dfsg-7+deb12u18+b3    | 2 | 1.13 | FAILED  | node b would have tool 1.13
+          '' | 1:10.0+ds-2+deb13u1~bpo12+1 | 2 | 1.13 | FAILED  | node b would have tool 1.13
+          '' | 10                          | 2 | 1.12 | RUNNING | ''
+          '' | 10                          | 2 | 1.13 | RUNNING | node b does not report its Debian release
+          '' | 10                          | 3 | 1.12 | FAILED  | node b would have quorate 3
+          """)
+  void acrossDebianReleasesOnlyQuorateMustHaveOneVersion(
+      String release,
+      String qemu,
+      String quorate,
+      String tool,
+      UpdateRun.State state,
+      String said) {
+    downloaded("a", "12", "7.2", "2", "1.12");
+    downloaded("b", release, qemu, quorate, tool);
+    steps(1);
+    assertThat(run.state()).isEqualTo(state);
+    String told = run.reason() + String.join("", run.warnings());
+    assertThat(told).startsWith(said);
+    assertThat(told.isEmpty()).isEqualTo(said.isEmpty());
   }
 
   @Test

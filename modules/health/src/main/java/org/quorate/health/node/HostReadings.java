@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cfg.Cfg;
@@ -20,6 +21,7 @@ import org.quorate.corosync.cfg.NodeStatus;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.OsRelease;
 import org.quorate.model.io.ReadLimit;
 
 /** Reads this host's state for its {@link NodeReport}. */
@@ -48,6 +50,11 @@ public final class HostReadings {
     } catch (NoSuchFileException notPackaged) {
       return "development build";
     }
+  }
+
+  /** Empty if the host does not tell. */
+  public Optional<OsRelease> release() {
+    return OsRelease.read(root);
   }
 
   /** Changes with every boot. A container's kernel does not reboot, so its init counts too. */

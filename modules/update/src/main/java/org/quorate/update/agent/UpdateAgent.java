@@ -162,7 +162,8 @@ public final class UpdateAgent {
             "",
             versions,
             order == NodeOrder.DOWNLOAD ? installer.clusterVersions() : Map.of(),
-            reboot);
+            reboot,
+            host.readings().release());
   }
 
   /** Repeated, because quorate-clusterfs forgets status values when it restarts. */

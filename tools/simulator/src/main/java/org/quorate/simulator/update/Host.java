@@ -1,7 +1,9 @@
 package org.quorate.simulator.update;
 
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.io.OsRelease;
 import org.quorate.update.AgentStatus;
 import org.quorate.update.NodeOrder;
 import org.quorate.update.UpdateRun;
@@ -13,6 +15,7 @@ final class Host {
   final String name;
   private final World world;
   private final boolean newKernel;
+  private final OsRelease release;
 
   boolean up = true;
   int boots;
@@ -48,6 +51,8 @@ final class Host {
   Host(String name, World world, boolean hasUpdates, boolean newKernel) {
     this.name = name;
     this.world = world;
+    // Clusters of three or more nodes mix the Debian releases.
+    release = OsRelease.debian(world.hosts.size() < 2 ? "12" : "13");
     this.newKernel = newKernel && hasUpdates;
     installed = !hasUpdates;
     leader = new Leader(world, name);
@@ -163,7 +168,11 @@ final class Host {
       return answer(before, before.done(), "the mirror is unreachable", Map.of());
     }
     fetched = true;
-    return answer(before, NodeOrder.DOWNLOAD, "", hasPackages ? Map.of("quorate", "2") : Map.of());
+    return answer(
+        before,
+        NodeOrder.DOWNLOAD,
+        "",
+        hasPackages ? Map.of("quorate", "2", "openssl", "3+deb" + release.version()) : Map.of());
   }
 
   private AgentStatus install(AgentStatus before) {
@@ -190,6 +199,8 @@ final class Host {
         done,
         error,
         packages,
-        needsReboot() && (installed || !packages.isEmpty()));
+        Map.of(),
+        needsReboot() && (installed || !packages.isEmpty()),
+        Optional.of(release));
   }
 }
