@@ -1,6 +1,8 @@
 package org.quorate.guest.edit;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +19,6 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.guest.importing.ImportSources;
 import org.quorate.guest.qemu.UefiFirmware;
-import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.BorrowedVolumes;
@@ -86,6 +87,11 @@ public final class GuestEdit {
     }
     for (Drive drive : Drive.in(values)) {
       check(vmid, drive);
+      if (drive.bus() == Drive.Bus.EFIDISK && drive.newDisk().isPresent() && !drive.isImport()) {
+        String options =
+            UefiFirmware.ofNewDisk(drive, file -> Files.exists(Path.of(file))).toString();
+        values.put(drive.key(), DeviceFormat.of(drive.key(), options));
+      }
     }
     for (Map.Entry<String, String> option : values.entrySet()) {
       String key = option.getKey();
@@ -236,7 +242,6 @@ public final class GuestEdit {
   private void furnishFirmware(Drive drive, Volume volume)
       throws IOException, InterruptedException {
     UefiFirmware firmware = UefiFirmware.of(drive);
-    HostResources.require(List.of(firmware.need()));
     diskCopy.fill(drive.key(), List.of("-f", "raw", firmware.variables()), volume, Progress.SILENT);
   }
 

@@ -1,8 +1,10 @@
 package org.quorate.guest.qemu;
 
+import java.util.function.Predicate;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -40,6 +42,31 @@ public record UefiFirmware(String code, String variables, long bytes) {
     };
   }
 
+  /**
+   * The options with which an empty EFI disk is created: without {@code efitype}, it gets 4m on a
+   * host that has no firmware for 2m, as Debian 13 has not.
+   *
+   * @param exists whether the host has a file
+   * @throws Refused if the host has no firmware for the disk
+   */
+  public static PropertyString ofNewDisk(Drive efidisk, Predicate<String> exists) {
+    UefiFirmware wanted = of(efidisk);
+    PropertyString properties = efidisk.properties();
+    if (exists.test(wanted.code())) {
+      return properties;
+    }
+    if (!wanted.isSmall() || !exists.test(withoutDisk().code())) {
+      throw new Refused(
+          efidisk.key() + ": '" + withoutDisk().code() + "' is missing: install the package ovmf");
+    }
+    if (properties.get("efitype").isPresent()) {
+      throw new Refused(
+          efidisk.key()
+              + ": this node's package ovmf has no firmware for efitype=2m: use efitype=4m");
+    }
+    return properties.with("efitype", "4m");
+  }
+
   /** The firmware for a guest without an EFI disk; its variables start empty. */
   public static UefiFirmware withoutDisk() {
     return of("_4M", false, LARGE);
@@ -69,8 +96,10 @@ public record UefiFirmware(String code, String variables, long bytes) {
 
   /** The host requirement for this firmware. */
   public HostRequirement need() {
-    String remedy = isSmall() ? ". On Debian 13, that package has " + NO_SMALL_CODE : "";
-    return new HostRequirement(
-        code, "bios ovmf: '" + code + "' is missing: install the package ovmf" + remedy);
+    String remedy =
+        isSmall()
+            ? "on Debian 12, install the package ovmf. Debian 13 has " + NO_SMALL_CODE
+            : "install the package ovmf";
+    return new HostRequirement(code, "bios ovmf: '" + code + "' is missing: " + remedy);
   }
 }
