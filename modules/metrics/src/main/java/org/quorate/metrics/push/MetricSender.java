@@ -71,7 +71,7 @@ public final class MetricSender {
               .send(Measurement.of(resources), clock.instant().getEpochSecond(), http);
         }
       } catch (IOException | RuntimeException failed) {
-        problem = String.valueOf(failed.getMessage());
+        problem = SendFailure.reason(failed);
       }
       if (!problem.equals(failing.getOrDefault(server.id(), ""))) {
         LOG.warn(
