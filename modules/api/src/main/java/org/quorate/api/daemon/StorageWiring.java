@@ -3,6 +3,7 @@ package org.quorate.api.daemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.api.MethodSet;
 import org.quorate.api.backup.VerifyMethods;
 import org.quorate.api.ceph.CephMethods;
@@ -20,6 +21,7 @@ import org.quorate.guest.lxc.catalog.TemplateCatalog;
 import org.quorate.guest.vm.Guests;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.download.AddressGuard;
+import org.quorate.storage.node.NewDirectories;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.usage.VolumeOwners;
@@ -40,8 +42,15 @@ final class StorageWiring {
     Path etcPve = node.settings().etcPve();
     storages = new Storages(etcPve.resolve("storage.cfg"), node.name());
     owners = new VolumeOwners(configs::texts);
+    NewDirectories directories =
+        new NewDirectories(storages, node.settings().state(), Path.of("/etc/fstab"));
     storageMethods =
-        new StorageMethods(storages, node.name(), node.tree(), node.lock(), owners::user);
+        new StorageMethods(
+            storages,
+            node.tree(),
+            node.lock(),
+            owners::user,
+            new StorageStatus(storages, node.name(), Optional.of(directories)));
     mirrors = new Mirrors(node.tree(), node.lock());
     templates =
         new TemplateCatalog(

@@ -52,14 +52,20 @@ public final class StorageMethods implements MethodSet {
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
 
+  /** The methods of a node that does not create the directories of other nodes' new storages. */
   public StorageMethods(
       Storages storages, NodeName node, Tree tree, FileLock lock, VolumeUses uses) {
+    this(storages, tree, lock, uses, new StorageStatus(storages, node));
+  }
+
+  public StorageMethods(
+      Storages storages, Tree tree, FileLock lock, VolumeUses uses, StorageStatus status) {
     this.storages = storages;
     this.file = storageFile(tree, lock);
     this.earlyDisks = new PreallocatedDisks(tree, lock);
     this.tree = tree;
     this.uses = uses;
-    status = new StorageStatus(storages, node);
+    this.status = status;
   }
 
   /** The source of these methods' usage figures; sharing it avoids duplicate storage queries. */

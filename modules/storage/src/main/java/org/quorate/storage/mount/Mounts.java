@@ -176,7 +176,8 @@ public final class Mounts {
     return options.isEmpty() ? List.of(type, source) : List.of(type, "-o", options, source);
   }
 
-  private boolean isMounted(Path directory) throws IOException {
+  /** Whether a file system is mounted at exactly this path. */
+  public boolean isMounted(Path directory) throws IOException {
     // Field 5 is the mount point, with blanks written as \040.
     String wanted = directory.toString().replace("\\", "\\134").replace(" ", "\\040");
     try (var lines = Files.lines(mountInfo)) {

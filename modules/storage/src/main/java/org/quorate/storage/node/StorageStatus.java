@@ -2,15 +2,11 @@ package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.quorate.model.NodeName;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
@@ -21,28 +17,18 @@ public final class StorageStatus {
   private final NodeName node;
   private final StorageCapacities spaces;
 
-  private final Instant started = Instant.now();
+  private final Optional<NewDirectories> directories;
 
-  /** The local directories that are not to be created any more; added by any thread. */
-  private final Set<Path> known = ConcurrentHashMap.newKeySet();
-
+  /** A status that creates no directories. */
   public StorageStatus(Storages storages, NodeName node) {
-    this.storages = storages;
-    this.node = node;
-    spaces = new StorageCapacities(this::query);
+    this(storages, node, Optional.empty());
   }
 
-  /**
-   * Creates the directory of a local storage that another node has just added. Any other missing
-   * directory is reported: after a boot, it may be on a disk that is not mounted.
-   */
-  private void createIfNew(StorageDefinition storage) throws IOException {
-    if (storage.isDirectory()
-        && !storage.shared()
-        && known.add(storage.directory())
-        && storages.changedSince(started)) {
-      storages.createBasePath(storage);
-    }
+  public StorageStatus(Storages storages, NodeName node, Optional<NewDirectories> directories) {
+    this.storages = storages;
+    this.node = node;
+    this.directories = directories;
+    spaces = new StorageCapacities(this::query);
   }
 
   private Storage.Space query(StorageDefinition storage) throws IOException {
@@ -50,7 +36,9 @@ public final class StorageStatus {
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
-    createIfNew(storage);
+    if (directories.isPresent()) {
+      directories.get().createIfNew(storage);
+    }
     Storage.Space space = storages.space(storage);
     if (space.total() == 0 && storage.isDirectory() && Files.notExists(storage.directory())) {
       throw new IOException("directory '" + storage.directory() + "' does not exist");
@@ -136,9 +124,7 @@ public final class StorageStatus {
     if (!storage.disabled()) {
       return spaces.of(storage);
     }
-    if (storage.isDirectory()) {
-      known.add(storage.directory()); // enabling it does not make it new
-    }
+    directories.ifPresent(all -> all.remember(storage)); // enabling it does not make it new
     return Storage.Space.NONE;
   }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -595,10 +594,8 @@ public final class Storages {
     }
   }
 
-  /** Whether {@code storage.cfg} was written after that time. */
-  boolean changedSince(Instant time) throws IOException {
-    return Files.exists(storageCfg)
-        && Files.getLastModifiedTime(storageCfg).toInstant().isAfter(time);
+  boolean isMounted(Path point) throws IOException {
+    return mounts.isMounted(point);
   }
 
   /** Creates the directory of a file-based storage, unless its definition forbids that. */

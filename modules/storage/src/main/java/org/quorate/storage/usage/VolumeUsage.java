@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -64,6 +65,14 @@ public final class VolumeUsage {
   /** The last part of each volume id and path that was read, {@code vm-100-disk-0.raw}. */
   public List<String> fileNames() {
     return references.stream().map(one -> one.target().replaceFirst(".*[:/]", "")).toList();
+  }
+
+  /** Whether a guest of this node names a volume of the storage. */
+  public boolean isUsedHere(StorageId storage) {
+    return references.stream()
+        .filter(reference -> reference.node().equals(node))
+        .flatMap(reference -> reference.volume().stream())
+        .anyMatch(volume -> volume.storage().equals(storage));
   }
 
   /** Whether both ids are one volume. */

@@ -9,6 +9,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
@@ -24,7 +25,13 @@ class StorageStatusTest {
 
   private void start() {
     storages = new Storages(directory.resolve("storage.cfg"), NODE);
-    status = new StorageStatus(storages, NODE);
+    status =
+        new StorageStatus(
+            storages,
+            NODE,
+            Optional.of(
+                new NewDirectories(
+                    storages, directory.resolve("state"), directory.resolve("fstab"))));
   }
 
   private void define(String options, Duration fromNow) throws IOException {
@@ -58,10 +65,46 @@ class StorageStatusTest {
 
   @Test
   void aDirectoryThatIsMissingAfterABootMayBeOnAnUnmountedDisk() throws Exception {
+    assertThat(row("")).containsEntry("active", 1);
+    Files.delete(directory.resolve("fresh"));
     define("", Duration.ofDays(-1));
+    staysMissingAfterAStart();
+  }
+
+  private void staysMissingAfterAStart() throws Exception {
     start();
     assertThat(row()).containsEntry("active", 0).containsKey("absent");
     assertThat(directory.resolve("fresh")).doesNotExist();
+  }
+
+  private void guestOn(String node) throws IOException {
+    Path guests = Files.createDirectories(directory.resolve("nodes/" + node + "/qemu-server"));
+    Files.writeString(guests.resolve("100.conf"), "scsi0: fresh:100/vm-100-disk-0.raw\n");
+  }
+
+  @Test
+  void aStorageThatThisNodeNeverHadIsCreatedHoweverOldItIs() throws Exception {
+    define("", Duration.ofDays(-1));
+    guestOn("node1");
+    Files.writeString(
+        directory.resolve("fstab"),
+        "/dev/a / ext4\n/dev/b none swap\n#/dev/c " + directory + " xfs\n");
+    start();
+    assertThat(row()).containsEntry("active", 1);
+  }
+
+  @Test
+  void aDirectoryWithAGuestsDisksIsNotNewAfterAnUpgrade() throws Exception {
+    define("", Duration.ofDays(-1));
+    guestOn(NODE.value());
+    staysMissingAfterAStart();
+  }
+
+  @Test
+  void nothingIsCreatedWhereFstabExpectsAMount() throws Exception {
+    define("", Duration.ofDays(-1));
+    Files.writeString(directory.resolve("fstab"), "UUID=1\t" + directory + "/ xfs nofail 0 2\n");
+    staysMissingAfterAStart();
   }
 
   @Test

@@ -1,0 +1,100 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.storage.StorageDefinition;
+
+/**
+ * Creates the directory of a local storage that this node has never had. Any other missing
+ * directory is left missing: it may be on a disk that is not mounted.
+ */
+public final class NewDirectories {
+  private final Storages storages;
+  private final Path record;
+  private final Path fstab;
+
+  /** The directories that need not be looked at again by this process; added by any thread. */
+  private final Set<Path> settled = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param state the node's persistent state, normally {@code /var/lib/quorate}
+   * @param fstab normally {@code /etc/fstab}
+   */
+  public NewDirectories(Storages storages, Path state, Path fstab) {
+    this.storages = storages;
+    this.record = state.resolve("storage-directories");
+    this.fstab = fstab;
+  }
+
+  /**
+   * @throws IOException if it is new and cannot be created
+   */
+  void createIfNew(StorageDefinition storage) throws IOException {
+    if (!storage.isDirectory() || storage.shared() || settled.contains(storage.directory())) {
+      return;
+    }
+    Path directory = storage.directory();
+    if (Files.notExists(directory)) {
+      if (awaitsMount(directory)) {
+        return;
+      }
+      // Release 0.3.0 kept no record, but a guest's volumes show that it had the directory.
+      if (!lines(record).contains(directory.toString())
+          && !storages.usage().isUsedHere(storage.id())) {
+        storages.createBasePath(storage);
+      }
+    }
+    remember(storage);
+  }
+
+  /** From now on, the storage is not new. */
+  void remember(StorageDefinition storage) {
+    if (storage.isDirectory() && !storage.shared() && !settled.contains(storage.directory())) {
+      try {
+        add(storage.directory());
+      } catch (IOException full) {
+        // The storage works without the record, which the next query writes.
+      }
+    }
+  }
+
+  private synchronized void add(Path directory) throws IOException {
+    Set<String> known = new TreeSet<>(lines(record));
+    if (known.add(directory.toString())) {
+      Files.createDirectories(record.resolveSibling(""));
+      DurableFile.write(record, (String.join("\n", known) + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+    settled.add(directory);
+  }
+
+  /** Whether fstab(5) mounts a file system at or above the directory, and it is not mounted. */
+  private boolean awaitsMount(Path directory) throws IOException {
+    for (String line : lines(fstab)) {
+      String[] fields = line.strip().split("\\s+", -1);
+      if (fields.length > 1 && !fields[0].startsWith("#") && fields[1].matches("/.+")) {
+        Path point = Path.of(fields[1].replace("\\040", " ")).normalize();
+        if (directory.normalize().startsWith(point) && !storages.isMounted(point)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    try {
+      return new String(ReadLimit.DEFAULT.readBytes(file), StandardCharsets.UTF_8).lines().toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
+  }
+}
