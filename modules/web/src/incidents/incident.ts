@@ -24,7 +24,7 @@ export interface AffectedGuest {
   name: string;
   ha: number;
   from: string;
-  outcome: 'down' | 'error' | 'restarted' | 'kept-running' | 'removed';
+  outcome: 'down' | 'error' | 'restarted' | 'kept-running' | 'removed' | 'unknown';
   to?: string;
   running?: number;
   /** Includes the estimated detection time. */
@@ -49,7 +49,7 @@ export interface Incident {
   'failover-seconds'?: number;
   quorum?: { lost: number; regained: number; by: string };
   /** Also of the guests that the user may not see. */
-  counts: { guests: number; recovered: number; down: number };
+  counts: { guests: number; recovered: number; down: number; unknown?: number };
   nodes: FailedNode[];
   phases: Phase[];
   guests: AffectedGuest[];
@@ -80,6 +80,7 @@ export function outcome({ counts, settled, open, 'failover-seconds': seconds }: 
     seconds !== undefined && n(counts.recovered, 'HA restarted {n} guest within {time}.', 'HA restarted {n} guests within {time}.', { time: t('about {time}', { time: span(seconds) }) }),
     !settled && t('The failover is in progress.'),
     settled && counts.down && (open ? n(counts.down, '{n} guest is down.', '{n} guests are down.') : n(counts.down, '{n} guest was not recovered.', '{n} guests were not recovered.')),
+    settled && counts.unknown && n(counts.unknown, 'The state of {n} guest is unknown.', 'The state of {n} guests is unknown.'),
   ].filter(Boolean);
   return parts.join(' ') || (counts.guests ? t('No guest failed over.') : t('No guest was affected.'));
 }
@@ -97,6 +98,8 @@ export function guestOutcome(guest: AffectedGuest): string {
       return t('kept running');
     case 'removed':
       return t('removed');
+    case 'unknown':
+      return t('unknown: its node does not report');
     case 'error':
       return t('HA could not start it');
     case 'down':

@@ -132,6 +132,14 @@ public record ClusterFacts(
     return view.published(node, PublishedStatus.NODE).isPresent();
   }
 
+  /**
+   * Whether a node publishes its status, but neither health reports nor backup results, as release
+   * 0.2.0 does.
+   */
+  public boolean hasNoReports(NodeName node) {
+    return hasRun(node) && view.published(node, NodeReport.KEY).isEmpty();
+  }
+
   static long number(Map<String, Object> row, String key) {
     return row.get(key) instanceof Number number ? number.longValue() : 0;
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -53,6 +54,7 @@ public record DataProtectionChecks(
     int removed = 0;
     int first = 0;
     int uncovered = 0;
+    List<NodeName> unrecorded = new ArrayList<>();
     for (Map<String, Object> row : cluster.resources().guestRows()) {
       GuestType type = GuestType.ofRow(row);
       VmId vmid = VmId.parse(String.valueOf(row.get("vmid")));
@@ -62,7 +64,9 @@ public record DataProtectionChecks(
       long from =
           record.coveredSince() == 0 ? 0 : Math.max(record.success(), record.coveredSince());
       Optional<Instant> due = runs.next(vmid, node, from == 0 ? now.getEpochSecond() : from);
-      if (record.failed()
+      if (due.isPresent() && cluster.hasNoReports(node)) {
+        unrecorded.add(node);
+      } else if (record.failed()
           && (due.isPresent()
               || now.getEpochSecond() - record.failure() < MANUAL_FAILURE_SHOWN.toSeconds())) {
         failed++;
@@ -81,7 +85,7 @@ public record DataProtectionChecks(
         current++;
       }
     }
-    int all = current + failed + overdue + removed + first + uncovered;
+    int all = current + failed + overdue + removed + first + uncovered + unrecorded.size();
     if (all == uncovered) {
       return CheckOutcome.unused("no guest is in a backup job");
     }
@@ -91,9 +95,11 @@ public record DataProtectionChecks(
             + part(overdue, "overdue")
             + part(removed, "whose last backup was removed")
             + part(first, "without a recorded backup yet")
+            + part(unrecorded.size(), "on a node that records no backups")
             + part(uncovered, "in no backup job");
     return CheckOutcome.of(summary, findings)
-        .with(current == all ? Coverage.COUNTED : Coverage.PARTIAL);
+        .with(current == all ? Coverage.COUNTED : Coverage.PARTIAL)
+        .without(new TreeSet<>(unrecorded));
   }
 
   /** The removal of an extra backup leaves the one of the last scheduled run. */

@@ -178,10 +178,13 @@ final class ObservedCluster implements IncidentFacts {
               long uptime = row.get("uptime") instanceof Number seconds ? seconds.longValue() : 0;
               String node = String.valueOf(row.get("node"));
               // Until its daemon reports again, a rebooted node shows the status from before.
-              boolean current = reporting().contains(new NodeName(node));
+              NodeName home = new NodeName(node);
+              boolean current = reporting().contains(home);
+              boolean runs =
+                  "running".equals(row.get("status")) && (current || cluster.hasNoReports(home));
               return new GuestStatus(
                   node,
-                  current && "running".equals(row.get("status")) ? nowMs - uptime * 1000 : 0,
+                  runs ? nowMs - uptime * 1000 : 0,
                   "error".equals(row.get("hastate")),
                   own.stream()
                       .filter(DecisionText::isRecovery)
@@ -192,7 +195,8 @@ final class ObservedCluster implements IncidentFacts {
                       .filter(DecisionText::isFromReplica)
                       .map(PastDecision::sentence)
                       .findFirst()
-                      .orElse(""));
+                      .orElse(""),
+                  !runs && !current && cluster.members().contains(home));
             });
   }
 

@@ -69,7 +69,8 @@ public record Incident(
 
   /**
    * @param managed whether HA was to restart it
-   * @param to the node that runs it again; empty text if none does
+   * @param to the node that runs it again; empty text if none does. With {@link Fate#DOWN}, the
+   *     node that has it and does not report its state: release 0.3.0 could not read another fate
    * @param placedMs when HA chose its new node
    * @param dataLoss what it lost by starting from a replica; empty text if it did not
    */
@@ -99,8 +100,17 @@ public record Incident(
           type, vmid, name, from, managed, Fate.DOWN, "", placedMs, 0, dataLoss);
     }
 
-    public boolean isDown() {
+    /** Whether it has not been seen running since; it is down, or that is unknown. */
+    boolean isAwaited() {
       return fate == Fate.DOWN || fate == Fate.ERROR;
+    }
+
+    boolean isUnknown() {
+      return fate == Fate.DOWN && !to.isEmpty();
+    }
+
+    public boolean isDown() {
+      return isAwaited() && !isUnknown();
     }
   }
 

@@ -28,8 +28,15 @@ public interface IncidentFacts {
    * @param startedMs the latest time at which its QEMU can have started; 0 if it does not run
    * @param placedMs when HA chose a new node for it; 0 if that is not known
    * @param dataLoss empty text unless it failed over to a replica
+   * @param unknown whether its node is a member that does not report if it runs
    */
-  record GuestStatus(String node, long startedMs, boolean error, long placedMs, String dataLoss) {}
+  record GuestStatus(
+      String node, long startedMs, boolean error, long placedMs, String dataLoss, boolean unknown) {
+    /** Of a guest whose state is known. */
+    public GuestStatus(String node, long startedMs, boolean error, long placedMs, String dataLoss) {
+      this(node, startedMs, error, placedMs, dataLoss, false);
+    }
+  }
 
   /** By node name. */
   Map<String, Presence> nodes();

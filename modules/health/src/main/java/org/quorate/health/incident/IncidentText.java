@@ -43,7 +43,14 @@ public record IncidentText(Incident incident, ZoneId zone) {
     if (down > 0) {
       parts.add(Words.count(down, "guest") + " not recovered");
     }
+    if (unknown() > 0) {
+      parts.add("the state of " + Words.count(unknown(), "guest") + " is unknown");
+    }
     return cause() + (parts.isEmpty() ? "" : ": " + String.join(", ", parts));
+  }
+
+  private long unknown() {
+    return incident.guests().stream().filter(Incident.AffectedGuest::isUnknown).count();
   }
 
   private String cause() {
@@ -105,9 +112,11 @@ public record IncidentText(Incident incident, ZoneId zone) {
           case REMOVED -> "was removed";
           case ERROR -> "is in HA state 'error': see 'ha-manager why " + service(guest) + "'";
           case DOWN ->
-              guest.managed()
-                  ? "has not been recovered: see 'ha-manager why " + service(guest) + "'"
-                  : "is not managed by HA, and has not been seen running since";
+              guest.isUnknown()
+                  ? "is on node " + guest.to() + ", which does not report whether it runs"
+                  : guest.managed()
+                      ? "has not been recovered: see 'ha-manager why " + service(guest) + "'"
+                      : "is not managed by HA, and has not been seen running since";
         };
     String id = guest.type().label() + " " + guest.vmid();
     return "%s %s%s"
@@ -238,6 +247,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
                 incident.guests().stream()
                     .filter(guest -> guest.managed() && guest.fate() == Incident.Fate.RESTARTED)
                     .count(),
+            "unknown", unknown(),
             "down", incident.guests().stream().filter(Incident.AffectedGuest::isDown).count()));
     data.put("nodes", incident.nodes().stream().map(IncidentText::row).toList());
     data.put(
@@ -303,7 +313,11 @@ public record IncidentText(Incident incident, ZoneId zone) {
     row.put("name", guest.name());
     row.put("ha", guest.managed() ? 1 : 0);
     row.put("from", guest.from());
-    row.put("outcome", guest.fate().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    row.put(
+        "outcome",
+        guest.isUnknown()
+            ? "unknown"
+            : guest.fate().name().toLowerCase(Locale.ROOT).replace('_', '-'));
     incident
         .downtimeMs(guest)
         .ifPresent(

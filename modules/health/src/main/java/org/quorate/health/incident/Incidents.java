@@ -138,7 +138,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     // A guest that has failed over to this node is down again.
     for (Incident.AffectedGuest guest : facts.guestsOf(node)) {
       guests.merge(
-          guest.vmid(), guest, (before, _) -> before.isDown() ? before : before.downAgain());
+          guest.vmid(), guest, (before, _) -> before.isAwaited() ? before : before.downAgain());
     }
     incidents.add(
         new Incident(
@@ -186,7 +186,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                 guest ->
                     before.quorumLoss().isPresent()
                         || nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
-            .map(guest -> guest.isDown() ? follow(guest, nodes, lostMs, facts, nowMs) : guest)
+            .map(guest -> guest.isAwaited() ? follow(guest, nodes, lostMs, facts, nowMs) : guest)
             .toList();
     boolean back =
         nodes.stream()
@@ -215,7 +215,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     boolean closed =
         notified
             && back
-            && (guests.stream().noneMatch(Incident.AffectedGuest::isDown)
+            && (guests.stream().noneMatch(Incident.AffectedGuest::isAwaited)
                 || nowMs - Math.max(returnedMs, before.regainedMs()) >= CLOSED_MS);
     return Optional.of(
         new Incident(
@@ -295,7 +295,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
         guest.from(),
         guest.managed(),
         fate,
-        runs ? status.node() : "",
+        runs || (fate == Incident.Fate.DOWN && status.unknown()) ? status.node() : "",
         guest.placedMs() != 0 ? guest.placedMs() : status.placedMs(),
         runs ? status.startedMs() : 0,
         guest.dataLoss().isEmpty() ? status.dataLoss() : guest.dataLoss());

@@ -152,6 +152,7 @@ public record ClusterMetrics(
           cluster.info().node(node).map(ClusterNode::nodeid).orElse(0),
           Optional.ofNullable(ha.nodes().get(node)).map(state -> state.text()).orElse(""));
     }
+    Set<NodeName> members = cluster.members();
     Map<String, String> states = new HashMap<>();
     ha.services().forEach((sid, service) -> states.put(sid.name(), service.state().text()));
     for (Map<String, Object> row : guests) {
@@ -159,6 +160,7 @@ public record ClusterMetrics(
       metrics.guest(
           row,
           reporting.contains(new NodeName(label(row, "node"))),
+          members.contains(new NodeName(label(row, "node"))),
           onboot,
           states.getOrDefault(label(row, "vmid"), ""));
     }
@@ -260,6 +262,9 @@ public record ClusterMetrics(
         uncovered++;
         out.gauge(
             "pve_not_backed_up_info", "A guest that no enabled backup job selects.", 1, "id", id);
+      }
+      if (cluster.hasNoReports(new NodeName(label(row, "node")))) {
+        continue; // its latest backups are not recorded
       }
       BackupRecord record = records.getOrDefault(vmid, BackupRecord.NONE);
       if (record.success() != 0) {

@@ -70,12 +70,14 @@ public record ResourceMetrics(Exposition out) {
 
   /**
    * @param current whether its node reports; otherwise its usage is unknown, and is left out
+   * @param online whether its node is a member; if it is and does not report, so is its state
    * @param haState empty text if HA does not manage it
    */
-  public void guest(Map<String, Object> row, boolean current, boolean onboot, String haState) {
+  public void guest(
+      Map<String, Object> row, boolean current, boolean online, boolean onboot, String haState) {
     String id = text(row, "id");
     boolean running = text(row, "status").equals("running");
-    if (current || !running) {
+    if (current || !online) {
       up(id, running);
     }
     out.gauge(
