@@ -22,6 +22,7 @@ import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.LocalServer;
 import org.quorate.api.overview.NoticeMethods;
 import org.quorate.api.qemu.MigrationObstacles;
+import org.quorate.api.qemu.PublishedMachines;
 import org.quorate.api.reserve.ReserveQuotas;
 import org.quorate.api.tasks.OperationMethods;
 import org.quorate.api.tasks.TaskMethods;
@@ -83,13 +84,14 @@ public final class ApiDaemon implements AutoCloseable {
     HostWiring host = new HostWiring(node, guests);
     ClusterWiring cluster = new ClusterWiring(node, configs, access.users());
     metrics = new MetricsWiring(node, guests, cluster.resources(), host.status());
+    PublishedMachines machines = new PublishedMachines(node.cluster());
     HaWiring ha =
         new HaWiring(
             settings,
             node.clusterFs(),
             node.cluster(),
             new MigrationObstacles(
-                guests.migrationConditions(), guests.containers().migrationConditions()));
+                guests.migrationConditions(), guests.containers().migrationConditions(), machines));
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs);
     HealthWiring health =
         new HealthWiring(
@@ -181,6 +183,11 @@ public final class ApiDaemon implements AutoCloseable {
     backup.schedule();
     health.module().schedule(node.scheduler(), publisher::awaitFirst);
     update.schedule();
+    machines.schedule(
+        node.scheduler(),
+        node.name(),
+        guests.migrationConditions().arrivals(),
+        node.clusterFs()::statusSet);
     guest.schedule(publisher::wake);
     watch =
         node.clusterFs()

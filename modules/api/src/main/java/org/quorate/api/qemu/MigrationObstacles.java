@@ -3,6 +3,7 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
@@ -16,10 +17,13 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
 /**
- * What a migration would refuse about a guest's disks and devices, also for one of another node.
+ * What a migration would refuse about a guest's disks, devices and machine type, also for one of
+ * another node.
  */
 public record MigrationObstacles(
-    MigrationPreconditions conditions, ContainerMigrationConditions containers)
+    MigrationPreconditions conditions,
+    ContainerMigrationConditions containers,
+    PublishedMachines machines)
     implements Evacuation.Obstacles {
   @Override
   public List<String> of(ServiceId sid, String config, NodeName target) throws IOException {
@@ -49,5 +53,12 @@ public record MigrationObstacles(
     } catch (InvalidInput broken) {
       return List.of("its configuration cannot be read: " + broken.getMessage());
     }
+  }
+
+  @Override
+  public Optional<String> machineType(ServiceId sid, NodeName home, NodeName target) {
+    return GuestType.VM.matches(sid)
+        ? machines.obstacle(VmId.parse(sid.name()), home, target)
+        : Optional.empty();
   }
 }

@@ -8,6 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 import org.quorate.api.qemu.MigrationObstacles;
+import org.quorate.api.qemu.PublishedMachines;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.commands.CrmCommands;
@@ -26,16 +28,7 @@ class HaOfflineMoveTest extends HaStory {
     write("storage.cfg", "dir: tank\n\tpath " + directory + "\n\tcontent images\n");
     write("nodes/node1/qemu-server/100.conf", "scsi0: tank:100/vm-100-disk-0.raw\n");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "state", "stopped"));
-    Guests guests =
-        new Guests(
-            GuestSettings.of(NODE1, directory, directory.resolve("run")),
-            new Storages(directory.resolve("storage.cfg"), NODE1));
-    var obstacles =
-        new MigrationObstacles(
-            guests.migrationConditions(), guests.containers().migrationConditions());
-    CrmCommands queue =
-        new CrmCommands(
-            resources, cluster(), new Evacuation(resources.files(), cluster(), obstacles));
+    CrmCommands queue = queue();
 
     for (String how : new String[] {"migrate", "relocate"}) {
       assertThatThrownBy(() -> queue.order(VM, how, TARGET))
@@ -47,5 +40,38 @@ class HaOfflineMoveTest extends HaStory {
     write("nodes/node1/qemu-server/100.conf", "usb0: host=1-1\n");
     assertThat(queue.move(VM, TARGET)).isEmpty();
     assertThat(directory.resolve("ha/crm_commands")).hasContent("migrate vm:100 node2\n");
+  }
+
+  @Test
+  void aRunningVmIsNotSentToAQemuWithoutItsMachineType() throws IOException {
+    write("nodes/node1/qemu-server/100.conf", "memory: 16\n");
+    call(Verb.POST, RESOURCES, Map.of("sid", "vm:100"));
+    published.put("node1 " + PublishedStatus.GUESTS, "{\"100\":{\"status\":\"running\"}}");
+    published.put(
+        "node1 " + PublishedMachines.KEY,
+        "{\"supported\":[\"pc-q35-10.0\"],\"running\":{\"pc-q35-10.0\":[100]}}");
+    String target = "node2 " + PublishedMachines.KEY;
+    published.put(target, "{\"supported\":[\"pc-q35-7.2\"],\"running\":{}}");
+    assertThatThrownBy(() -> queue().order(VM, "migrate", TARGET))
+        .hasMessageContaining("machine type 'pc-q35-10.0', which the QEMU of node 'node2'");
+    var unused = queue().order(VM, "relocate", TARGET);
+    published.put(target, "{\"supported\":[\"pc-q35-10.0\"],\"running\":{}}");
+    unused = queue().order(VM, "migrate", TARGET);
+    assertThat(directory.resolve("ha/crm_commands"))
+        .hasContent("relocate vm:100 node2\nmigrate vm:100 node2\n");
+  }
+
+  private CrmCommands queue() {
+    Guests guests =
+        new Guests(
+            GuestSettings.of(NODE1, directory, directory.resolve("run")),
+            new Storages(directory.resolve("storage.cfg"), NODE1));
+    var obstacles =
+        new MigrationObstacles(
+            guests.migrationConditions(),
+            guests.containers().migrationConditions(),
+            new PublishedMachines(cluster()));
+    return new CrmCommands(
+        resources, cluster(), new Evacuation(resources.files(), cluster(), obstacles));
   }
 }

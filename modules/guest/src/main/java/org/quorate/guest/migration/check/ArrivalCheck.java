@@ -6,6 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
@@ -16,6 +20,7 @@ import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.qmp.SendingQemu;
+import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.RunningHardware;
@@ -69,6 +74,26 @@ public record ArrivalCheck(
         hardware.kvm() && RunningHardware.hostCpu(process.argv()));
   }
 
+  /** The machine types of this node; no QEMU is asked. */
+  public NodeMachines machines() throws IOException, InterruptedException {
+    SortedSet<String> supported = new TreeSet<>(HostProbe.of(settings.qemu()).host().parts());
+    supported.removeIf(part -> !part.matches("pc-(i440fx|q35)-[0-9.]+"));
+    SortedMap<String, List<Integer>> running = new TreeMap<>();
+    for (VmId vmid : processes.started()) {
+      if (processes.isRecorded(vmid)) {
+        try {
+          List<String> argv = processes.find(vmid).map(QemuProcess::argv).orElse(List.of());
+          running
+              .computeIfAbsent(RunningHardware.of(argv).machine(), _ -> new ArrayList<>())
+              .add(vmid.value());
+        } catch (InvalidInput unknown) {
+          // It has just ended, or was not started by Quorate.
+        }
+      }
+    }
+    return new NodeMachines(supported, running);
+  }
+
   /** On the target: what this node lacks to receive a VM of another node. */
   public List<String> obstacles(VmId vmid, Arrival arrival)
       throws IOException, InterruptedException {
@@ -108,11 +133,7 @@ public record ArrivalCheck(
     Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
         .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
     Set<String> machines = node.machineTypes();
-    if (!machines.isEmpty() && !machines.contains(hardware.machine())) {
-      lacking.add(
-          "the VM runs with machine type '%s', which the QEMU of node '%s' does not have: upgrade QEMU there, or shut the VM down to migrate it"
-              .formatted(hardware.machine(), target));
-    }
+    NodeMachines.obstacle(hardware.machine(), target, machines).ifPresent(lacking::add);
     // The standard layout came with 0.3.0, as did the single pass.
     boolean hasLayout =
         hardware.arrangement().layout() != Layout.STANDARD || cluster.migratesInSinglePass(target);

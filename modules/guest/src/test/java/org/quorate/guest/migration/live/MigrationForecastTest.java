@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationVerdict;
+import org.quorate.guest.migration.check.NodeMachines;
 import org.quorate.model.Refused;
 
 /** A forecast gives the verdict of the migration itself, for the VM as it runs. */
@@ -95,7 +96,9 @@ class MigrationForecastTest extends TwoNodes {
 
     machines.add("pc-i440fx-7.1");
     isRefused(TERMS, "which the QEMU of node 'node2' does not have");
-    machines.add(source.migrationConditions().arrivals().running(VM).hardware().machine());
+    NodeMachines own = source.migrationConditions().arrivals().machines();
+    assertThat(own.running().values()).containsExactly(List.of(VM.value()));
+    machines.addAll(own.supported());
     isAllowed();
   }
 }

@@ -47,6 +47,11 @@ public final class Evacuation {
     default List<String> offline(ServiceId sid, String config, NodeName target) throws IOException {
       return List.of();
     }
+
+    /** Why the target's QEMU cannot take a VM as it runs on its node. */
+    default Optional<String> machineType(ServiceId sid, NodeName home, NodeName target) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -115,7 +120,7 @@ public final class Evacuation {
     if (GuestType.CONTAINER.matches(sid)) {
       Situation situation = new SituationFiles(files).read(now);
       if (running) {
-        return obstacles(situation, sid, text, target);
+        return obstacles(situation, sid, text, home, target);
       }
       Optional<String> tie =
           Optional.ofNullable(situation.placement().starts().ties().get(sid))
@@ -123,7 +128,7 @@ public final class Evacuation {
       return tie.isPresent() ? List.of(tie.get()) : obstacles.of(sid, text, target);
     }
     if (running && live) {
-      return obstacles.of(sid, text, target);
+      return whileRunning(sid, text, home, target);
     }
     // The replicas decide for a replicated guest, which may return to the node that has its disks.
     return new ReplicaFiles(files).read().guest(sid).isPresent()
@@ -132,13 +137,21 @@ public final class Evacuation {
   }
 
   /** A container is restarted on the target, so it must also be able to start there. */
-  private List<String> obstacles(Situation situation, ServiceId sid, String text, NodeName target)
+  private List<String> obstacles(
+      Situation situation, ServiceId sid, String text, NodeName home, NodeName target)
       throws IOException {
     Optional<String> refusal =
         GuestType.CONTAINER.matches(sid)
             ? situation.placement().starts().refusal(sid, target)
             : Optional.empty();
-    return refusal.isPresent() ? List.of(refusal.get()) : obstacles.of(sid, text, target);
+    return refusal.isPresent() ? List.of(refusal.get()) : whileRunning(sid, text, home, target);
+  }
+
+  private List<String> whileRunning(ServiceId sid, String text, NodeName home, NodeName target)
+      throws IOException {
+    List<String> found = new ArrayList<>(obstacles.of(sid, text, target));
+    obstacles.machineType(sid, home, target).ifPresent(found::add);
+    return found;
   }
 
   private static boolean seemsToRun(@Nullable ServiceRecord record, String text) {
@@ -190,7 +203,7 @@ public final class Evacuation {
     for (NodeName other : others) {
       Optional<String> error = situation.placement().replicas().migrationError(sid, other);
       List<String> found =
-          error.isPresent() ? List.of(error.get()) : obstacles(situation, sid, text, other);
+          error.isPresent() ? List.of(error.get()) : obstacles(situation, sid, text, node, other);
       if (found.isEmpty()) {
         return NodeText.mayMove(situation, sid)
             ? ""

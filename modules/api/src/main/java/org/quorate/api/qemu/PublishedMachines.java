@@ -1,0 +1,60 @@
+package org.quorate.api.qemu;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.guest.migration.check.ArrivalCheck;
+import org.quorate.guest.migration.check.NodeMachines;
+import org.quorate.health.node.NodeReporter;
+import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The {@link NodeMachines} of all nodes, as a status value. Release 0.3.0 publishes none. */
+public record PublishedMachines(ClusterView cluster) {
+  public static final String KEY = "quorate-machines";
+  private static final Logger LOG = LoggerFactory.getLogger(PublishedMachines.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** Publishes this node's value when it changes, or quorate-clusterfs has lost it. */
+  public void schedule(
+      Scheduler scheduler, NodeName node, ArrivalCheck source, NodeReporter.Publisher publisher) {
+    scheduler.after(
+        "machine-types",
+        INTERVAL,
+        INTERVAL,
+        () -> {
+          try {
+            byte[] value = JsonMapper.shared().writeValueAsBytes(source.machines());
+            if (!Arrays.equals(value, cluster.published(node, KEY).orElse(null))) {
+              publisher.publish(KEY, value);
+            }
+          } catch (IOException | Refused notNow) {
+            LOG.debug("cannot publish the machine types: {}", notNow.getMessage());
+          }
+        });
+  }
+
+  /** Why the VM cannot migrate live to that node; empty if nothing is known. */
+  Optional<String> obstacle(VmId vmid, NodeName home, NodeName target) {
+    return of(home)
+        .flatMap(here -> of(target).flatMap(there -> here.obstacle(vmid, target, there)));
+  }
+
+  private Optional<NodeMachines> of(NodeName node) {
+    try {
+      return cluster
+          .published(node, KEY)
+          .map(json -> JsonMapper.shared().readValue(json, NodeMachines.class));
+    } catch (JacksonException damaged) {
+      return Optional.empty();
+    }
+  }
+}
