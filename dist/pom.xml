@@ -123,4 +123,37 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- For src/main/list-components, which only ./package runs. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <schemaVersion>1.6</schemaVersion>
+                  <outputFormat>json</outputFormat>
+                  <outputName>libraries.cdx</outputName>
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
