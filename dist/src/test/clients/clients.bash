@@ -1,5 +1,6 @@
 # Steps for bin/test-clients and bin/test-installation: clients that others wrote for Proxmox VE's API, unchanged, against
 # one of their hosts. Each runs in that host's network namespace, from which only the hosts can be reached.
+# The clients are those of Debian 12 on any build machine: Debian 13 has no Packer, and other Ansible modules.
 #     source hosts.bash ...; source clients.bash NODE
 # shellcheck shell=bash disable=SC2317
 : "${root:?}" "${work:?}" "${password:?}"
@@ -11,32 +12,41 @@ independent+=(jq_reads_what_pvesh_writes proxmoxer_leads_a_guest_through_its_lif
   iobroker_switches_a_guest_and_reads_its_node centreon_watches_node_storage_and_guest packer_builds_a_template
   proxmoxer_manages_a_container ansible_manages_a_container)
 
+readonly client_packages='python3-proxmoxer, ansible-core, fence-agents, packer, genisoimage, nodejs,
+  centreon-plugins, libwww-perl, liblwp-protocol-https-perl, libjson-xs-perl, libdatetime-perl'
+
 # Of Ansible's collections one is enough: Debian's package has a hundred, and compiles them for a minute.
-community_general() {
-  local wanted at=$libraries/ansible
-  wanted=$(apt-cache show --no-all-versions ansible | sed -n 's/^Version: //p')
-  [ "$(cat "$at/version" 2>/dev/null)" != "$wanted" ] || return 0
-  rm -rf "$at"
-  mkdir -p "$at/package"
-  (cd "$at/package" && apt-get -q -o APT::Sandbox::User=root download ansible)
-  dpkg-deb --fsys-tarfile "$at"/package/*.deb |
-    tar -x -C "$at" --wildcards --strip-components=5 '*/ansible_collections/community/general/*'
-  rm -r "$at/package"
-  echo "$wanted" >"$at/version"
+community_general() { # the clients' root file system
+  [ ! -e "$1/opt/ansible" ] || return 0
+  rm -rf "$1/opt/unpacking"
+  mkdir -p "$1/opt/unpacking"
+  chroot "$1" sh -ec 'cd /opt/unpacking; apt-get -qq update; apt-get -q -o APT::Sandbox::User=root download ansible'
+  dpkg-deb --fsys-tarfile "$1"/opt/unpacking/*.deb |
+    tar -x -C "$1/opt/unpacking" --wildcards --strip-components=5 '*/ansible_collections/community/general/*'
+  rm "$1"/opt/unpacking/*.deb
+  mv "$1/opt/unpacking" "$1/opt/ansible"
 }
 
 clients_are_fetched() {
-  "$root/bin/install-packages" clients
   command -v npm >/dev/null || "$root/bin/install-packages" console
+  "$root/bin/debian-root" bookworm "${client_packages//$'\n'/}" clients >"$work/clients"
   mkdir -p "$libraries"
   exec 9>"$libraries/lock"
   flock 9
-  community_general
+  community_general "$(<"$work/clients")"
   if ! cmp -s "$scripts/package-lock.json" "$libraries/installed"; then
     cp "$scripts"/{package.json,package-lock.json,.npmrc} "$libraries/"
     (cd "$libraries" && npm ci --no-progress --loglevel=error)
     cp "$scripts/package-lock.json" "$libraries/installed"
   fi
+}
+
+# The test's directories have the same paths there, in the mount namespace that 'ip netns exec' makes.
+in_clients_root() { # command
+  # shellcheck disable=SC2016
+  ip netns exec "$(space "$served")" bash -ec '
+    for directory in /dev /proc "$1" "$2" "$3"; do mkdir -p "$0$directory"; mount --rbind "$directory" "$0$directory"; done
+    exec chroot "$0" "${@:4}"' "$(<"$work/clients")" "$work" "$scripts" "$libraries" "$@"
 }
 
 # An image that boots into a system which does one thing: it switches the machine off when its power button is pressed.
@@ -49,7 +59,7 @@ smallest_system() { # file
     printf '\xb2\x04\xb8\x00\x20\xef\xeb\xfe'      # out 0x604, 1 << 13; stay here
   } >"$at/boot"
   truncate -s 2048 "$at/boot"
-  genisoimage -quiet -no-emul-boot -boot-load-size 4 -b boot -o "$1" "$at"
+  in_clients_root genisoimage -quiet -no-emul-boot -boot-load-size 4 -b boot -o "$1" "$at"
 }
 
 client() { # command: with nothing of this machine's settings; none starts before all is known that leads it to the host
@@ -58,9 +68,9 @@ client() { # command: with nothing of this machine's settings; none starts befor
   for name in served port password secret; do
     [ -n "${!name}" ] || { echo "no client starts: '$name' is not known"; return 1; }
   done
-  ip netns exec "$(space "$served")" env -i HOME="$work" LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+  in_clients_root env -i HOME="$work" LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin \
     REQUESTS_CA_BUNDLE="$work/ca.pem" PERL_LWP_SSL_CA_FILE="$work/ca.pem" NODE_EXTRA_CA_CERTS="$work/ca.pem" \
-    NODE_PATH="$libraries/node_modules" ANSIBLE_COLLECTIONS_PATH="$libraries/ansible" \
+    NODE_PATH="$libraries/node_modules" ANSIBLE_COLLECTIONS_PATH=/opt/ansible \
     API_SYSTEM="$work/system.iso" API_TEMPLATE="$work/busybox.tar.zst" \
     API_HOST="10.89.0.$served" API_PORT="$port" API_NODE="node$served" API_GUEST="$watched" \
     API_USER="$robot" API_PASSWORD="$password" API_TOKEN="$robot!ci" API_SECRET="$secret" "$@"
@@ -132,7 +142,6 @@ centreon_watches_node_storage_and_guest() {
 }
 
 packer_builds_a_template() {
-  "$root/bin/install-packages" packer
   client env CHECKPOINT_DISABLE=1 SSL_CERT_FILE="$work/ca.pem" packer build -color=false "$scripts/template.pkr.hcl"
   says 'template: 1' "$served" qm config 910
 }

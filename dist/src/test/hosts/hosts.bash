@@ -1,19 +1,24 @@
 # Three Debian hosts with a real systemd for the tests in bin: containers, or virtual machines where the kernel matters, in
 # network namespaces of their own. Nothing of them is left.
 #     source hosts.bash TEST RELEASE RELEASE RELEASE
+# All hosts get Debian 13 if the package is not for Debian 12.
 # shellcheck shell=bash disable=SC2317
 : "${root:?}"
 test=$1
-suites=("${@:2}")
 [ "$(id -u)" = 0 ] || { echo "test-$test: the hosts need root" >&2; exit 1; }
 log=$root/dist/target/$test.log
 # shellcheck source=dist/src/test/hosts/steps.bash
 source "$root/dist/src/test/hosts/steps.bash"
+# shellcheck source=dist/src/test/hosts/page.bash
+source "$root/dist/src/test/hosts/page.bash"
 package=$(newest_package)
-systems=()
-for suite in "${suites[@]}"; do
-  systems+=("$("$root/bin/debian-root" "$suite" "$(dpkg-deb -f "$package" Depends)")")
+system_of() { "$root/bin/debian-root" "$1" "$(dpkg-deb -f "$package" Depends)"; } # release
+releases=() systems=()
+for release in "${@:2}"; do
+  releases+=("$(usable_release "$package" "$release")")
+  systems+=("$(system_of "${releases[-1]}")")
 done
+echo "test-$test: the hosts run ${releases[*]}"
 
 work=$(mktemp -d "$root/dist/target/$test.XXXXXX")
 password=$(tr -dc a-z0-9 </dev/urandom | head -c 16 || true)
@@ -82,15 +87,21 @@ prepare() { # node
   echo 'tmpfs /run tmpfs nosuid,nodev,noexec,mode=755 0 0' >>"$at/root/etc/fstab" # as Debian's initramfs mounts it
   echo QUORATE_ALLOW_EMULATION=1 >"$at/root/etc/default/quorate-api" # the containers have no KVM
   install -D -m 644 -t "$at/root/etc/systemd/system/quorate-aot-cache.service.d" "$root/dist/src/test/hosts/without-training.conf"
+  # With real-time priority, two Corosync processes that spin during a join take both CPUs of this machine.
+  mkdir -p "$at/root/etc/systemd/system/corosync.service.d"
+  printf '[Service]\nRestrictRealtime=yes\n' >"$at/root/etc/systemd/system/corosync.service.d/test.conf"
+  cp "$root/dist/src/test/hosts/unattended.conf" "$at/root/etc/apt/apt.conf.d/"
   chroot "$at/root" chpasswd <<<"root:$password"
   cp "$package" "$at/root/root/"
 }
 
-# From the mirror, by this machine's network. The root file systems come without package lists.
-install_from_mirror() { # node, options and packages
+# From the mirror, by this machine's network. The root file systems come without package lists, so on other hosts apt
+# knows no recommended package, and installs none.
+apt_with_mirror() { # node, apt-get's arguments
   chroot "$work/$1/root" apt-get -qq update
-  DEBIAN_FRONTEND=noninteractive chroot "$work/$1/root" apt-get -qq --no-install-recommends install "${@:2}"
+  DEBIAN_FRONTEND=noninteractive chroot "$work/$1/root" apt-get -qq "${@:2}"
 }
+install_from_mirror() { apt_with_mirror "$1" --no-install-recommends install "${@:2}"; } # node, options and packages
 
 boot() { # node
   prepare "$1"
@@ -133,9 +144,55 @@ readonly proof='while read -r i; do
 done; rm /etc/pve/load*'
 
 installed_with_apt() { # node
-  on "$1" apt-get -qq install --no-install-recommends "/root/${package##*/}"
+  as_written "$1" 'apt install ./quorate_*.deb'
   on "$1" systemctl is-active quorate-clusterfs quorate-api quorate-ha quorate-guests
   on "$1" systemctl is-enabled quorate-clusterfs quorate-api quorate-ha quorate-guests
+}
+
+# The host's ifupdown2 must have been downloaded. The page's example needs network cards that a container does not have.
+network_is_set_up_with_ifupdown2() { # node
+  as_written "$1" 'apt install ifupdown2'
+  on "$1" tee /etc/network/interfaces <<TEXT
+auto lo
+iface lo inet loopback
+
+auto vmbr9
+iface vmbr9 inet static
+    address 10.89.9.$1/24
+    bridge-ports none
+    bridge-stp off
+    bridge-fd 0
+TEXT
+  as_written "$1" 'ifreload -a'
+  says "10.89.9.$1/24" "$1" ip address show vmbr9
+}
+
+daemon_processes() { on "$1" systemctl show -p MainPID --value "${@:2}" | grep .; } # node, units
+
+broken_runtime_fails_the_installation() { # node, package in its /root, units that run
+  local node=$1 library=/usr/lib/quorate/jdk/lib/server/libjvm.so before
+  before=$(daemon_processes "$node" "${@:3}")
+  ! grep -qx 0 <<<"$before" || return 1
+  on "$node" dpkg --unpack "/root/$2"
+  on "$node" mv $library /root/
+  ! on "$node" dpkg --configure -a 2>&1 | tee "$work/words" || return 1
+  grep -q 'Java runtime does not run on this host' "$work/words"
+  [ "$(daemon_processes "$node" "${@:3}")" = "$before" ]
+  on "$node" mv /root/libjvm.so $library
+  on "$node" dpkg --configure -a
+  on "$node" systemctl is-active "${@:3}"
+  [ "$(daemon_processes "$node" "${@:3}")" != "$before" ]
+}
+
+# The package with a higher version, uncompressed.
+make_newer_package() { # file, a function that may change the directory of maintainer scripts
+  local files=$work/newer
+  dpkg-deb -R "$package" "$files"
+  sed -i 's/^Version: .*/&.newer/' "$files/DEBIAN/control"
+  sed -i 's/$/.newer/' "$files/usr/lib/quorate/version"
+  "${2:-:}" "$files/DEBIAN"
+  dpkg-deb --root-owner-group -Znone -b "$files" "$1"
+  rm -r "$files"
 }
 
 cluster_is_formed() { # the first node, the others

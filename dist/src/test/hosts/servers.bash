@@ -102,13 +102,14 @@ TEXT
 # What Debian's installer and the administrator would have written.
 make_disk() { # node, directory from bin/debian-server
   local node=$1 at=$work/$1 file
-  mkdir -p "$at"/files/{etc/{network,ssh/sshd_config.d,systemd/system.conf.d},root/.ssh}
+  mkdir -p "$at"/files/{etc/{apt/apt.conf.d,network,ssh/sshd_config.d,systemd/system.conf.d},root/.ssh}
   (
     cd "$at/files" || exit
     echo "node$node" >etc/hostname
     printf '127.0.0.1 localhost\n10.89.0.1 node1\n10.89.0.2 node2\n10.89.0.3 node3\n' >etc/hosts
     tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
     interfaces "$node" >etc/network/interfaces
+    cp "$helpers/unattended.conf" etc/apt/apt.conf.d/
     cp "$work/key.pub" root/.ssh/authorized_keys
     # For the one emulated processor: no user session for each command, no second Java compiler, and no virtual thread
     # that holds up all others.

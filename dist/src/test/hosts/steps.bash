@@ -7,6 +7,25 @@ newest_package() {
     { echo "test-$test: there is no package yet: run ./package" >&2; return 1; }
 }
 
+# A package with the runtime of Debian 13's own JDK cannot be installed on Debian 12.
+is_for_debian_12() { # package
+  local libc
+  libc=$(dpkg-deb -f "$1" Depends | sed -n 's/.*libc6 (>= \([^)]*\)).*/\1/p')
+  dpkg --compare-versions "${libc:?}" le 2.36
+}
+usable_release() { # package, wanted release
+  if is_for_debian_12 "$1"; then echo "$2"; else echo trixie; fi
+}
+
+on_all() { # function: for the three nodes at once
+  local node pids=() pid
+  for node in 1 2 3; do
+    "$1" "$node" &
+    pids+=($!)
+  done
+  for pid in "${pids[@]}"; do wait "$pid"; done
+}
+
 within() { # seconds, command: until it succeeds
   local end=$((SECONDS + $1))
   shift
