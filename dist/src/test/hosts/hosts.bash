@@ -152,6 +152,7 @@ installed_with_apt() { # node
 # The host's ifupdown2 must have been downloaded. The page's example needs network cards that a container does not have.
 network_is_set_up_with_ifupdown2() { # node
   as_written "$1" 'apt install ifupdown2'
+  as_written "$1" 'systemctl start networking'
   on "$1" tee /etc/network/interfaces <<TEXT
 auto lo
 iface lo inet loopback
