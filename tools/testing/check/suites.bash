@@ -190,6 +190,7 @@ suite_clients() {
 suite_package() {
   prepare_package
   stage "installation on three hosts" bin/test-installation
+  stage "a second build gives the same packages" bin/test-reproducible
 }
 
 suite_monitoring() {

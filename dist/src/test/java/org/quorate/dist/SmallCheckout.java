@@ -33,8 +33,7 @@ final class SmallCheckout {
     for (String part : List.of("check", "tools/testing/check", "bin/find-jdk", ".gitignore")) {
       copy(part);
     }
-    for (String name :
-        List.of("install-packages", "check-scripts", "check-console", "check-workflow")) {
+    for (String name : List.of("install-packages", "check-scripts", "check-console")) {
       program(name, "");
     }
     program("build-product", "mkdir -p dist/target");

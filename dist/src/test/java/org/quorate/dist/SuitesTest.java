@@ -41,7 +41,7 @@ class SuitesTest {
   }
 
   private static String stages() throws IOException {
-    return script("gate.bash") + script("suites.bash");
+    return script("gate.bash") + script("suites.bash") + Files.readString(ROOT.resolve(".ci/run"));
   }
 
   private static List<String[]> rows() throws IOException {
