@@ -100,7 +100,7 @@ class CheckVerdictsTest {
         .containsExactly("documents", "sites");
     assertThat(runsAfterChanging("bin/test-sites", "changed"))
         .containsExactly("gate", "documents", "sites");
-    assertThat(runsAfterChanging(HA_TEST, "@" + "Tag(Suite.HA) // uses OtherTest"))
+    assertThat(runsAfterChanging(HA_TEST, "@" + "Tag(Suite.HA) OtherTest"))
         .containsExactly("gate", "documents", "ha");
     assertThat(runsAfterChanging("modules/ha/src/test/java/a/OtherTest.java", ""))
         .containsExactly("gate", "documents", "ha");
