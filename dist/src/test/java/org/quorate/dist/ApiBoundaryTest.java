@@ -67,6 +67,7 @@ class ApiBoundaryTest {
           "guests.GuestRegistrations",
           "overview.NoticeSources",
           "qemu.MigrationObstacles",
+          "qemu.PublishedMachines",
           "qemu.RestoreHandler",
           // The daemon, and its counterpart on a Proxmox VE host.
           "beside.BesideProxmoxVe",
