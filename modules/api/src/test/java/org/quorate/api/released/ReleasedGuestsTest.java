@@ -12,8 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Restores;
+import org.quorate.guest.backup.VmBackup;
+import org.quorate.guest.lxc.backup.ContainerArchive;
+import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
@@ -28,8 +34,9 @@ import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaState;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.archive.BackupArchive.Verification;
 
-/** The disks, snapshot, backup and replica that release 0484172b wrote remain usable. */
+/** The disks, snapshots, backups and replicas that the releases wrote remain usable. */
 class ReleasedGuestsTest {
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
@@ -40,12 +47,13 @@ class ReleasedGuestsTest {
 
   private static final VolumeId REPLICATED_DISK = VolumeId.parse("own:201/vm-201-disk-0.qcow2");
   private static final byte[] REPLICATED_CONTENT = disk(0, 0x5a);
-  private static final SyncPoint RECOVERY_POINT = new SyncPoint("3c48b02fe27078ef", 1_798_250_965);
 
   /** Has a snapshot and a backup. */
   private static final VmId SAVED = new VmId(202);
 
   private static final byte[] SAVED_CONTENT = disk(MIB, 0x6b);
+
+  static final String CONTAINER_BACKUP = "dumps:backup/vzdump-lxc-203-2026_12_29-21_44_27.tar.zst";
 
   @TempDir private Path directory;
 
@@ -56,15 +64,19 @@ class ReleasedGuestsTest {
     return content;
   }
 
-  @Test
-  void theBackupIsRestoredByteForByte() throws Exception {
-    ReleasedNode node = ReleasedNode.unpack("node1", directory);
+  @ParameterizedTest
+  @CsvSource({
+    "0.2.0, 2026_12_26-02_09_19.tar, 12adc080-82d1-46d7-a185-50c0c7ad0612, NO_DIGESTS",
+    "0.3.0, 2026_12_29-21_41_53.tar, bcbb13e9-a8e5-4970-b37a-ed4815da2a17, VERIFIED",
+    "0.3.0, 2026_12_29-21_42_12.vma.zst, bcbb13e9-a8e5-4970-b37a-ed4815da2a17, NO_DIGESTS"
+  })
+  void theBackupIsRestoredByteForByte(
+      String release, String name, String uuid, Verification verification) throws Exception {
+    ReleasedNode node = ReleasedNode.unpack(release, "node1", directory);
     Guests guests = node.guests();
     VmId restored = new VmId(900);
-    Path archive =
-        guests
-            .restores()
-            .file(VolumeId.parse("dumps:backup/vzdump-qemu-202-2026_12_26-02_09_19.tar"));
+    Path archive = guests.restores().file(VolumeId.parse("dumps:backup/vzdump-qemu-202-" + name));
+    assertThat(VmBackup.of(archive).verify(Progress.SILENT)).isEqualTo(verification);
 
     guests
         .restores()
@@ -77,15 +89,34 @@ class ReleasedGuestsTest {
     assertThat(guests.config(restored).values())
         .containsEntry("name", "snap")
         .containsEntry("memory", "32")
-        .containsEntry("smbios1", "uuid=12adc080-82d1-46d7-a185-50c0c7ad0612")
+        .containsEntry("smbios1", "uuid=" + uuid)
         .containsEntry("scsi0", "shared:900/vm-900-disk-0.qcow2,size=5M")
         .doesNotContainKey("lock");
     assertContent(node, VolumeId.parse("shared:900/vm-900-disk-0.qcow2"), SAVED_CONTENT);
   }
 
   @Test
-  void theDiskIsRolledBackToItsSnapshot() throws Exception {
-    ReleasedNode node = ReleasedNode.unpack("node1", directory);
+  void theContainerItsDirectoryAndItsBackupAreRead() throws Exception {
+    ReleasedNode node = ReleasedNode.unpack("0.3.0", "node1", directory);
+    String rootfs = "shared:203/subvol-203-disk-0.subvol";
+    Path archive = node.storages().path(VolumeId.parse(CONTAINER_BACKUP));
+
+    for (ContainerConfig config :
+        List.of(
+            node.guests().containers().config(new VmId(203)), ContainerArchive.config(archive))) {
+      assertThat(config.get("hostname")).contains("tiny");
+      assertThat(config.get("unprivileged")).contains("1");
+      assertThat(config.volumes()).containsExactly(VolumeId.parse(rootfs));
+    }
+    assertThat(node.storages().path(VolumeId.parse(rootfs)).resolve("root/kept"))
+        .hasContent("sample");
+    assertThat(ContainerArchive.verify(archive, Progress.SILENT)).isEqualTo(Verification.VERIFIED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void theDiskIsRolledBackToItsSnapshot(String release) throws Exception {
+    ReleasedNode node = ReleasedNode.unpack(release, "node1", directory);
     Guests guests = node.guests();
     VolumeId disk = VolumeId.parse("shared:202/vm-202-disk-0.qcow2");
     assertContent(node, disk, SAVED_CONTENT);
@@ -102,10 +133,14 @@ class ReleasedGuestsTest {
         .doesNotContainKey("lock");
   }
 
-  @Test
-  void theReplicaRecordIsRead() throws Exception {
-    ReleasedNode source = ReleasedNode.unpack("node1", directory.resolve("1"));
-    ReleasedNode target = ReleasedNode.unpack("node2", directory.resolve("2"));
+  /** Only 0.3.0 has a catalog, which numbers the recovery points. */
+  @ParameterizedTest
+  @CsvSource({"0.2.0, 3c48b02fe27078ef, 1798250965, 0", "0.3.0, abedc916c3cc2b1d, 1798580727, 2"})
+  void theReplicaRecordIsRead(String release, String id, long seconds, long sequence)
+      throws Exception {
+    SyncPoint point = new SyncPoint(id, seconds);
+    ReleasedNode source = ReleasedNode.unpack(release, "node1", directory.resolve("1"));
+    ReleasedNode target = ReleasedNode.unpack(release, "node2", directory.resolve("2"));
 
     ReplicaInventory record = target.guests().replication().holding(REPLICATED);
 
@@ -113,7 +148,7 @@ class ReleasedGuestsTest {
         .isEqualTo(
             new ReplicaInventory(
                 0,
-                new Replica(Optional.of(RECOVERY_POINT), Optional.empty(), Replica.Phase.NOTHING),
+                new Replica(Optional.of(point), Optional.empty(), Replica.Phase.NOTHING),
                 List.of(
                     new ReplicaDisk(
                         REPLICATED_DISK, DiskFormat.QCOW2, DISK_BYTES, SyncBase.NOTHING)),
@@ -121,13 +156,14 @@ class ReleasedGuestsTest {
     ReplicaLookup lookup = source.guests().replication().catalogs().lookup();
     assertThat(lookup.of(REPLICATED, new NodeName("node1")).orElseThrow().replicas().values())
         .containsExactly(
-            new ReplicaState(new NodeName("node2"), RECOVERY_POINT.seconds(), 0, List.of()));
+            new ReplicaState(new NodeName("node2"), point.seconds(), sequence, List.of()));
     assertContent(source, REPLICATED_DISK, REPLICATED_CONTENT);
   }
 
-  @Test
-  void theGuestFailsOverToItsReplica() throws Exception {
-    ReleasedNode node = ReleasedNode.unpack("node2", directory);
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void theGuestFailsOverToItsReplica(String release) throws Exception {
+    ReleasedNode node = ReleasedNode.unpack(release, "node2", directory);
     Guests guests = node.guests();
     Path nodes = node.etcPve().resolve("nodes");
     Files.move(
@@ -145,19 +181,32 @@ class ReleasedGuestsTest {
     assertContent(node, REPLICATED_DISK, REPLICATED_CONTENT);
   }
 
-  /** The sample has only the record of this disk: its size and its modification time. */
-  @Test
-  void anUnchangedRawDiskIsRecognized() throws Exception {
-    ReleasedNode node = ReleasedNode.unpack("node1", directory);
+  /** The record of a disk has its size and its modification time. */
+  @ParameterizedTest
+  @CsvSource({
+    "0.2.0, node1, 301, f758bbe060767346, both:301/vm-301-disk-0.raw, 11534336, 1798251030, 543672175",
+    "0.3.0, node2, 201, abedc916c3cc2b1d, own:201/vm-201-disk-0.qcow2, 393216, 1798580740, 435466430"
+  })
+  void anUnchangedDiskIsRecognized(
+      String release,
+      String name,
+      int vmid,
+      String id,
+      String volid,
+      long bytes,
+      long seconds,
+      long nanos)
+      throws Exception {
+    ReleasedNode node = ReleasedNode.unpack(release, name, directory);
     StoppedDiskTracker records = new StoppedDiskTracker(node.state().resolve("replicas"));
-    VmId guest = new VmId(301);
-    SyncPoint point = new SyncPoint("f758bbe060767346", 1_798_251_030);
-    VolumeId volume = VolumeId.parse("both:301/vm-301-disk-0.raw");
+    VmId guest = new VmId(vmid);
+    SyncPoint point = new SyncPoint(id, seconds);
+    VolumeId volume = VolumeId.parse(volid);
     Path disk = directory.resolve("disk.raw");
     try (RandomAccessFile file = new RandomAccessFile(disk.toFile(), "rw")) {
-      file.setLength(11 * MIB);
+      file.setLength(bytes);
     }
-    Instant modified = Instant.ofEpochSecond(1_798_251_030, 543_672_175);
+    Instant modified = Instant.ofEpochSecond(seconds, nanos);
 
     Files.setLastModifiedTime(disk, FileTime.from(modified));
     assertThat(records.isSame(guest, point, volume, disk)).isTrue();

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import org.quorate.clusterfs.sqlite.SqliteStore;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
@@ -18,15 +20,21 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The files that a node of release 0484172b left, unpacked below a directory that stands for {@code
- * /}. Only the paths in {@code storage.cfg} are changed.
+ * The files that a node of a release left, unpacked below a directory that stands for {@code /}.
+ * Only the paths in {@code storage.cfg} are changed.
  */
-record ReleasedNode(NodeName name, Path root) {
+record ReleasedNode(String release, NodeName name, Path root) {
   /** Unpacks the node's state, the shared storage, and {@code /etc/pve} from the database. */
-  static ReleasedNode unpack(String name, Path directory) throws Exception {
-    ReleasedNode node = new ReleasedNode(new NodeName(name), directory);
+  static ReleasedNode unpack(String release, String name, Path directory) throws Exception {
+    ReleasedNode node = new ReleasedNode(release, new NodeName(name), directory);
     node.untar(name + "-state.tar.gz", directory);
     node.untar("shared-storage.tar.gz", directory.resolve("mnt/shared"));
+    if (release.equals("0.3.0") && name.equals("node2")) {
+      // The archive has whole seconds, and a replica with another time counts as changed.
+      Files.setLastModifiedTime(
+          directory.resolve("var/lib/own/images/201/vm-201-disk-0.qcow2"),
+          FileTime.from(Instant.ofEpochSecond(1_798_580_740, 435_466_430)));
+    }
     try (SqliteStore store = new SqliteStore(node.copy("config.db"), SqliteStore.Durability.FULL)) {
       Tree tree = TreeLoader.load(store.load());
       for (var entry : tree.sorted()) {
@@ -87,13 +95,21 @@ record ReleasedNode(NodeName name, Path root) {
     return output;
   }
 
-  private void untar(String archive, Path target) throws IOException, InterruptedException {
+  /** Unpacks an archive of the release's sample, without the container's link to /bin/sh. */
+  void untar(String archive, Path target) throws IOException, InterruptedException {
     Files.createDirectories(target);
-    run("tar", "--no-same-owner", "-xzf", copy(archive).toString(), "-C", target.toString());
+    run(
+        "tar",
+        "--no-same-owner",
+        "--exclude=sbin/init",
+        "-xzf",
+        copy(archive).toString(),
+        "-C",
+        target.toString());
   }
 
   private Path copy(String resource) throws IOException {
-    try (InputStream in = ReleasedNode.class.getResourceAsStream("0484172b/" + resource)) {
+    try (InputStream in = ReleasedNode.class.getResourceAsStream(release + "/" + resource)) {
       return Files.write(root.resolve(resource), in.readAllBytes());
     }
   }

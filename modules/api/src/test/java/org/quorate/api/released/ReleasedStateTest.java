@@ -1,14 +1,20 @@
 package org.quorate.api.released;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.access.tfa.Totp;
 import org.quorate.api.metrics.RemoteMetrics;
 import org.quorate.api.metrics.RrdMethods;
 import org.quorate.api.replication.NodeReplicationMethods;
@@ -32,8 +40,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The REST API on the files of release 0484172b: its password and token log in, and its task logs,
- * metrics and replication state are shown.
+ * The REST API on the files of the releases: their passwords, tokens and TOTP factors log in, and
+ * their task logs, metrics and replication state are shown.
  */
 class ReleasedStateTest {
   private static final String API = "/api2/json";
@@ -43,43 +51,59 @@ class ReleasedStateTest {
 
   private static final String TOKEN = "35050a04-2e10-4774-b37d-c4a38561b401";
 
-  /** The minute after the sample's last metrics. */
-  private static final InstantSource CLOCK =
-      InstantSource.fixed(Instant.ofEpochSecond(1_798_251_060));
+  /** For each release, the minute after the sample's last metrics. */
+  private static final Map<String, Long> END_SECONDS =
+      Map.of("0.2.0", 1_798_251_060L, "0.3.0", 1_798_581_060L);
+
+  /** node1 of each release. */
+  private static final Map<String, TestNode> NODES = new HashMap<>();
+
+  private static final List<MetricStore> STORES = new ArrayList<>();
 
   @TempDir private static Path directory;
-  private static MetricStore metrics;
-  private static TestNode node1;
+
+  /** node2 of 0.2.0. */
   private static TestNode node2;
 
   @BeforeAll
   static void start() throws Exception {
-    ReleasedNode first = ReleasedNode.unpack("node1", directory.resolve("1"));
+    for (String release : END_SECONDS.keySet()) {
+      NODES.put(release, serve(ReleasedNode.unpack(release, "node1", directory.resolve(release))));
+    }
+    ReleasedNode second = ReleasedNode.unpack("0.2.0", "node2", directory.resolve("2"));
+    node2 = new TestNode("node2", second.etcPve(), taskLogs(second));
+  }
+
+  private static TestNode serve(ReleasedNode first) throws Exception {
+    InstantSource clock =
+        InstantSource.fixed(Instant.ofEpochSecond(END_SECONDS.get(first.release())));
     Guests guests = first.guests();
     Tree tree = new Tree(first.etcPve(), Tree.LIMIT);
-    metrics = MetricStore.open(first.state().resolve("rrd"), Set::of, CLOCK);
-    node1 =
-        new TestNode(
-            "node1",
-            first.etcPve(),
-            taskLogs(first),
-            new RrdMethods(
+    MetricStore metrics = MetricStore.open(first.state().resolve("rrd"), Set::of, clock);
+    STORES.add(metrics);
+    return new TestNode(
+        "node1",
+        first.etcPve(),
+        taskLogs(first),
+        new RrdMethods(
+            metrics,
+            new GuestHistory(
                 metrics,
-                new GuestHistory(
-                    metrics,
-                    (vmid, option) -> "",
-                    new RemoteMetrics(List::of, (node, request) -> null))),
-            new NodeReplicationMethods(
-                new ReplicationJobs(
-                    tree,
-                    new SectionFile(tree, (file, edit) -> edit.call(), "replication.cfg"),
-                    first.name(),
-                    guests,
-                    new GuestReplicator(guests.replication(), () -> ""),
-                    first.state(),
-                    CLOCK)));
-    ReleasedNode second = ReleasedNode.unpack("node2", directory.resolve("2"));
-    node2 = new TestNode("node2", second.etcPve(), taskLogs(second));
+                (vmid, option) -> "",
+                new RemoteMetrics(List::of, (node, request) -> null))),
+        new NodeReplicationMethods(
+            new ReplicationJobs(
+                tree,
+                new SectionFile(tree, (file, edit) -> edit.call(), "replication.cfg"),
+                first.name(),
+                guests,
+                new GuestReplicator(guests.replication(), () -> ""),
+                first.state(),
+                clock)));
+  }
+
+  private static TestNode node1(String release) {
+    return Objects.requireNonNull(NODES.get(release));
   }
 
   /** {@link TestNode} looks for them in a directory with the node's name. */
@@ -91,63 +115,97 @@ class ReleasedStateTest {
 
   @AfterAll
   static void stop() {
-    node1.close();
+    NODES.values().forEach(TestNode::close);
     node2.close();
-    metrics.close();
+    STORES.forEach(MetricStore::close);
   }
 
-  @Test
-  void thePasswordLogsInWithTheUsersPermissions() {
-    JsonNode login = data(login(PASSWORD));
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void thePasswordLogsInWithTheUsersPermissions(String release) {
+    JsonNode login = data(login(release, PASSWORD));
 
     assertThat(login.path("username").asString()).isEqualTo("anna@pve");
-    assertIsAnna(node1.client().with("Cookie", "PVEAuthCookie=" + login.path("ticket").asString()));
+    assertIsAnna(release, withTicket(release, login));
   }
 
+  /** The secret is that of RFC 6238's examples. */
   @Test
-  void aWrongPasswordIsRefused() {
-    assertThat(login("sample-passwore").status()).isEqualTo(401);
-    assertThat(login(TOKEN).status()).isEqualTo(401);
+  void theTotpFactorIsRequiredAndLogsIn() {
+    RawHttps client = node1("0.3.0").client();
+    String path = API + "/access/ticket";
+    JsonNode half = data(client.send("POST", path, "username=tom@pve&password=" + PASSWORD));
+    assertThat(half.path("NeedTFA").asInt()).isEqualTo(1);
+    assertThat(withTicket("0.3.0", half).get(API + "/access/permissions").status()).isEqualTo(401);
+    String answer =
+        "username=tom@pve&tfa-challenge=%s&password=totp:"
+            .formatted(URLEncoder.encode(half.path("ticket").asString(), UTF_8));
+    Totp app = Totp.parse("otpauth://totp/tom?secret=GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ");
+
+    // The code of the RFC's first example has long expired.
+    assertThat(client.send("POST", path, answer + "287082").status()).isEqualTo(401);
+    String code = app.code(Instant.now().getEpochSecond() / app.period() + 1);
+    RawHttps tom = withTicket("0.3.0", data(client.send("POST", path, answer + code)));
+
+    assertThat(data(tom.get(API + "/access/permissions")).path("/vms/100").propertyNames())
+        .containsExactlyInAnyOrder("VM.Audit", "VM.PowerMgmt");
   }
 
-  @Test
-  void theTokenLogsInWithTheUsersPermissions() {
-    assertIsAnna(withToken("anna@pve!ci=" + TOKEN));
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void aWrongPasswordIsRefused(String release) {
+    assertThat(login(release, "sample-passwore").status()).isEqualTo(401);
+    assertThat(login(release, TOKEN).status()).isEqualTo(401);
   }
 
-  @Test
-  void aWrongTokenIsRefused() {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void theTokenLogsInWithTheUsersPermissions(String release) {
+    assertIsAnna(release, withToken(release, "anna@pve!ci=" + TOKEN));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void aWrongTokenIsRefused(String release) {
     for (String wrong :
         List.of(
             "anna@pve!ci=" + TOKEN.replace("b401", "b402"),
             "anna@pve!ci=" + PASSWORD,
             "anna@pve!other=" + TOKEN)) {
-      assertThat(withToken(wrong).get(API + "/access/permissions").status())
+      assertThat(withToken(release, wrong).get(API + "/access/permissions").status())
           .as(wrong)
           .isEqualTo(401);
     }
   }
 
-  private static RawHttps.Reply login(String password) {
-    return node1
+  private static RawHttps.Reply login(String release, String password) {
+    return node1(release)
         .client()
         .send("POST", API + "/access/ticket", "username=anna@pve&password=" + password);
   }
 
-  private static RawHttps withToken(String token) {
-    return node1.client().with("Authorization", "PVEAPIToken=" + token);
+  private static RawHttps withTicket(String release, JsonNode login) {
+    return node1(release)
+        .client()
+        .with("Cookie", "PVEAuthCookie=" + login.path("ticket").asString());
   }
 
-  /** Her group has the role PVEVMAdmin on /vms, and nothing else. */
-  private static void assertIsAnna(RawHttps client) {
+  private static RawHttps withToken(String release, String token) {
+    return node1(release).client().with("Authorization", "PVEAPIToken=" + token);
+  }
+
+  /** Her group has the role PVEVMAdmin on /vms, and only in 0.3.0 also PVEAuditor on /. */
+  private static void assertIsAnna(String release, RawHttps client) {
     assertThat(data(client.get(API + "/access/permissions")).path("/vms").propertyNames())
         .contains("VM.Allocate", "VM.PowerMgmt")
         .doesNotContain("Sys.Modify");
-    assertThat(client.get(API + "/nodes/node1/rrddata?timeframe=hour").status()).isEqualTo(403);
+    assertThat(client.get(API + "/nodes/node1/rrddata?timeframe=hour").status())
+        .isEqualTo(release.equals("0.2.0") ? 403 : 200);
   }
 
   @Test
   void everyTaskIsListedWithItsLog() {
+    TestNode node1 = node1("0.2.0");
     JsonNode tasks = get(node1, "/nodes/node1/tasks");
 
     assertThat(tasks.values())
@@ -175,6 +233,28 @@ class ReleasedStateTest {
   }
 
   @Test
+  void aFailedTaskKeepsItsError() {
+    TestNode node1 = node1("0.3.0");
+    String failed = "UPID:node1:0000006E:00000003:6B342901:vzcreate:203:root@pam:";
+    String error =
+        "cannot mount rootfs of CT 203 ('shared:203/vm-203-disk-0.raw'): this node has no"
+            + " /dev/loop-control: load the kernel module 'loop'";
+
+    assertThat(get(node1, "/nodes/node1/tasks?limit=100").values()).hasSize(73);
+    assertThat(get(node1, "/nodes/node1/tasks?vmid=203").values())
+        .extracting(
+            task -> task.path("type").asString(),
+            task -> task.path("endtime").asInt(),
+            task -> task.path("status").asString())
+        .containsExactly(
+            tuple("vzdump", 0x6B3429CD, "OK"),
+            tuple("vzcreate", 0x6B34298B, "OK"),
+            tuple("vzcreate", 0x6B342905, error));
+    assertThat(lines(node1, "/nodes/node1/tasks/" + failed + "/log"))
+        .containsExactly("created 'shared:203/vm-203-disk-0.raw', 17M", "TASK ERROR: " + error);
+  }
+
+  @Test
   void aTaskWithoutAnIdIsListedWithItsLog() {
     String join = "UPID:node2:0000009A:00000001:6B2F2140:clusterjoin::root@pam:";
 
@@ -184,25 +264,30 @@ class ReleasedStateTest {
         .endsWith("successfully added node 'node2' to cluster.", "TASK OK");
   }
 
-  @Test
-  void theReplicationJobKeepsItsStateAndLog() {
+  @ParameterizedTest
+  @CsvSource({
+    "0.2.0, 1798250965, 2.176, 2026-12-26 02:09:24, 2026-12-26 02:09:26",
+    "0.3.0, 1798580727, 28.828, 2026-12-29 21:45:26, 2026-12-29 21:45:56"
+  })
+  void theReplicationJobKeepsItsStateAndLog(
+      String release, long synced, double seconds, String start, String end) {
+    TestNode node1 = node1(release);
     JsonNode job = get(node1, "/nodes/node1/replication/201-0/status");
 
     assertThat(job.path("target").asString()).isEqualTo("node2");
     assertThat(job.path("schedule").asString()).isEqualTo("*/30");
-    assertThat(job.path("last_sync").asLong()).isEqualTo(1_798_250_965);
-    assertThat(job.path("last_try").asLong()).isEqualTo(1_798_250_964);
-    assertThat(job.path("duration").asDouble()).isEqualTo(2.176);
+    assertThat(job.path("last_sync").asLong()).isEqualTo(synced);
+    assertThat(job.path("last_try").asLong()).isEqualTo(synced - 1);
+    assertThat(job.path("duration").asDouble()).isEqualTo(seconds);
     assertThat(job.required("fail_count").asInt()).isZero();
     assertThat(lines(node1, "/nodes/node1/replication/201-0/log"))
         .containsExactly(
-            "2026-12-26 02:09:24 201-0: start replication job",
-            "2026-12-26 02:09:26 201-0: end replication job");
+            start + " 201-0: start replication job", end + " 201-0: end replication job");
   }
 
   @Test
   void theNodesMetricsOfEachMinuteAreShown() {
-    List<JsonNode> means = metrics("", "hour", "AVERAGE");
+    List<JsonNode> means = metrics("0.2.0", "", "hour", "AVERAGE");
 
     assertThat(means)
         .extracting(row -> row.path("time").asLong(), row -> row.path("memused").asLong())
@@ -222,29 +307,71 @@ class ReleasedStateTest {
   /** One row of each file, and of each of the coarser archives. */
   @ParameterizedTest
   @CsvSource({
-    "'', hour, memused, 1798251000, 6319210496, 6376546304",
-    "'', week, memused, 1798250400, 6137380352, 6509944832",
-    "'', year, memused, 1798243200, 6137380352, 6509944832",
-    "'', decade, memused, 1798070400, 6137380352, 6509944832",
-    "/storage/local, hour, used, 1798251000, 29210640384, 29211426816",
-    "/storage/shared, week, used, 1798250400, 28967747584, 29211426816",
-    "/storage/own, year, used, 1798243200, 29106139136, 29211426816",
-    "/storage/dumps, decade, used, 1798070400, 29106139136, 29211426816"
+    "0.2.0, '', hour, memused, 1798251000, 6319210496, 6376546304",
+    "0.2.0, '', week, memused, 1798250400, 6137380352, 6509944832",
+    "0.2.0, '', year, memused, 1798243200, 6137380352, 6509944832",
+    "0.2.0, '', decade, memused, 1798070400, 6137380352, 6509944832",
+    "0.2.0, /storage/local, hour, used, 1798251000, 29210640384, 29211426816",
+    "0.2.0, /storage/shared, week, used, 1798250400, 28967747584, 29211426816",
+    "0.2.0, /storage/own, year, used, 1798243200, 29106139136, 29211426816",
+    "0.2.0, /storage/dumps, decade, used, 1798070400, 29106139136, 29211426816",
+    "0.3.0, '', hour, memused, 1798581000, 5281055232, 5445967872",
+    "0.3.0, '', week, memused, 1798579800, 7216301056, 8186937344",
+    "0.3.0, '', year, memused, 1798567200, 8962518016, 12996694016",
+    "0.3.0, '', decade, memused, 1798070400, 8962518016, 12996694016",
+    "0.3.0, /qemu/100, week, mem, 1798579800, 48336896, 48406528",
+    "0.3.0, /storage/local, week, used, 1798579800, 34594185216, 35219423232",
+    "0.3.0, /storage/shared, week, used, 1798579800, 34586116096, 35219460096",
+    "0.3.0, /storage/own, week, used, 1798579800, 34586890240, 35219460096",
+    "0.3.0, /storage/dumps, week, used, 1798579800, 34586431488, 35219460096",
+    "0.3.0, /storage/bare, week, used, 1798579800, 34588020736, 35219460096"
   })
   void everyMetricFileHasItsMeansAndPeaks(
-      String object, String timeframe, String metric, long time, long mean, long peak) {
-    JsonNode means = metrics(object, timeframe, "AVERAGE").getLast();
-    JsonNode peaks = metrics(object, timeframe, "MAX").getLast();
+      String release,
+      String object,
+      String timeframe,
+      String metric,
+      long time,
+      long mean,
+      long peak) {
+    JsonNode means = metrics(release, object, timeframe, "AVERAGE").getLast();
+    JsonNode peaks = metrics(release, object, timeframe, "MAX").getLast();
 
     assertThat(means.path("time").asLong()).isEqualTo(time);
     assertThat(means.path(metric).asLong()).isEqualTo(mean);
     assertThat(peaks.path(metric).asLong()).isEqualTo(peak);
   }
 
+  @Test
+  void thePressureValuesOfNodeAndGuestAreShown() {
+    List<JsonNode> node = metrics("0.3.0", "", "hour", "AVERAGE");
+    JsonNode guest = metrics("0.3.0", "/qemu/100", "hour", "MAX").getLast();
+    String pressure =
+        " pressurecpusome pressurecpufull pressureiosome pressureiofull pressurememorysome"
+            + " pressurememoryfull pressuredisksome pressurediskfull";
+
+    assertThat(node).hasSize(36);
+    assertThat(node.getLast().propertyNames())
+        .contains(
+            ("cpu maxcpu iowait loadavg memtotal memused swaptotal swapused roottotal rootused netin netout"
+                    + pressure)
+                .split(" "));
+    assertThat(node.getLast().path("pressurecpusome").asDouble()).isCloseTo(82.35, within(0.01));
+    assertThat(node.getLast().path("pressurememorysome").asDouble()).isCloseTo(0.24, within(0.01));
+    assertThat(guest.propertyNames())
+        .contains(
+            ("cpu maxcpu mem maxmem disk maxdisk netin netout diskread diskwrite" + pressure)
+                .split(" "));
+    assertThat(guest.path("pressurecpusome").asDouble()).isCloseTo(5.77, within(0.01));
+    assertThat(guest.path("pressurecpufull").asDouble()).isCloseTo(5.25, within(0.01));
+    assertThat(guest.path("diskwrite").asDouble()).isCloseTo(478.80, within(0.01));
+  }
+
   /** The rows that have more than a time. */
-  private static List<JsonNode> metrics(String object, String timeframe, String function) {
+  private static List<JsonNode> metrics(
+      String release, String object, String timeframe, String function) {
     String path = "/nodes/node1%s/rrddata?timeframe=%s&cf=%s";
-    return get(node1, path.formatted(object, timeframe, function))
+    return get(node1(release), path.formatted(object, timeframe, function))
         .valueStream()
         .filter(row -> row.size() > 1)
         .toList();

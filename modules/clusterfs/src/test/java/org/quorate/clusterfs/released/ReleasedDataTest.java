@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.clusterfs.history.Caller;
 import org.quorate.clusterfs.history.store.Content;
@@ -29,14 +30,14 @@ import org.quorate.clusterfs.tree.TreeLoader;
 
 /**
  * Data stored by a released version opens completely: the databases of a used cluster's node, with
- * its keys replaced by a text. Each release has a directory of resources, named by its commit. The
+ * its keys replaced by a text. Each release has a directory of resources, named by its number. The
  * nodes' configuration databases were identical, so there is one for each release.
  */
 class ReleasedDataTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"7419737", "0484172b"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
   void everyFileOfTheTreeIsThere(String release) throws Exception {
     TreeMap<String, String> expected = digests(release);
     assertThat(expected).hasSizeGreaterThan(20);
@@ -56,7 +57,7 @@ class ReleasedDataTest {
 
   @Test
   void everyRevisionOfAFileIsThere() throws Exception {
-    try (History history = History.open(copy("7419737/history.db"), HistoryLimits.USUAL)) {
+    try (History history = History.open(copy("0.1.0/history.db"), HistoryLimits.USUAL)) {
       String path = "nodes/node1/qemu-server/4010.conf";
       List<StoredRevision> changes = history.list(path, 100);
       assertThat(changes).hasSize(27);
@@ -72,20 +73,26 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"node1", "node2"})
-  void theNewestRevisionOfAFileIsItsContent(String node) throws Exception {
-    TreeMap<String, String> expected = digests("0484172b");
+  @CsvSource({
+    "0.2.0, node1, ''",
+    "0.2.0, node2, authkey.pub pve-root-ca.pem nodes/node1/pve-ssl.pem",
+    "0.3.0, node1, ''",
+    "0.3.0, node2, authkey.pub pve-root-ca.pem nodes/node1/pve-ssl.pem quorate.cfg ha/ledger/node2.json"
+  })
+  void theNewestRevisionOfAFileIsItsContent(String release, String node, String notRecorded)
+      throws Exception {
+    TreeMap<String, String> expected = digests(release);
     // The history omits status files, and the sample omits the revisions of keys.
-    expected.keySet().removeIf(path -> path.matches(".*(_status|\\.key)|priv/fence/bmc"));
-    if (node.equals("node2")) {
-      // It recorded its own versions of these before it joined, and they did not change later.
-      expected.keySet().removeAll(List.of("authkey.pub", "pve-root-ca.pem"));
-      expected.remove("nodes/node1/pve-ssl.pem");
-    }
+    expected
+        .keySet()
+        .removeIf(
+            path -> path.matches(".*(_status|\\.key)|priv/fence/bmc|priv/quorate-join-tokens"));
+    // node2 has no revision of what the cluster wrote before it joined and did not change later.
+    expected.keySet().removeAll(List.of(notRecorded.split(" ")));
     assertThat(expected).hasSizeGreaterThan(15);
 
     TreeMap<String, String> found = new TreeMap<>();
-    try (History history = history(node)) {
+    try (History history = history(release, node)) {
       for (String path : expected.keySet()) {
         found.put(path, sha256(bytes(history, history.list(path, 1).getFirst())));
       }
@@ -97,7 +104,7 @@ class ReleasedDataTest {
   @ParameterizedTest
   @ValueSource(strings = {"node1", "node2"})
   void olderRevisionsKeepTheirContentAndAuthor(String node) throws Exception {
-    try (History history = history(node)) {
+    try (History history = history("0.2.0", node)) {
       List<StoredRevision> changes = history.list("user.cfg", 100).reversed();
 
       assertThat(changes)
@@ -127,8 +134,38 @@ class ReleasedDataTest {
     }
   }
 
-  private History history(String node) throws IOException {
-    return History.open(copy("0484172b/" + node + "-history.db"), HistoryLimits.USUAL);
+  /** VM 100 migrated to node2 and back, and then failed over to node2 while node1 was off. */
+  @Test
+  void renamesRemovalsAndChangesFromASyncAreKept() throws Exception {
+    try (History history = history("0.3.0", "node1")) {
+      String source = "nodes/node1/qemu-server/100.conf";
+      List<StoredRevision> changes =
+          history.list("nodes/node2/qemu-server/100.conf", 100).reversed();
+
+      assertThat(changes)
+          .extracting(
+              StoredRevision::kind,
+              StoredRevision::other,
+              StoredRevision::writer,
+              StoredRevision::last,
+              StoredRevision::synced)
+          .containsExactly(
+              tuple(StoredRevision.Kind.CREATED, source, 1, 1860L, false),
+              tuple(StoredRevision.Kind.CHANGED, "", 2, 1868L, false),
+              tuple(StoredRevision.Kind.CHANGED, "", 2, 2061L, false),
+              tuple(StoredRevision.Kind.CHANGED, "", 2, 2127L, false),
+              tuple(StoredRevision.Kind.CHANGED, "", 2, 2601L, false),
+              tuple(StoredRevision.Kind.REMOVED, source, 2, 2609L, false),
+              tuple(StoredRevision.Kind.CREATED, "", 2, 2705L, true));
+      assertThat(changes.getFirst().time()).isEqualTo(1_798_579_972);
+      assertThat(changes.getFirst().caller()).contains(new Caller("root@pam", "quorate-api"));
+      assertThat(bytes(history, changes.get(0))).asString(UTF_8).contains("\nlock: migrate\n");
+      assertThat(bytes(history, changes.get(1))).asString(UTF_8).doesNotContain("lock:");
+    }
+  }
+
+  private History history(String release, String node) throws IOException {
+    return History.open(copy(release + "/" + node + "-history.db"), HistoryLimits.USUAL);
   }
 
   private static byte[] bytes(History history, StoredRevision change) throws IOException {
