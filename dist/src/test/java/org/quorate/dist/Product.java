@@ -7,10 +7,10 @@ import org.quorate.api.daemon.ApiSettings;
 import org.quorate.model.NodeName;
 
 /** quorate-api as it is installed, wired to an empty directory. */
-final class Product {
+public final class Product {
   private Product() {}
 
-  static ApiDaemon start(Path directory) throws IOException {
+  public static ApiDaemon start(Path directory) throws IOException {
     return new ApiDaemon(
         new ApiSettings(
             new NodeName("node1"),

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +45,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedInterfacesTest {
-  /** The commits that were released; each has a directory in {@code released/}. */
-  private static final List<String> RELEASES = List.of("7419737", "0484172b");
+  private static final List<String> RELEASES = Releases.ALL;
 
   /** Parameters that a release declared only to refuse every value. */
   private static final Set<String> WERE_REFUSED =
@@ -167,11 +168,14 @@ class ReleasedInterfacesTest {
     };
   }
 
-  @ParameterizedTest
-  @FieldSource("RELEASES")
-  void everyCommandTakesItsOptions(String release) throws IOException {
+  /** The releases have most lines in common, so they are checked together. */
+  @Test
+  void everyCommandTakesItsOptions() throws IOException {
     List<String> broken = new ArrayList<>();
-    List<String> lines = released(release + "/commands.txt");
+    Set<String> lines = new LinkedHashSet<>();
+    for (String release : RELEASES) {
+      lines.addAll(released(release + "/commands.txt"));
+    }
     // Families of options (--net0 ...) are declared as far as they are typed.
     List<String> typed =
         lines.stream().map(line -> line.substring(line.lastIndexOf(' ') + 1)).distinct().toList();

@@ -1,0 +1,162 @@
+package org.quorate.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.quorate.api.daemon.ApiDaemon;
+import org.quorate.api.schema.OpenApi;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The OpenAPI document of a release, from {@code quorate api schema}, still holds: no limit of a
+ * parameter is narrower, a method needs the same privileges, and generated clients keep their
+ * names.
+ */
+class ReleasedSchemaTest {
+  private static final List<String> RELEASES = Releases.since("0.3.0");
+
+  /** The privileges, paths and kinds of callers in the sentence about a method's permission. */
+  private static final Pattern RIGHTS =
+      Pattern.compile(
+          "[A-Z]\\w+(\\.[A-Z]\\w+)+|(?<= )/[\\w/{}-]*|root@pam|^any user|^anyone|^other nodes");
+
+  private static JsonNode current;
+
+  @BeforeAll
+  static void describe(@TempDir Path directory) throws IOException {
+    try (ApiDaemon daemon = Product.start(directory)) {
+      current = JsonMapper.shared().valueToTree(OpenApi.of(daemon.methods(), "any"));
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void everyMethodKeepsItsLimitsAndPermissions(String release) throws IOException {
+    assertThat(differences(released(release))).isEmpty();
+  }
+
+  @Test
+  void aNarrowerLimitAndAnotherPrivilegeAreNoticed() throws IOException {
+    JsonNode wider = released("0.3.0");
+    ObjectNode list = (ObjectNode) wider.at("/paths/~1pools/get");
+    list.put("x-quorate-permission", "any user");
+    ((ObjectNode) list.at("/parameters/0/schema")).put("maxLength", 1 << 20).remove("pattern");
+    list.withArray("/parameters/1/schema/enum").add("openvz");
+
+    assertThat(differences(wider))
+        .containsExactly(
+            "get /pools: needed [any user], needs [/pool/{poolid}, Pool.Audit, any user]",
+            "get /pools: poolid has another maxLength",
+            "get /pools: poolid has another pattern",
+            "get /pools: type has another enum");
+  }
+
+  private static List<String> differences(JsonNode released) {
+    List<String> found = new ArrayList<>();
+    for (var path : released.required("paths").properties()) {
+      for (var verb : path.getValue().properties()) {
+        JsonNode now = current.path("paths").path(path.getKey()).path(verb.getKey());
+        differences(verb.getValue(), now)
+            .forEach(one -> found.add(verb.getKey() + " " + path.getKey() + ": " + one));
+      }
+    }
+    return found;
+  }
+
+  private static List<String> differences(JsonNode was, JsonNode now) {
+    if (now.isMissingNode()) {
+      return List.of("is gone");
+    }
+    List<String> found = new ArrayList<>();
+    for (String same : List.of("operationId", "security")) {
+      if (!was.required(same).equals(now.path(same))) {
+        found.add("has another " + same);
+      }
+    }
+    if (!rights(was).equals(rights(now))) {
+      found.add("needed " + rights(was) + ", needs " + rights(now));
+    }
+    Map<String, JsonNode> parameters = parameters(now);
+    parameters(was)
+        .forEach(
+            (name, schema) -> {
+              JsonNode today = parameters.get(name);
+              if (today == null) {
+                found.add(name + " is gone");
+              } else {
+                narrowed(schema, today).forEach(limit -> found.add(name + " has another " + limit));
+              }
+            });
+    return found;
+  }
+
+  private static Set<String> rights(JsonNode method) {
+    return RIGHTS
+        .matcher(method.required("x-quorate-permission").asString())
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** The schemas by name; a family of parameters is named by its expression. */
+  private static Map<String, JsonNode> parameters(JsonNode method) {
+    Map<String, JsonNode> schemas = new TreeMap<>();
+    method
+        .path("parameters")
+        .forEach(one -> schemas.put(one.path("name").asString(), one.path("schema")));
+    JsonNode body = method.at("/requestBody/content/application~1json/schema");
+    for (String kind : List.of("properties", "patternProperties")) {
+      body.path(kind).properties().forEach(one -> schemas.put(one.getKey(), one.getValue()));
+    }
+    return schemas;
+  }
+
+  /** Today's limits that refuse a value which the release took. */
+  private static List<String> narrowed(JsonNode was, JsonNode now) {
+    return now.propertyNames().stream()
+        .filter(limit -> !admits(limit, was.path(limit), now.path(limit)))
+        .sorted()
+        .toList();
+  }
+
+  private static boolean admits(String limit, JsonNode was, JsonNode now) {
+    return switch (limit) {
+      case "description", "deprecated" -> true;
+      case "maximum", "maxLength" -> was.isNumber() && now.asLong() >= was.asLong();
+      case "minimum", "minLength" -> was.isNumber() && now.asLong() <= was.asLong();
+      case "enum" -> was.isArray() && now.values().containsAll(was.values());
+      // The same expression, possibly followed by alternatives.
+      case "pattern" ->
+          now.equals(was)
+              || (was.isString()
+                  && now.asString().startsWith(was.asString().replaceFirst("\\)\\$$", "|")));
+      default -> now.equals(was);
+    };
+  }
+
+  private static JsonNode released(String release) throws IOException {
+    String name = "released/" + release + "/openapi.json.gz";
+    try (InputStream in = new GZIPInputStream(ReleasedSchemaTest.class.getResourceAsStream(name))) {
+      return JsonMapper.shared().readTree(in);
+    }
+  }
+}

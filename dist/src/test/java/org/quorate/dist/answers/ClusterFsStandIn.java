@@ -1,0 +1,136 @@
+package org.quorate.dist.answers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.Writer;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The socket of quorate-clusterfs on node1 of a quorate cluster, for an {@code /etc/pve} that is an
+ * ordinary directory. node2 is online and publishes what node1 does, without guests; node3 is off.
+ */
+final class ClusterFsStandIn implements Closeable {
+  private static final String INFO =
+      """
+      {"node":"node1","nodeid":1,"clustered":true,"quorate":true,"synced":true,"foreign":false,
+       "cluster":"demo","configVersion":3,"version":40,"epoch":2,"formingMs":0,"device":false,
+       "deviceGuarded":false,"discarded":[{"time":1700000000,"changes":3,"directory":"/kept"}],
+       "nodes":[{"name":"node1","nodeid":1,"member":true,"online":true,"ip":"127.0.0.1"},
+                {"name":"node2","nodeid":2,"member":true,"online":true,"ip":"127.0.0.2"},
+                {"name":"node3","nodeid":3,"member":false,"online":false,"ip":"127.0.0.3"}]}""";
+
+  private static final String CHANGE =
+      """
+      {"number":1,"path":"storage.cfg","time":1700000000,"node":"node1","user":"root@pam",
+       "program":"quorate-api","kind":"created","directory":false,"other":"","first":1,"last":2,
+       "synced":false,"size":3}""";
+
+  /** The answers that never change, by operation. */
+  private static final Map<String, String> FIXED =
+      Map.of(
+          "info", INFO,
+          "watch", "{}",
+          "author", "{}",
+          "log", "{}",
+          "history", "{\"entries\":[" + CHANGE + "]}",
+          "history-get", "{\"entry\":" + CHANGE + ",\"size\":3,\"data\":\"I2EK\"}",
+          "durability",
+              """
+              {"writable":true,"majority":true,"epoch":2,"because":"","foreign":[]}""",
+          "log-get",
+              """
+              {"entries":[{"uid":1,"time":1700000000,"pri":6,"tag":"quorate-api","pid":7,
+                           "node":"node1","user":"root@pam","msg":"an entry"}]}""",
+          "stats",
+              """
+              {"seconds":3600,"transactions":9,"rowBytes":900,"diskBytes":9000,"p50Micros":1200,
+               "p99Micros":8000,"space":{"level":"ok","freeBytes":5000000,"totalBytes":9000000,
+               "reserveBytes":2000,"growthBytes":1000,"noReserve":"","warning":""}}""");
+
+  private final Map<String, String> published = new ConcurrentHashMap<>();
+  private final Path etcPve;
+  private final ServerSocketChannel server;
+
+  ClusterFsStandIn(Path socket, Path etcPve) throws IOException {
+    this.etcPve = etcPve;
+    server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    server.bind(UnixDomainSocketAddress.of(socket));
+    Thread.ofVirtual().start(this::accept);
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        SocketChannel peer = server.accept();
+        Thread.ofVirtual().start(() -> serve(peer));
+      }
+    } catch (IOException closed) {
+      // The test has ended.
+    }
+  }
+
+  private void serve(SocketChannel peer) {
+    try (peer;
+        BufferedReader in = new BufferedReader(Channels.newReader(peer, UTF_8));
+        Writer out = Channels.newWriter(peer, UTF_8)) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        JsonNode request = object(line);
+        out.write(answer(request) + "\n");
+        if (request.path("op").asString().equals("watch")) {
+          out.write(object(INFO).put("event", "info") + "\n");
+        }
+        out.flush();
+      }
+    } catch (IOException gone) {
+      // The client has closed the connection.
+    }
+  }
+
+  private ObjectNode answer(JsonNode request) {
+    String operation = request.path("op").asString();
+    String key = request.path("key").asString("");
+    ObjectNode answer = object(FIXED.getOrDefault(operation, "{}")).put("ok", true);
+    switch (operation) {
+      case "status-set" -> published.put(key, request.path("value").asString());
+      case "status-get" -> {
+        String node = request.path("node").asString();
+        boolean copied = node.equals("node2") && !key.matches(".*(guests|containers|tasks).*");
+        String value = node.equals("node1") || copied ? published.getOrDefault(key, "") : "";
+        if (!value.isEmpty()) {
+          answer.put("value", value);
+        }
+      }
+      case "lock-holder" ->
+          answer
+              .put("held", Files.exists(etcPve.resolve(request.path("path").asString())))
+              .put("nodeid", 1)
+              .put("digest", "0".repeat(64))
+              .put("mtime", System.currentTimeMillis() / 1000);
+      default -> answer.put("ok", FIXED.containsKey(operation)).put("error", "not supported");
+    }
+    return answer;
+  }
+
+  private static ObjectNode object(String json) {
+    return (ObjectNode) JsonMapper.shared().readTree(json);
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+  }
+}
