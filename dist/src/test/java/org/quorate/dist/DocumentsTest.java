@@ -61,6 +61,15 @@ class DocumentsTest {
   private static final Set<String> FILE_ENDINGS =
       Set.of("cfg", "conf", "db", "json", "log", "md", "service", "sh", "sock", "txt", "xml");
 
+  /** A Git hash, or its beginning; not a number, and not part of a UUID, a WWN or an address. */
+  private static final Pattern COMMIT =
+      Pattern.compile(
+          "(?<![\\w:-])(?:(?=\\d*[a-f])(?=[a-f]*\\d)[0-9a-f]{7,12}|[0-9a-f]{40})(?![\\w-])");
+
+  private static final Path UPGRADING = Path.of("docs/upgrading.md");
+  private static final Pattern RELEASE_ROW =
+      Pattern.compile("(?m)^\\| \\d+\\.\\d+\\.\\d+ \\| `([0-9a-f]{7})[0-9a-f]*` \\|.*$");
+
   /** Phrases that are never the standard term, each with what to write instead. */
   private static final Map<String, String> NON_STANDARD =
       Map.ofEntries(
@@ -82,8 +91,6 @@ class DocumentsTest {
 
   private static final Pattern ANY_NON_STANDARD =
       Pattern.compile("(?i)\\b(?:" + String.join("|", NON_STANDARD.keySet()) + ")\\b");
-  private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
-  private static final Pattern WRAPPED_COMMENT = Pattern.compile("\\n *(?:\\*|//) ");
 
   @Test
   void pagesMessagesAndCommentsUseStandardTerms() {
@@ -110,9 +117,7 @@ class DocumentsTest {
   }
 
   private static List<String> nonStandard(String text) {
-    String joined =
-        WRAPPED_COMMENT.matcher(CONCATENATION.matcher(text).replaceAll("")).replaceAll(" ");
-    return matches(ANY_NON_STANDARD, joined)
+    return matches(ANY_NON_STANDARD, Documents.unwrapped(text))
         .map(MatchResult::group)
         .map(phrase -> "'%s', write: %s".formatted(phrase, standardTerm(phrase)))
         .toList();
@@ -124,6 +129,47 @@ class DocumentsTest {
         .findFirst()
         .orElseThrow()
         .getValue();
+  }
+
+  @Test
+  void onlyTheTableOfReleasesNamesCommits() {
+    Map<Path, String> pages = new TreeMap<>(documents());
+    pages.put(UPGRADING, RELEASE_ROW.matcher(pages.get(UPGRADING)).replaceAll(""));
+    List<String> found = new ArrayList<>();
+    pages.forEach((file, text) -> commits(text).forEach(one -> found.add(file + ": " + one)));
+    assertThat(found).as("write the release's number").isEmpty();
+  }
+
+  @Test
+  void commitsAreToldApartFromOtherHexadecimalText() {
+    assertThat(commits("Builds up to 786c4a61, `7419737`, 0.1.0~git20261225.221740.0484172b96."))
+        .containsExactlyInAnyOrder("786c4a61", "7419737", "0484172b96");
+    assertThat(commits("1048576 defaced scsi-36001405e6f 105.6f1c2a9e-3b7d-4c58-9a10-2d4e6f8a0b1c"))
+        .isEmpty();
+  }
+
+  /** A hash of digits alone looks like a number, so those of releases are looked up. */
+  private static List<String> commits(String text) {
+    Stream<String> numeric =
+        matches(RELEASE_ROW, documents().get(UPGRADING))
+            .map(row -> row.group(1))
+            .filter(hash -> hash.matches("\\d+"))
+            .flatMap(hash -> matches(Pattern.compile("\\b" + hash + "\\b"), text))
+            .map(MatchResult::group);
+    return Stream.concat(matches(COMMIT, text).map(MatchResult::group), numeric).toList();
+  }
+
+  /** "The previous release" is the term for the support window, and for what a suite upgrades. */
+  @Test
+  void pagesNameTheReleaseThatTheyMean() {
+    List<String> found = new ArrayList<>();
+    documents()
+        .forEach(
+            (file, text) ->
+                Documents.unnamedReleases(text).stream()
+                    .filter(phrase -> !phrase.equals("previous release"))
+                    .forEach(phrase -> found.add(file + ": " + phrase)));
+    assertThat(found).as("write the release's number").isEmpty();
   }
 
   @Test
