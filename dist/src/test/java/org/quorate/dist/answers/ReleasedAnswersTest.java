@@ -84,7 +84,12 @@ class ReleasedAnswersTest {
           new Change(
               "0.2.0",
               "a fence device counts only once it is verified",
-              "lines ha-manager status: line fencing armed \\(watchdog and fence devices\\) is gone"));
+              "lines ha-manager status: line fencing armed \\(watchdog and fence devices\\) is gone"),
+          new Change(
+              "0.3.0",
+              "no node is allowed for a locked guest, nor one that cannot be asked",
+              "GET /nodes/node1/qemu/100/migrate\\?target=node2: data.allowed_nodes\\[] is gone",
+              "GET /nodes/node1/qemu/103/migrate: data.allowed_nodes\\[] is gone"));
 
   private static Map<String, List<String>> shapes;
   private static Map<String, String> answers;
