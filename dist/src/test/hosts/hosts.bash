@@ -124,8 +124,8 @@ power_on() { # node
   says noexec "$node" findmnt -no OPTIONS /run
   on "$node" touch /dev/watchdog # a plain file takes the place of the device
   # What stands in /sys of a container is the network of this machine.
-  on "$node" mount -t sysfs sysfs /mnt
-  for part in class/net devices/virtual/net; do on "$node" mount --bind "/mnt/$part" "/sys/$part"; done
+  on "$node" mount -m -t sysfs sysfs /run/sysfs
+  for part in class/net devices/virtual/net; do on "$node" mount --bind "/run/sysfs/$part" "/sys/$part"; done
 }
 # The first child that nspawn has is not yet the host's first process.
 booted() {
