@@ -182,7 +182,8 @@ final class MigrateMethods {
         new Arrival(
             HardwareParameters.read(call),
             HardwareParameters.keys(call, "copied"),
-            call.optional("network"));
+            call.optional("network"),
+            call.flag("running", true));
     return guests.migrationConditions().arrivals().obstacles(call.vmid(), arrival);
   }
 

@@ -86,6 +86,9 @@ final class RemoteTargetNode implements TargetNode {
   public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
     Map<String, String> parameters = HardwareParameters.of(arrival.hardware());
     arrival.network().ifPresent(cidr -> parameters.put("network", cidr));
+    if (!arrival.needsFreeMemory()) {
+      parameters.put("running", "0");
+    }
     if (!arrival.copied().isEmpty()) {
       parameters.put("copied", String.join(",", new TreeSet<>(arrival.copied())));
     }

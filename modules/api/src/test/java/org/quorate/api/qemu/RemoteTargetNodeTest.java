@@ -87,7 +87,7 @@ class RemoteTargetNodeTest {
 
   @Test
   void aTargetIsAskedAboutTheRunningHardwareAndAnEarlierReleaseCannotTell() throws IOException {
-    Arrival arrival = new Arrival(HARDWARE, Set.of("scsi0"), Optional.empty());
+    Arrival arrival = new Arrival(HARDWARE, Set.of("scsi0"), Optional.empty(), true);
     VmId vmid = MIGRATION.vmid();
     assertThat(answering(Map.of("missing", List.of("no"))).arrivalObstacles(vmid, arrival))
         .hasValue(List.of("no"));

@@ -200,7 +200,8 @@ public final class LaunchPlanner {
    *
    * @param copied the keys of the drives whose volumes are yet to be created here
    */
-  public List<String> arrivalObstacles(VmId vmid, RunningHardware hardware, Set<String> copied)
+  public List<String> arrivalObstacles(
+      VmId vmid, RunningHardware hardware, Set<String> copied, boolean needsFreeMemory)
       throws IOException, InterruptedException {
     VmConfig config = store.requireOnAnyNode(vmid);
     List<String> missing = new ArrayList<>();
@@ -222,7 +223,9 @@ public final class LaunchPlanner {
     } catch (InvalidInput wrong) {
       missing.add(String.valueOf(wrong.getMessage()));
     }
-    memoryObstacle(config).ifPresent(missing::add);
+    if (needsFreeMemory) {
+      memoryObstacle(config).ifPresent(missing::add);
+    }
     return missing.stream().distinct().toList();
   }
 

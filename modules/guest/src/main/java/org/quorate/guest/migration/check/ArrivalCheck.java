@@ -98,7 +98,9 @@ public record ArrivalCheck(
   public List<String> obstacles(VmId vmid, Arrival arrival)
       throws IOException, InterruptedException {
     List<String> found =
-        new ArrayList<>(launches.arrivalObstacles(vmid, arrival.hardware(), arrival.copied()));
+        new ArrayList<>(
+            launches.arrivalObstacles(
+                vmid, arrival.hardware(), arrival.copied(), arrival.needsFreeMemory()));
     try {
       var unused = Cidr.localAddress(settings.node(), cluster, arrival.network());
     } catch (Refused | InvalidInput none) {
@@ -113,9 +115,14 @@ public record ArrivalCheck(
    * @throws TargetNode.Unreachable if its daemon does not listen
    */
   MigrationVerdict ask(
-      VmId vmid, NodeName target, RunningVm vm, Set<String> copied, Optional<String> network)
+      VmId vmid,
+      NodeName target,
+      RunningVm vm,
+      Set<String> copied,
+      Optional<String> network,
+      boolean needsFreeMemory)
       throws IOException {
-    Arrival arrival = new Arrival(vm.hardware(), copied, network);
+    Arrival arrival = new Arrival(vm.hardware(), copied, network, needsFreeMemory);
     Optional<List<String>> told = cluster.target(target).arrivalObstacles(vmid, arrival);
     MigrationVerdict verdict =
         told.isPresent()
@@ -129,7 +136,7 @@ public record ArrivalCheck(
       throws IOException {
     TargetNode node = cluster.target(target);
     RunningHardware hardware = arrival.hardware();
-    List<String> lacking = new ArrayList<>(node.obstacles(vmid, true));
+    List<String> lacking = new ArrayList<>(node.obstacles(vmid, arrival.needsFreeMemory()));
     Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
         .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
     Set<String> machines = node.machineTypes();

@@ -235,7 +235,7 @@ public final class MigrationPreconditions {
     }
     MigrationVerdict there;
     try {
-      there = onArrival(vmid, config, target, options);
+      there = onArrival(vmid, config, target, options, true);
     } catch (Refused | TargetNode.Unreachable no) {
       there = MigrationVerdict.refusing(List.of(String.valueOf(no.getMessage())));
     }
@@ -274,7 +274,12 @@ public final class MigrationPreconditions {
    * @throws TargetNode.Unreachable if the target's daemon does not listen
    */
   private MigrationVerdict onArrival(
-      VmId vmid, VmConfig config, NodeName target, MigrationOptions options) throws IOException {
+      VmId vmid,
+      VmConfig config,
+      NodeName target,
+      MigrationOptions options,
+      boolean needsFreeMemory)
+      throws IOException {
     Set<String> copied =
         new HashSet<>(new CopiedDisks(nodeStorages, options.storages()).of(vmid, config).keySet());
     localDrives(vmid, config).forEach(drive -> copied.add(drive.key()));
@@ -287,7 +292,7 @@ public final class MigrationPreconditions {
       return MigrationVerdict.undecided("cannot query the VM's QEMU: " + busy.getMessage());
     }
     try {
-      return arrivals.ask(vmid, target, vm, copied, options.network());
+      return arrivals.ask(vmid, target, vm, copied, options.network(), needsFreeMemory);
     } catch (TargetNode.Unreachable starting) {
       throw starting;
     } catch (Refused | IOException silent) {
@@ -475,7 +480,10 @@ public final class MigrationPreconditions {
       throws IOException {
     checkHere(vmid, target, ignoreLock, options);
     try {
-      for (String why : onArrival(vmid, store.require(vmid), target, options).refusals()) {
+      // With local disks, 0.3.0 lets an administrator overcommit the target. Forecasts do not.
+      boolean needsFreeMemory = !options.localDisks();
+      for (String why :
+          onArrival(vmid, store.require(vmid), target, options, needsFreeMemory).refusals()) {
         throw new Refused("cannot migrate VM " + vmid + " to node '" + target + "': " + why);
       }
     } catch (TargetNode.Unreachable starting) {

@@ -9,8 +9,13 @@ import org.quorate.guest.qemu.RunningHardware;
  *
  * @param copied the keys of the drives whose volumes the migration creates there
  * @param network the migration network; empty for the nodes' own addresses
+ * @param needsFreeMemory whether the target must have all of the VM's memory free
  */
-public record Arrival(RunningHardware hardware, Set<String> copied, Optional<String> network) {
+public record Arrival(
+    RunningHardware hardware,
+    Set<String> copied,
+    Optional<String> network,
+    boolean needsFreeMemory) {
   public Arrival {
     copied = Set.copyOf(copied);
   }

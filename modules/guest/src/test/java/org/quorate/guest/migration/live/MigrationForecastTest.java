@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,9 @@ import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.check.NodeMachines;
+import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.model.Refused;
+import org.quorate.model.VmId;
 
 /** A forecast gives the verdict of the migration itself, for the VM as it runs. */
 class MigrationForecastTest extends TwoNodes {
@@ -77,6 +80,30 @@ class MigrationForecastTest extends TwoNodes {
         "has no address in the migration network");
     source.machines().pause(VM, true, false);
     isRefused(TERMS, "is in state 'paused'");
+  }
+
+  @Test
+  void onlyAMigrationWithLocalDisksMayOvercommitTheTargetsMemory() throws Exception {
+    List<Arrival> asked = new ArrayList<>();
+    way.set(
+        new Disturbed(new Direct(destination), () -> {}, () -> {}) {
+          @Override
+          public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) {
+            asked.add(arrival);
+            return Optional.of(List.of());
+          }
+        });
+    source.migrationConditions().check(VM, NODE2, false, TERMS);
+    forecast(TERMS.withLocalDisks());
+    source.migrationConditions().check(VM, NODE2, false, TERMS.withLocalDisks());
+    assertThat(asked).extracting(Arrival::needsFreeMemory).containsExactly(true, true, false);
+
+    String base = source.config(VM).text();
+    configure(base.replaceFirst("(?m)^memory: .*", "memory: 4000000"), "");
+    var target = destination.migrationConditions().arrivals();
+    assertThat(target.obstacles(VM, asked.getFirst())).anyMatch(why -> why.contains("free memory"));
+    assertThat(target.obstacles(VM, asked.getLast())).noneMatch(why -> why.contains("free memory"));
+    configure(base, "");
   }
 
   @Test
