@@ -62,8 +62,9 @@
          a warning that nobody reads costs as much time as an error. -->
     <lint.main>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsGetClass:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:HidingField:ERROR -Xep:IntLongMath:ERROR -Xep:ListRemoveAmbiguous:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:NarrowCalculation:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:WaitNotInLoop:ERROR</lint.main>
     <lint.test>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</lint.test>
-    <!-- What a test JVM needs: native access for the FFM API; the agents' own warning is noise. -->
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xss4m -XX:+UseTransparentHugePages -XX:-UsePerfData</test.jvm.args>
+    <!-- What a test JVM needs: native access for the FFM API; the agents' own warning is noise.
+         Classes are not verified, which shortens each start; the lab's daemons and their training runs do verify them. -->
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xss4m -XX:+UseTransparentHugePages -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
     <!-- Most modules' tests take seconds, so JIT optimization costs more than it saves. -->
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.speed>
     <!-- For tests that need C2: its thresholds are twenty times the default. -->

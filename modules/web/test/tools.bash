@@ -3,6 +3,7 @@
 if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
   ../../bin/install-packages console
 fi
+export NODE_OPTIONS="${NODE_OPTIONS:-} --max-semi-space-size=128" # the linters spend less time collecting garbage
 exec 9<. # the lock of ./build
 flock 9
 if ! cmp -s package-lock.json node_modules/.installed-all; then

@@ -7,17 +7,15 @@ untagged_sources() { grep -rlE --include='*Test.java' "$1" -- "${test_roots[@]}"
 
 # One Maven would start a module's tests only after those of all modules that it uses. Three keep two cores busy.
 untagged_tests() {
-  local sources group tests pids=() pid code=0
+  local sources group tests
   sources=$(untagged_sources .)
   [ -n "$sources" ] || { echo "no test class was found"; return 1; }
   for group in '^(modules/(api|cli)|dist)/' '^(modules/(guest|storage)|tools/simulator)/' .; do
     tests=$(grep -E "$group" <<<"$sources") || continue
     sources=$(grep -vE "$group" <<<"$sources") || true
     beside test_classes "$tests"
-    pids+=($!)
   done
-  for pid in "${pids[@]}"; do wait "$pid" || code=$?; done
-  return $code
+  wait_for_others
 }
 
 gate_lab() {
@@ -36,7 +34,7 @@ run_fast() { # further sets of packages
   stage "build with Error Prone and NullAway" build --lint
   beside stage "Java formatting" mvn -q -B -ntp --fail-at-end spotless:check
   stage "unit, property, simulator, architecture and document tests" in_memory untagged_tests
-  wait
+  wait_for_others
 }
 
 run_gate() {

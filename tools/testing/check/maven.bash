@@ -79,7 +79,7 @@ test_classes() { # source files (one per line), Maven options
   shift
   [ ${#sources[@]} = 0 ] || maven_tests -pl "$(modules_of "${sources[@]}")" -am \
     -Dtest="$(classes_of "${sources[@]}")" -Dsurefire.failIfNoSpecifiedTests=false "$@" || code=$?
-  require_reports "${sources[@]}"
+  require_reports "${sources[@]}" || code=1
   return $code
 }
 

@@ -22,9 +22,9 @@ progress() { [ ! -t 1 ] || [ $verbose = yes ] || printf '\r\033[K%s' "${1:0:78}$
 
 logged() { # file, command
   if [ $verbose = yes ]; then
-    (set -e; "${@:2}") 2>&1 | tee "$1"
+    (set -e; others=(); "${@:2}") 2>&1 | tee "$1"
   else
-    (set -e; "${@:2}") >"$1" 2>&1
+    (set -e; others=(); "${@:2}") >"$1" 2>&1
   fi
 }
 
@@ -57,12 +57,40 @@ stage() { # name, command
 # A stage without which the later ones of its run would only fail too.
 essential_stage() { essential=1 stage "$@"; }
 
-# Runs a function's stages in the background, until 'wait'.
+# Runs a function in the background, until wait_for_others.
+others=()
 beside() {
   (
     trap 'exit 130' INT # bash lets background commands ignore it
     "$@"
   ) &
+  others+=($!)
+}
+
+# Fails if one of them did, or was killed.
+wait_for_others() {
+  local pid code=0
+  for pid in "${others[@]}"; do wait "$pid" || code=$?; done
+  others=()
+  return $code
+}
+
+descendants() { # process ID, another whose subtree is left out
+  cat /proc/[0-9]*/stat 2>/dev/null | awk -v root="$1" -v except="$2" '
+    function below(pid,  n, i, list) { n = split(children[pid], list); for (i = 1; i <= n; i++) if (list[i] != except) { print list[i]; below(list[i]) } }
+    { pid = $1; sub(/.*\) /, ""); children[$2] = children[$2] " " pid }
+    END { below(root) }' || true
+}
+
+# Ends the calling subshell and all its processes when ./check itself has been killed.
+end_with_check() {
+  local run=$BASHPID
+  (
+    self=$BASHPID
+    while kill -0 $$ && kill -0 $run; do sleep 0.5; done
+    mapfile -t processes < <(descendants $run "$self")
+    kill -0 $$ || kill -TERM $run "${processes[@]}"
+  ) </dev/null >/dev/null 2>&1 7>&- &
 }
 
 # What the labs logged when their tests failed; the first failure tends to explain the others.
@@ -105,6 +133,7 @@ execute() { # gate, fast or the name of a suite
   (
     set -e
     trap 'exit 130' INT
+    end_with_check
     measure_coverage
     "$function"
   )

@@ -117,7 +117,7 @@ suite_kernel_model() {
   prepare lab
   beside model_sequences zfs
   model_sequences lvm lvmthin
-  wait
+  wait_for_others
 }
 
 class_names() {
@@ -132,7 +132,7 @@ suite_kernel_storage() {
     org.quorate.storage.{StorageContractTest,block.LvmStorageTest}
   stage "containers' volumes on them; iSCSI" bin/test-storages "${classes[@]}"
   stage "SCSI reservations on an iSCSI server" bin/test-reservations
-  wait
+  wait_for_others
   stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
 }
 
@@ -142,7 +142,7 @@ suite_kernel_guests() {
   prepare lab
   beside stage "running guests on thin LVM, ZFS and NFS" bin/test-storages $largest
   stage "backups, copies and replicas on them" bin/test-storages "${others[@]}"
-  wait
+  wait_for_others
 }
 
 suite_disk_moves() {
@@ -156,7 +156,7 @@ suite_rbd() {
   stage "the storage contract on a real RBD pool" test_classes \
     modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
   stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
-  wait
+  wait_for_others
 }
 
 suite_ceph() {

@@ -70,6 +70,7 @@ inputs_of() { # gate or suite
       manifest | grep -vE "$documents" | files_of_suite "$code"
       # Some suites type the commands of a page.
       for page in $(covered_paths "$1" | grep '^docs/'); do grep '^    ' "$page" || true; done
+      [[ $code != *bin/released-package* ]] || grep '^| [0-9]' docs/upgrading.md # the table of releases
       ;;
   esac
 }

@@ -56,6 +56,14 @@ class CheckScriptTest {
   }
 
   @Test
+  void stagesThatWereKilledInTheBackgroundFailTheRun() throws Exception {
+    checkout.program("check-console", "kill -KILL $(cut -d ' ' -f 4 /proc/$PPID/stat)");
+    Ran ran = checkout.run("./check --fast");
+    assertThat(ran.output()).contains("the remaining stages did not run: exit code 137");
+    assertThat(ran.code()).isOne();
+  }
+
+  @Test
   void aSecondRunInTheSameCheckoutIsRefused() throws Exception {
     checkout.program("check-scripts", "[ -n \"$NESTED\" ] || NESTED=1 ./check --fast");
     Ran ran = checkout.run("./check --fast");

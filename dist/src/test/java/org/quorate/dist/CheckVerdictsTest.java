@@ -76,6 +76,15 @@ class CheckVerdictsTest {
   }
 
   @Test
+  void aKilledRunEndsItsStages() throws Exception {
+    checkout.write("target/gate", "kill -KILL $$; sleep 80; echo continued >>target/calls");
+    Path calls = checkout.write("target/calls", "");
+    checkout.run("./check --all");
+    assertThat(checkout.run("flock target/check.lock true").code()).isZero();
+    assertThat(calls).hasContent("gate");
+  }
+
+  @Test
   void onlyAPassOfUnchangedFilesIsRemembered() throws Exception {
     Path failure = checkout.write("target/ha", "false");
     Path edit = checkout.write("target/sites", "echo changed >bin/test-sites");
