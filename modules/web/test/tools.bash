@@ -21,7 +21,7 @@ run_tests() { # directory with *.test.ts; optionally the one file's name, withou
   [ $# = 1 ] || files=("$1/$2.test.ts")
   mkdir -p "$reports"
   rm -f "$built"/*.test.js
-  node_modules/.bin/esbuild "${files[@]}" --bundle --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
+  node_modules/.bin/esbuild "${files[@]}" --bundle --inject:./test/es2023.ts --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
     node --test --test-reporter=spec --test-reporter-destination=stdout \
       --test-reporter=junit --test-reporter-destination="$report" "$built"/*.test.js || return
   # Node.js reports a file without tests as one passed test that has the file's name.
