@@ -201,6 +201,7 @@ cluster_is_formed() { # the first node, the others
   shift
   on "$first" pvecm create production --link0 "10.89.0.$first"
   within 60 on "$first" test -e "/etc/pve/nodes/node$first/pve-ssl.pem"
+  within 60 says :8006 "$first" ss -ltn # the port opens after the certificate exists
   fingerprint=$(on "$first" openssl x509 -in "/etc/pve/nodes/node$first/pve-ssl.pem" -noout -fingerprint -sha256 | cut -d = -f 2)
   for node in "$@"; do
     on "$node" pvecm add "10.89.0.$first" --link0 "10.89.0.$node" --fingerprint "$fingerprint" <<<"$password"
