@@ -96,6 +96,10 @@ end_with_check() {
 # What the labs logged when their tests failed; the first failure tends to explain the others.
 keep_lab_failures() {
   local files
+  # A lab that did not come up has only its nodes' own logs, and a bare system is removed with them.
+  if grep -rqs --include='*.xml' LabFailure "$reports"; then
+    tar -czf "$reports/node-logs.tar.gz" tools/laboratory/target/*/nodes/*/{console.log,disk/var/log} 2>/dev/null || true
+  fi
   mapfile -t files < <(find tools/laboratory/target/lab-reports -name 'last-words-*.txt' -printf '%T@ %p\n' 2>/dev/null | sort -n | cut -d ' ' -f 2-)
   [ ${#files[@]} != 0 ] || return 0
   mv "${files[@]}" "$reports/"
