@@ -72,7 +72,8 @@ public final class UpdateAgent {
     }
   }
 
-  private void run() throws Exception {
+  /** One round. */
+  void run() throws Exception {
     long sinceNanos = reportingSinceNanos.orElseGet(System::nanoTime);
     reportingSinceNanos = OptionalLong.empty();
     Optional<UpdateRun> stored =

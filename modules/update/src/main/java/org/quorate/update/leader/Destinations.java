@@ -23,7 +23,15 @@ import org.quorate.update.UpdateFacts;
 final class Destinations {
   private static final Duration KEPT = Duration.ofSeconds(30);
 
-  private record Asked(String node, Placement.Candidate candidate, long timeMs) {}
+  /**
+   * @param unknown why some nodes neither accept nor refuse the guest
+   */
+  private record Asked(
+      String node,
+      GuestType type,
+      Placement.Candidate candidate,
+      Set<String> unknown,
+      long timeMs) {}
 
   private final UpdateContext context;
 
@@ -63,7 +71,11 @@ final class Destinations {
     return row.get(key) instanceof Number number ? number.longValue() : 0;
   }
 
-  /** For each guest that runs on the node and is not busy. */
+  /**
+   * For each guest that runs on the node and is not busy.
+   *
+   * @throws IOException if it is unknown whether a guest can leave
+   */
   Map<Integer, UpdateFacts.Destination> of(String node) throws IOException {
     ClusterFacts cluster = context.cluster();
     Set<NodeName> maintenance = cluster.ha().managerStatus().maintenanceRequests();
@@ -94,7 +106,38 @@ final class Destinations {
         candidate.ifPresent(candidates::add);
       }
     }
-    return Placement.of(candidates, free);
+    Map<Integer, UpdateFacts.Destination> destinations = Placement.of(candidates, free);
+    List<Asked> unplaced = new ArrayList<>();
+    destinations.forEach(
+        (vmid, to) -> {
+          if (!to.obstacle().isEmpty()) {
+            Asked asked = answers.remove(vmid); // the next round asks again
+            if (asked != null && !held.containsKey(Integer.toString(vmid))) {
+              unplaced.add(asked);
+            }
+          }
+        });
+    requireCertain(unplaced);
+    return destinations;
+  }
+
+  /** A guest without a destination may be shut down, so every node must have given a verdict. */
+  private void requireCertain(List<Asked> unplaced) throws IOException {
+    for (Asked asked : unplaced) {
+      if (!asked.unknown().isEmpty()) {
+        throw new IOException(
+            "cannot tell where %s can migrate: %s"
+                .formatted(
+                    asked.type().label(new VmId(asked.candidate().vmid())),
+                    String.join("; ", asked.unknown())));
+      }
+    }
+    if (!unplaced.isEmpty()) {
+      // A node that does not answer is listed among those that refuse.
+      for (NodeName member : context.cluster().members()) {
+        var unused = context.nodes().get(member.value(), "version", Map.of());
+      }
+    }
   }
 
   /** Empty if the guest has left or begun to migrate meanwhile. */
@@ -124,21 +167,9 @@ final class Destinations {
             : Set.of();
     Set<String> reasons = targets.isEmpty() ? reasons(told, "not_allowed_nodes") : Set.of();
     Set<String> unknown = reasons(told, "unknown_nodes");
-    if (targets.isEmpty() && !unknown.isEmpty() && isSettledOn(node, vmid)) {
-      // Neither a promise that it migrates, nor a reason to shut it down.
-      throw new IOException(
-          "cannot tell where %s can migrate: %s"
-              .formatted(type.label(new VmId(vmid)), String.join("; ", unknown)));
-    }
-    if (targets.isEmpty()) {
-      // A node that does not answer is among the reasons too, but must not get a guest shut down.
-      for (NodeName member : context.cluster().members()) {
-        var unused = context.nodes().get(member.value(), "version", Map.of());
-      }
-    }
     Placement.Candidate candidate =
         new Placement.Candidate(vmid, memory, required, targets, String.join("; ", reasons));
-    answers.put(vmid, new Asked(node, candidate, nowMs));
+    answers.put(vmid, new Asked(node, type, candidate, unknown, nowMs));
     return Optional.of(candidate).filter(_ -> !targets.isEmpty() || isSettledOn(node, vmid));
   }
 

@@ -52,7 +52,8 @@ public final class UpdateLeader {
     scheduler.after("update-leader", INTERVAL, INTERVAL, this::run);
   }
 
-  private void run() throws IOException {
+  /** One round. */
+  void run() throws IOException {
     List<String> reporting =
         context.cluster().reporting().quorate().stream().map(NodeName::value).toList();
     Optional<UpdateRun> stored =

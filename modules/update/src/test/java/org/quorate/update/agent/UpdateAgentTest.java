@@ -1,0 +1,156 @@
+package org.quorate.update.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.health.node.HostReadings;
+import org.quorate.model.NodeName;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.update.AgentStatus;
+import org.quorate.update.FakeCluster;
+import org.quorate.update.NodeOrder;
+import org.quorate.update.NodeProgress.Step;
+import org.quorate.update.apt.Apt;
+import org.quorate.update.apt.PackageInstaller;
+
+/** When a node installs its packages, and what it reports about that. */
+class UpdateAgentTest {
+  private static final NodeName NODE = new NodeName("node1");
+
+  @TempDir Path directory;
+  private FakeCluster cluster;
+  private Journal journal;
+  private PackageInstaller installer;
+  private UpdateAgent agent;
+  private boolean idle = true;
+  private final List<String> commands = new ArrayList<>();
+
+  /** What systemd says about the installation's unit. */
+  private String unit = "SubState=dead\n";
+
+  @BeforeEach
+  void theNodeIsToInstall() throws IOException {
+    cluster = new FakeCluster(directory);
+    Path random = Files.createDirectories(directory.resolve("proc/sys/kernel/random"));
+    Files.writeString(random.resolve("boot_id"), "boot\n");
+    Path init = Files.createDirectories(directory.resolve("proc/1"));
+    Files.writeString(init.resolve("stat"), "1 (systemd)" + " 0".repeat(30));
+    journal = Journal.in(directory.resolve("journal"));
+    installer = new PackageInstaller(new Apt(this::execute), journal, directory.resolve("update"));
+    agent =
+        new UpdateAgent(
+            new UpdateAgent.Host(
+                NODE,
+                new HostReadings(directory, directory),
+                this::execute,
+                () -> idle,
+                (key, value) -> cluster.publish(NODE.value(), key, value)),
+            cluster.facts,
+            cluster.file,
+            installer);
+    cluster.store("node3", Step.INSTALL);
+    installer.store(new PackageInstaller.Staged(FakeCluster.RUN_ID, List.of(), "", "", ""));
+  }
+
+  @AfterEach
+  void close() {
+    journal.close();
+    cluster.close();
+  }
+
+  private String execute(List<String> argv) {
+    if (argv.contains("show")) {
+      return unit;
+    }
+    commands.add(String.join(" ", argv));
+    return "";
+  }
+
+  private AgentStatus status() {
+    byte[] value = cluster.published(NODE, AgentStatus.KEY).orElseThrow();
+    return CompressedJson.read(value, AgentStatus.class).orElseThrow();
+  }
+
+  private List<Operation> installations() throws IOException {
+    return journal.list(PackageInstaller.KIND);
+  }
+
+  @Test
+  void nothingIsInstalledWhileAGuestRunsOrANodeOrTheQuorumIsMissing() throws Exception {
+    idle = false;
+    agent.run();
+    idle = true;
+    cluster.quorate = false;
+    agent.run();
+    cluster.quorate = true;
+    cluster.offline.add("node2");
+    agent.run();
+    assertThat(installations()).isEmpty();
+
+    cluster.offline.clear();
+    agent.run();
+    assertThat(installations()).hasSize(1);
+    assertThat(status().done()).isEqualTo(NodeOrder.NONE);
+  }
+
+  @Test
+  void thePackagesOfAnotherRunAreNotInstalled() throws Exception {
+    installer.store(new PackageInstaller.Staged("earlier", List.of(), "", "", ""));
+    agent.run();
+    assertThat(installations()).isEmpty();
+    assertThat(status().error()).contains("its list of downloaded packages is gone");
+  }
+
+  @Test
+  void aFailedInstallationIsReportedAndRepeatedOnlyByTheNextAttempt() throws Exception {
+    agent.run();
+    unit = "SubState=failed\nDescription=Quorate rolling update, installing\n";
+    journal.recoverNow(PackageInstaller.KIND);
+    agent.run();
+    agent.run();
+    assertThat(status().done()).isEqualTo(NodeOrder.NONE);
+    assertThat(status().error()).startsWith("apt-get failed");
+    assertThat(installations()).isEmpty();
+
+    String run = cluster.tree.read(RunFile.PATH).orElseThrow();
+    cluster.write(RunFile.PATH, run.replace("\"attempt\":1", "\"attempt\":2"));
+    agent.run();
+    assertThat(status().error()).isEmpty();
+    assertThat(installations()).extracting(Operation::subject).containsExactly("run-2");
+  }
+
+  @Test
+  void anInstallationIsDoneOnlyWhenAptHasEnded() throws Exception {
+    agent.run();
+    unit = "SubState=running\nDescription=Quorate rolling update, installing\n";
+    journal.recoverNow(PackageInstaller.KIND);
+    agent.run();
+    assertThat(status().done()).isEqualTo(NodeOrder.NONE);
+    assertThat(commands).isEmpty();
+
+    unit = unit.replace("running", "exited");
+    journal.recoverNow(PackageInstaller.KIND);
+    agent.run();
+    assertThat(status().done()).isEqualTo(NodeOrder.INSTALL);
+  }
+
+  @Test
+  void aBootStartsTheGuestsUnlessARunKeepsTheNodeEmpty() throws Exception {
+    cluster.store("node3", Step.REBOOT);
+    assertThat(agent.isEmptied()).isTrue();
+    cluster.store("node3", Step.RETURN);
+    assertThat(agent.isEmptied()).isFalse();
+    cluster.write(RunFile.PATH, "{\"id\":");
+    assertThat(agent.isEmptied()).isFalse();
+  }
+}
