@@ -248,6 +248,29 @@ class ApiGuestsTest {
   }
 
   @Test
+  void aMigrationWhoseRequestWasNotAnsweredIsFoundAndNotBegunAgain() throws IOException {
+    Files.writeString(
+        directory.resolve("ha-tasks"), "vm:100 /migrate " + TaskRecord.UNKNOWN + "\n");
+    String active =
+        """
+        {"status":200,"data":[{"type":"vncproxy","upid":"UPID:6"},{"type":"qmigrate","upid":"UPID:7"}]}
+        """;
+    answers = call -> call.contains("/tasks/") ? TASK_OK : active;
+    assertThat(guests().move(VM, new NodeName("node2"), true)).isTrue();
+    assertThat(calls).noneMatch(call -> call.contains("POST"));
+    assertThat(calls.getLast()).contains("/tasks/UPID:7/status");
+  }
+
+  @Test
+  void aContainerWhoseVolumeStaysAttachedDoesNotMigrate() throws IOException {
+    everyTaskSucceeds();
+    new FakeContainers(directory).attach(true);
+    assertThat(containers(socket()).move(CT, new NodeName("node2"), false)).isFalse();
+    assertThat(calls).anyMatch(call -> call.contains("/lxc/200/status/stop"));
+    assertThat(calls).noneMatch(call -> call.contains("/migrate"));
+  }
+
+  @Test
   void refusedAndAbsentAreTold() {
     answers = call -> "{\"status\":403,\"message\":\"Permission check failed\"}";
     LocalApi api = new LocalApi(socket());
