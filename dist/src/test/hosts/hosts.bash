@@ -101,7 +101,10 @@ apt_with_mirror() { # node, apt-get's arguments
   chroot "$work/$1/root" apt-get -qq update
   DEBIAN_FRONTEND=noninteractive chroot "$work/$1/root" apt-get -qq "${@:2}"
 }
-install_from_mirror() { apt_with_mirror "$1" --no-install-recommends install "${@:2}"; } # node, options and packages
+install_from_mirror() { # node, options and packages; the host is left without package lists
+  apt_with_mirror "$1" --no-install-recommends install "${@:2}"
+  rm "$work/$1"/root/var/lib/apt/lists/*_*
+}
 
 boot() { # node
   prepare "$1"
