@@ -1,6 +1,6 @@
 # Compiles once, and runs Java tests with Maven.
 # shellcheck shell=bash
-: "${seed?}" "${soak:?}" "${documents:?}"
+: "${seed?}" "${soak:?}" "${documents:?}" "${background_lane?}"
 
 memory='' # see in_memory
 
@@ -11,7 +11,7 @@ export QUORATE_COMPILED_SOURCES=$PWD/$compiled_sources
 
 compile_tests() {
   local stamp=dist/target/tests-compiled
-  bin/build-product
+  bin/build-product --prune # as ./package would, when the product may be in use
   # Maven would keep tests that were compiled against an older product.
   [ $stamp -nt dist/target/quorate/classpath ] || rm -rf {modules/*,tools/*,dist}/target/test-classes
   mvn -q -B -ntp -T 2 -Dmaven.main.skip -Dlint.test=-Xdiags:compact test-compile
@@ -20,6 +20,9 @@ compile_tests() {
 
 # Builds the product and its tests, unless an earlier run of this ./check has. With --lint, always and with the linters.
 build() { # [--lint]
+  { flock 6; build_alone "$@"; } 6>target/check.build.lock # the lanes begin at the same time
+}
+build_alone() {
   local sources
   sources=$(manifest | grep -vE "$documents" | sha256sum)
   [ $# != 0 ] || [ "$(cat $compiled_sources 2>/dev/null)" != "$sources" ] || return 0
@@ -47,6 +50,7 @@ in_memory() { # function, arguments
 # Test failures do not stop Maven, so that they hide no other module's; the counts fail the run.
 maven_tests() { # options
   local options=(-Dtest.reports="$QUORATE_TEST_REPORTS" -Dtest.jvm.more="${QUORATE_COVERAGE_OPTIONS:-} ${memory:+-Djava.io.tmpdir=$memory}")
+  options+=("-DtempDir=surefire$background_lane") # Surefire deletes it when it ends
   [ ! -e $compiled_sources ] || options+=(-Pcompiled)
   [ -z "$seed" ] || options+=("-Dquorate.seed=$seed")
   [ "$soak" = no ] || options+=(-Dquorate.soak)

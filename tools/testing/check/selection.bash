@@ -7,24 +7,49 @@ suite_rows() { grep -v '^#' tools/testing/check/suites.tsv; }
 suite_names() { suite_rows | cut -f 1 | grep -vxF '*'; }
 # The others only repeat what these do once.
 distinct_suites() { suite_rows | awk -F '\t' '$2 != "-" { print $1 }'; }
-is_suite() { suite_names | grep -xF -- "$1" >/dev/null; }
+# The suite itself, or its parts "SUITE.PART". Fails if there is neither.
+parts_of() { suite_names | awk -v suite="$1" '$0 == suite || index($0, suite ".") == 1' | grep .; }
+function_of() { echo "suite_${1//[-.]/_}"; } # suite
 
 # The Java tests with a tag, one file a line.
 tagged_sources() { # tag
   grep -rlE --include='*.java' "@Tag\(Suite\.$(tr a-z- A-Z_ <<<"$1")\)" -- "${test_roots[@]}" || true
 }
 
+# The shell code that a suite runs: its function, the functions of suites.bash that it calls, and its scripts.
+code_of() { # suite
+  local code name script
+  code=$(declare -f "$(function_of "$1")")
+  for name in $(sed -n '/^suite_/d; s/^\([a-z_]*\)() .*/\1/p' tools/testing/check/suites.bash | tac); do # callers come last
+    ! grep -qw "$name" <<<"$code" || code+=$'\n'$(declare -f "$name")
+  done
+  echo "$code"
+  for script in $(grep -oE 'bin/test-[a-z-]+' <<<"$code" | sort -u); do
+    echo "$script"
+    [ -e "$script" ] || continue
+    cat "$script"
+    ! grep -q dist/src/test "$script" || cat dist/src/test/*/*.bash
+  done
+}
+
+tests_selected_by() { # a suite's code
+  local tag
+  for tag in $(grep -oE '\btagged(_tests|_sources)? [a-z-]+' <<<"$1" | cut -d ' ' -f 2); do tagged_sources "$tag"; done
+}
+
 list_suites() { # names; none for all
-  local name minutes round subject paths total=0
-  printf '%-17s %7s %5s  %s\n' SUITE MINUTES SOAK 'SUBJECT, AND THE PATHS THAT IT COVERS'
-  while IFS=$'\t' read -r name minutes round subject paths; do
+  local name minutes round lane subject paths
+  local -A total=()
+  printf '%-20s %7s %5s  %-4s  %s\n' SUITE MINUTES SOAK LANE 'SUBJECT, AND THE PATHS THAT IT COVERS'
+  while IFS=$'\t' read -r name minutes round lane subject paths; do
     if [ $# = 0 ] || [[ " $* " == *" $name "* ]]; then
-      printf '%-17s %7s %5s  %s\n' "$name" "$minutes" "$round" "$subject"
-      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                   /'
-      total=$((total + ${minutes/-/0}))
+      printf '%-20s %7s %5s  %-4s  %s\n' "$name" "$minutes" "$round" "$lane" "$subject"
+      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                            /'
+      total[$lane]=$((${total[$lane]:-0} + ${minutes/-/0}))
     fi
   done < <(suite_rows)
-  echo "Together $total minutes. SOAK is the length of a round in --soak; a suite without MINUTES runs only there, or by name."
+  echo "The lanes run at the same time: lab ${total[lab]:-0}, host ${total[host]:-0} and idle ${total[idle]:-0} minutes."
+  echo "SOAK is the length of a round in --soak; a suite without MINUTES runs only there, or by name."
   echo "MODULE:PACKAGE is a Java package of that module, MODULE:. its top package alone. A suite also covers its own tests."
 }
 
@@ -42,7 +67,7 @@ base_revision() { # [revision]
 
 covered_paths() { # suite
   local path module
-  for path in $(suite_rows | awk -F '\t' -v suite="$1" '$1 == suite || $1 == "*" { print $5 }'); do
+  for path in $(suite_rows | awk -F '\t' -v suite="$1" '$1 == suite || $1 == "*" { print $6 }'); do
     if [[ $path == *:* ]]; then
       module=${path%:*}
       path=$module/src/main/java/org/quorate/${module/laboratory/lab}/${path#*:}
@@ -56,7 +81,7 @@ covered_paths() { # suite
 # A suite's tests, and the classes in their directories that they name.
 test_paths() { # suite
   local sources
-  mapfile -t sources < <(tagged_sources "$1")
+  mapfile -t sources < <(tests_selected_by "$(code_of "$1")")
   [ ${#sources[@]} != 0 ] || return 0
   printf '%s\n' "${sources[@]}"
   grep -HoE '\b[A-Z][a-z][A-Za-z0-9]*' "${sources[@]}" | sed 's#[^/]*:\(.*\)#\1.java#' | sort -u |

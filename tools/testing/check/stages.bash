@@ -6,6 +6,7 @@ seed=''    # from --seed, or of the soak's round
 soak=no    # whether tests repeat their cases, as in the soak
 verbose=no # from --verbose
 reports='' # directory of the run in progress
+background_lane='' # see lanes.bash
 finished=() # the report directories of the runs so far
 
 readonly failure_lines=30 # of a failed stage's output, on the terminal
@@ -86,6 +87,7 @@ descendants() { # process ID, another whose subtree is left out
 end_with_check() {
   local run=$BASHPID
   (
+    trap '' INT # a program that survives it, or that starts just after it, must still be ended
     self=$BASHPID
     while kill -0 $$ && kill -0 $run; do sleep 0.5; done
     mapfile -t processes < <(descendants $run "$self")
@@ -96,6 +98,7 @@ end_with_check() {
 # What the labs logged when their tests failed; the first failure tends to explain the others.
 keep_lab_failures() {
   local files
+  [ -z "$background_lane" ] || return 0
   # A lab that did not come up has only its nodes' own logs, and a bare system is removed with them.
   if grep -rqs --include='*.xml' LabFailure "$reports"; then
     tar -czf "$reports/node-logs.tar.gz" tools/laboratory/target/*/nodes/*/{console.log,disk/var/log} 2>/dev/null || true
@@ -126,12 +129,14 @@ begin_runs() {
 new_reports() { # name of the directory
   reports=$PWD/target/check/$1
   finished+=("$reports")
-  rm -rf "$reports" tools/laboratory/target/lab-reports
+  rm -rf "$reports"
+  [ -n "$background_lane" ] || rm -rf tools/laboratory/target/lab-reports
   mkdir -p "$reports"
 }
 
 execute() { # gate, fast or the name of a suite
-  local began=$SECONDS function=suite_${1//-/_} code
+  local began=$SECONDS function code
+  function=$(function_of "$1")
   [[ $1 != gate && $1 != fast ]] || function=run_$1
   set +e
   (

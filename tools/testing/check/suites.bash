@@ -1,5 +1,4 @@
-# The stages of each suite in suites.tsv. A lab runs alone: the product keeps real deadlines, and a node that another test
-# starves of processor time is rightly fenced. An emulated machine uses one core, so one other stage may run beside it.
+# The stages of each suite in suites.tsv. An emulated machine uses one core, so one other stage may run beside it.
 # shellcheck shell=bash
 : "${test_roots:?}" "${seed?}"
 
@@ -12,6 +11,11 @@ prepare() { essential_stage "Debian packages and build" prepared "$@"; }
 prepare_package() {
   prepare installation "$@"
   essential_stage "Debian package of Quorate" ./package
+}
+
+prepare_containers() {
+  prepare lab containers
+  stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
 }
 
 usual_or_soak() { if [ "${soak:?}" = no ]; then echo "$1"; else echo "$2"; fi; }
@@ -67,13 +71,21 @@ suite_guests() {
   stage "guests' network under ifupdown2" bin/test-guest-network "$(tagged_sources guest-network | class_names)"
 }
 
-suite_containers() {
+suite_containers_host() {
+  prepare_containers
+  QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
+}
+
+suite_containers_lab() {
+  prepare_containers
+  QUORATE_OWN_CGROUPS=1 tagged containers-lab
+  stage "failover after a power cut and after a partition" tagged_tests container-failover -Dlab.rounds=1
+}
+
+suite_containers_kernel() {
   local classes
   mapfile -t classes < <(tagged_sources kernel-containers | class_names)
-  prepare lab containers
-  stage "a Debian template" bin/container-template debian # the tests' own hosts have no network to the outside
-  QUORATE_OWN_CGROUPS=1 stage "tests tagged containers" tagged_tests containers -Djvm="$PWD/tools/laboratory/src/test/own-host/bin/java"
-  stage "failover after a power cut and after a partition" tagged_tests container-failover -Dlab.rounds=1
+  prepare_containers
   stage "containers under cgroup v2, AppArmor and systemd" bin/test-container-kernel "${classes[@]}"
 }
 
@@ -92,9 +104,14 @@ suite_migration() {
   tagged migration
 }
 
-suite_storage() {
+suite_storage_host() {
   prepare lab
   tagged storage
+}
+
+suite_storage_lab() {
+  prepare lab
+  tagged storage-lab
 }
 
 suite_storage_model() {
@@ -150,18 +167,25 @@ suite_disk_moves() {
   tagged disk-moves
 }
 
-suite_rbd() {
+suite_rbd_host() {
   prepare lab ceph
-  beside stage "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
   stage "the storage contract on a real RBD pool" test_classes \
     modules/storage/src/test/java/org/quorate/storage/StorageContractTest.java -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
   stage "saved memory on, and destroying of, real Ceph pools" tagged_tests rbd -Djvm="$PWD/modules/storage/src/test/with-ceph/bin/java"
-  wait_for_others
 }
 
-suite_ceph() {
+suite_rbd_kernel() {
+  prepare lab ceph
+  stage "containers' volumes on the kernel's RBD client" bin/test-storages --krbd "$(tagged_sources krbd | class_names)"
+}
+
+suite_ceph_lab() {
   prepare lab ceph
   tagged ceph
+}
+
+suite_ceph_kernel() {
+  prepare lab ceph
   stage "an OSD on a real disk" bin/test-osd
 }
 
@@ -175,9 +199,13 @@ suite_sites() {
   tagged sites
 }
 
-suite_console() {
-  prepare lab
+suite_console_host() {
+  prepare
   stage "the console on a mock server" bin/test-console-pages
+}
+
+suite_console_lab() {
+  prepare lab
   stage "the console on real nodes" bin/test-console
 }
 
@@ -187,9 +215,13 @@ suite_clients() {
   tagged clients
 }
 
-suite_package() {
+suite_package_lab() {
   prepare_package
   stage "installation on three hosts" bin/test-installation
+}
+
+suite_package_host() {
+  prepare_package
   stage "a second build gives the same packages" bin/test-reproducible
 }
 

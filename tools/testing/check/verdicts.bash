@@ -5,6 +5,7 @@
 
 readonly verdicts=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/verdicts
 readonly verdict_days=30
+declare -A skippable=() # "yes" for the runs that a verdict may replace
 readonly documents=' (docs/.*|[^/]*\.md)$' # in lines of the manifest
 
 # A line for each file of the checkout, with its digest and path, and another for each program.
@@ -18,21 +19,6 @@ manifest() {
   { find "${files[@]}" -maxdepth 0 \( -type l -printf '%l  %p\n' -o -perm -100 -printf 'program  %p\n' \) 2>/dev/null || true; }
 }
 
-# The shell code that a suite runs: its function, the functions of suites.bash that it calls, and its scripts.
-code_of() { # suite
-  local code name script
-  code=$(declare -f "suite_${1//-/_}")
-  for name in $(sed -n '/^suite_/d; s/^\([a-z_]*\)() .*/\1/p' tools/testing/check/suites.bash | tac); do # callers come last
-    ! grep -qw "$name" <<<"$code" || code+=$'\n'$(declare -f "$name")
-  done
-  echo "$code"
-  for script in $(grep -oE 'bin/test-[a-z-]+' <<<"$code" | sort -u); do
-    echo "$script"
-    cat "$script"
-    ! grep -q dist/src/test "$script" || cat dist/src/test/*/*.bash
-  done
-}
-
 # The test classes that other tests or their fixtures name.
 shared_test_classes() {
   grep -rIowE '[A-Z][A-Za-z0-9]*Test' -- "${test_roots[@]%/java}" |
@@ -42,7 +28,6 @@ shared_test_classes() {
 # Filters the manifest. A suite reads neither the scripts of other suites, nor the tests of modules that it does not
 # name, nor test classes that it does not select.
 files_of_suite() { # its code
-  local tag
   awk '
     FILENAME == ARGV[1] { named[$0] = 1; next }
     FILENAME == ARGV[2] { selected[$0] = 1; sub(/\/src\/test\/.*/, ""); sub(/.*\//, ""); named[$0] = 1; next }
@@ -53,7 +38,7 @@ files_of_suite() { # its code
     sub(/Test\.java$/, "", name) && !(path in selected) && !(name in named) && !((name "Test") in named) { next }
     { print }' \
     <(grep -oE '[A-Za-z0-9]+' <<<"$1"; grep -oE 'test-[a-z-]+' <<<"$1"; shared_test_classes) \
-    <(grep -oE '\btagged(_tests|_sources)? [a-z-]+' <<<"$1" | while read -r _ tag; do tagged_sources "$tag"; done) -
+    <(tests_selected_by "$1") -
 }
 
 inputs_of() { # gate or suite
@@ -92,11 +77,11 @@ restore_verdict() { # its file
 }
 
 # Executes a run, unless it may be skipped because it has passed with the same inputs.
-run_once() { # gate, fast or suite; whether it may be skipped: yes or no
+run_once() { # gate, fast or suite
   local verdict=''
   new_reports "$1"
   [ "$1" = fast ] || [ -n "${seed:-}" ] || verdict=$(verdict_of "$1")
-  if [ "$2" = yes ] && restore_verdict "$verdict"; then
+  if [ "${skippable[$1]:-no}" = yes ] && restore_verdict "$verdict"; then
     echo "$1: passed with the same inputs on $(date -r "$verdict" '+%F at %R')"
     return
   fi

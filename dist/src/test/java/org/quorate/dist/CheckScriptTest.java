@@ -88,13 +88,16 @@ class CheckScriptTest {
     assertThat(checkout.run("./check --changed").output())
         .startsWith("No suite covers the changes");
     checkout.write("modules/web/src/new.ts", "");
-    assertThat(selected()).containsExactly("console");
+    assertThat(selected()).containsExactly("console.lab", "console.host");
     checkout.git("switch -c topic", "add .", "commit -m next");
-    assertThat(selected()).as("what the branch has committed").containsExactly("console");
+    assertThat(selected())
+        .as("what the branch has committed")
+        .containsExactly("console.lab", "console.host");
     checkout.write("modules/ha/src/test/java/a/Fixture.java", "");
     checkout.write("modules/api/src/main/java/org/quorate/api/Top.java", "");
     checkout.write("README.md", "");
-    assertThat(selected()).containsExactly("documents", "cluster", "disk-moves", "console");
+    assertThat(selected())
+        .containsExactly("cluster", "disk-moves", "console.lab", "documents", "console.host");
     checkout.write("pom.xml", "");
     assertThat(selected()).contains("clusterfs", "seeds").doesNotContain("container-power");
   }

@@ -23,10 +23,10 @@ class CheckVerdictsTest {
     checkout.write(
         "tools/testing/check/suites.tsv",
         """
-        documents\t1\t-\tdocuments\tdocs
-        ha\t1\t1\tfailover\tmodules/ha
-        sites\t1\t-\ttypes a page\tdocs/sites.md
-        power\t-\t1\tonly repeats
+        documents\t1\t-\tlab\tdocuments\tdocs
+        ha\t1\t1\tlab\tfailover\tmodules/ha
+        sites\t1\t-\tlab\ttypes a page\tdocs/sites.md
+        power\t-\t1\tlab\tonly repeats
         """);
     checkout.write(
         "tools/testing/check/gate.bash",

@@ -130,12 +130,13 @@ class SuitesTest {
   @Test
   void theTableAndTheStagesNameTheSameSuites() throws IOException {
     List<String[]> suites = rows().stream().filter(row -> !row[0].equals("*")).toList();
-    assertThat(suites.stream().map(row -> row[0].replace('-', '_')))
+    assertThat(suites.stream().map(row -> row[0].replaceAll("[-.]", "_")))
         .containsExactlyInAnyOrderElementsOf(
             found(Pattern.compile("(?m)^suite_(\\w+)\\(\\)"), stages()));
     assertThat(suites)
         .allSatisfy(
             row -> {
+              assertThat(row[3]).as("lane of %s", row[0]).isIn("lab", "host", "idle");
               List<String> lengths = Stream.of(row[1], row[2]).filter(not("-"::equals)).toList();
               assertThat(lengths)
                   .as("minutes of %s, in --all or in the soak", row[0])
@@ -149,8 +150,8 @@ class SuitesTest {
   void thePathsOfTheTableExistAndCoverTheProduct() throws IOException {
     List<Path> covered =
         rows().stream()
-            .filter(row -> row.length > 4)
-            .flatMap(row -> Stream.of(row[4].split(" ")))
+            .filter(row -> row.length > 5)
+            .flatMap(row -> Stream.of(row[5].split(" ")))
             .map(path -> path.replaceFirst("(\\w+):", "modules/$1/src/main/java/org/quorate/$1/"))
             .map(
                 path ->

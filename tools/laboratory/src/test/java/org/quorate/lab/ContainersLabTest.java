@@ -12,7 +12,7 @@ import org.quorate.lab.plan.LabNode;
 import org.quorate.testing.Suite;
 
 /** Containers on three nodes, through the commands that an administrator uses. */
-@Tag(Suite.CONTAINERS)
+@Tag(Suite.CONTAINERS_LAB)
 class ContainersLabTest {
   @RegisterExtension
   static final TestLab LAB =

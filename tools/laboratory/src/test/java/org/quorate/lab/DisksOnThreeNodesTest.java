@@ -18,7 +18,7 @@ import org.quorate.testing.Suite;
  * While one node alone has lost a storage, the HA guests on that storage leave the node, and the
  * disks of other guests move between storages and nodes without a reboot.
  */
-@Tag(Suite.STORAGE)
+@Tag(Suite.STORAGE_LAB)
 @SuppressWarnings("SystemOut") // the guest's downtime is printed for the reader
 class DisksOnThreeNodesTest {
   /** The HA manager waits two minutes before it acts. */

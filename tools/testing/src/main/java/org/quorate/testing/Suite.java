@@ -41,6 +41,9 @@ public final class Suite {
   /** Containers in real LXC on one host, and their volumes. */
   public static final String CONTAINERS = "containers";
 
+  /** Containers on the nodes of a lab. */
+  public static final String CONTAINERS_LAB = "containers-lab";
+
   /** Part of the suite {@code containers}: one round of each of the next two suites. */
   public static final String CONTAINER_FAILOVER = "container-failover";
 
@@ -58,6 +61,9 @@ public final class Suite {
 
   /** Storage types and replication. */
   public static final String STORAGE = "storage";
+
+  /** Storages and replicas on the nodes of a lab. */
+  public static final String STORAGE_LAB = "storage-lab";
 
   /** Guests on storage types that need kernel modules; runs in a virtual machine. */
   public static final String KERNEL_GUESTS = "kernel-guests";
