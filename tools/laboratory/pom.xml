@@ -45,6 +45,9 @@
             <configuration>
               <!-- Runs in its own namespaces, so that no lab outlives its tests. -->
               <jvm>${project.basedir}/src/test/own-host/bin/java</jvm>
+              <systemPropertyVariables>
+                <junit.jupiter.testmethod.order.default>org.quorate.lab.DiscardsLab$Last</junit.jupiter.testmethod.order.default>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -1,10 +1,11 @@
 # Runs the selected suites in three lanes at once, each of which runs one suite at a time:
-#   lab    clusters, whose daemons keep real deadlines. They wait for much of their time.
-#   host   tests on one host, at a low priority. They have time limits, but no deadlines.
-#   idle   at the lowest priority: computations, and emulated machines, whose clocks count instructions.
+#   lab       clusters, whose daemons keep real deadlines. They wait for much of their time.
+#   host      tests on one host. They have time limits, but no deadlines.
+#   machine   the same in an emulated machine, and computations.
+# The last two have the same low priority: with a lower one than the other's, a lane would miss its time limits.
 # shellcheck shell=bash disable=SC2154 # the files of this directory share their variables
 
-declare -rA lane_niceness=([lab]=0 [host]=10 [idle]=19)
+readonly background_niceness=10
 readonly lane_outputs=target/check.lanes
 
 lane_of() { suite_rows | awk -F '\t' -v suite="$1" '$1 == suite { print $4 }'; }
@@ -15,7 +16,7 @@ run_in_background() { # lane, suites
   # shellcheck disable=SC2034
   local background_lane=$1
   trap 'exit 130' INT # bash lets background commands ignore it
-  renice --priority $(($(nice) + ${lane_niceness[$1]})) --pid $BASHPID >/dev/null # the kernel limits it to 19
+  renice --priority $(($(nice) + background_niceness)) --pid $BASHPID >/dev/null # the kernel limits it to 19
   for name in "${@:2}"; do
     kill -0 $$ 2>/dev/null || return
     run_once "$name" >"$lane_outputs/$name" 2>&1
@@ -51,7 +52,7 @@ run_selection() { # gate, fast or suites
   done
   rm -rf $lane_outputs
   mkdir $lane_outputs
-  for each in lab host idle; do
+  for each in lab host machine; do
     [ -n "${suites_of[$each]:-}" ] || continue
     if [ ${#first[@]} = 0 ]; then
       read -ra first <<<"${suites_of[$each]}"

@@ -40,15 +40,15 @@ tests_selected_by() { # a suite's code
 list_suites() { # names; none for all
   local name minutes round lane subject paths
   local -A total=()
-  printf '%-20s %7s %5s  %-4s  %s\n' SUITE MINUTES SOAK LANE 'SUBJECT, AND THE PATHS THAT IT COVERS'
+  printf '%-20s %7s %5s  %-7s  %s\n' SUITE MINUTES SOAK LANE 'SUBJECT, AND THE PATHS THAT IT COVERS'
   while IFS=$'\t' read -r name minutes round lane subject paths; do
     if [ $# = 0 ] || [[ " $* " == *" $name "* ]]; then
-      printf '%-20s %7s %5s  %-4s  %s\n' "$name" "$minutes" "$round" "$lane" "$subject"
-      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                            /'
+      printf '%-20s %7s %5s  %-7s  %s\n' "$name" "$minutes" "$round" "$lane" "$subject"
+      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                               /'
       total[$lane]=$((${total[$lane]:-0} + ${minutes/-/0}))
     fi
   done < <(suite_rows)
-  echo "The lanes run at the same time: lab ${total[lab]:-0}, host ${total[host]:-0} and idle ${total[idle]:-0} minutes."
+  echo "The lanes run at the same time: lab ${total[lab]:-0}, host ${total[host]:-0} and machine ${total[machine]:-0} minutes."
   echo "SOAK is the length of a round in --soak; a suite without MINUTES runs only there, or by name."
   echo "MODULE:PACKAGE is a Java package of that module, MODULE:. its top package alone. A suite also covers its own tests."
 }

@@ -58,9 +58,10 @@ stage() { # name, command
 # A stage without which the later ones of its run would only fail too.
 essential_stage() { essential=1 stage "$@"; }
 
-# Runs a function in the background, until wait_for_others.
+# Runs a function in the background, until wait_for_others; beside other lanes, which use the second core, it runs it now.
 others=()
 beside() {
+  [ -z "$background_lane" ] || { "$@"; return; }
   (
     trap 'exit 130' INT # bash lets background commands ignore it
     "$@"

@@ -33,7 +33,8 @@ on() { # node, command: as root of that host
   shift
   if [ -e "$work/$node/key" ]; then
     ip netns exec "$(space "$node")" ssh -q -i "$work/$node/key" -o BatchMode=yes -o ConnectTimeout=20 \
-      -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null "10.89.0.$node" "$(printf '%q ' "$@")"
+      -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o KexAlgorithms=curve25519-sha256 \
+      "10.89.0.$node" "$(printf '%q ' "$@")"
   else
     nsenter -t "$(cat "$work/$node/leader")" -m -u -i -n -p -C \
       env -i HOME=/root TERM=dumb DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"

@@ -22,7 +22,7 @@ class CheckLanesTest {
         """
         disks.lab\t1\t-\tlab\tin a lab
         disks.host\t1\t-\thost\ton one host
-        seeds\t1\t-\tidle\tcomputes
+        seeds\t1\t-\tmachine\tcomputes
         """);
     checkout.write("tools/testing/check/gate.bash", "run_gate() { stage gate true; }");
     checkout.write(
@@ -33,7 +33,7 @@ class CheckLanesTest {
         stages() { stage "$1 begins" true; stage "$1 ends" run "$1"; }
         suite_disks_lab() { stages lab; }
         suite_disks_host() { stages host; }
-        suite_seeds() { stages idle; }
+        suite_seeds() { stages machine; }
         """);
     checkout.program(
         "count-tests",
@@ -47,19 +47,19 @@ class CheckLanesTest {
 
   @Test
   void theLanesRunAtOnceAndEachSuitesLinesStayTogether() throws Exception {
-    for (String lane : new String[] {"lab", "host", "idle"}) {
+    for (String lane : new String[] {"lab", "host", "machine"}) {
       checkout.write(
-          "target/" + lane, "await 'ls target/lab.nice target/host.nice target/idle.nice'");
+          "target/" + lane, "await 'ls target/lab.nice target/host.nice target/machine.nice'");
     }
     Ran ran = checkout.run("./check --all");
     assertThat(ran.code()).as(ran.output()).isZero();
     assertThat(ran.output())
         .containsPattern("\ndisks.lab\n.*lab begins\n.*lab ends\n")
         .containsPattern("\ndisks.host\n.*host begins\n.*host ends\n")
-        .containsPattern("\nseeds\n.*idle begins\n.*idle ends\n")
+        .containsPattern("\nseeds\n.*machine begins\n.*machine ends\n")
         .endsWith("7 reports\n");
     assertThat(niceness("host")).isEqualTo(Math.min(19, niceness("lab") + 10));
-    assertThat(niceness("idle")).isEqualTo(19);
+    assertThat(niceness("machine")).isEqualTo(niceness("host"));
     assertThat(checkout.run("./check --all").output().lines())
         .filteredOn(line -> line.contains("passed with the same inputs"))
         .hasSize(4);
@@ -87,9 +87,9 @@ class CheckLanesTest {
 
   @Test
   void anInterruptionEndsAllLanes() throws Exception {
-    checkout.write("target/lab", "await 'ls target/host.nice target/idle.nice'; kill -INT 0");
+    checkout.write("target/lab", "await 'ls target/host.nice target/machine.nice'; kill -INT 0");
     checkout.write("target/host", "sleep 80; touch target/continued");
-    checkout.write("target/idle", "sleep 80; touch target/continued");
+    checkout.write("target/machine", "sleep 80; touch target/continued");
     assertThat(checkout.run("./check --all").code()).isEqualTo(130);
     assertThat(checkout.run("flock target/check.lock true").code()).isZero();
     assertThat(checkout.tree.resolve("target/continued")).doesNotExist();

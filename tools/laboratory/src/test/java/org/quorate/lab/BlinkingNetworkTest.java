@@ -75,8 +75,8 @@ class BlinkingNetworkTest {
   }
 
   @Test
+  @DiscardsLab("it has no fence devices any more")
   void anIsolatedNodeWithoutAFenceDeviceIsWaitedForByItsLeaseAndNotReset() {
-    LAB.discardAfterScenario(); // it has no fence devices any more
     LAB.run(host, "rm", "/etc/pve/ha/fence.cfg");
     LAB.run(host, "qm", "create", "211", "--memory", "16");
     LAB.run(host, "qm", "start", "211");

@@ -58,8 +58,10 @@ class CephOnThreeNodesTest {
 
   @BeforeEach
   void aGuestRunsOnCeph() throws IOException {
-    if (GUEST.host().isEmpty()) {
+    if (!LAB.shell.command(NODE1, "test", "-e", "/etc/pve/ceph.conf").run().ok()) {
       theGuidesCommandsBuildCeph();
+    }
+    if (GUEST.host().isEmpty()) {
       GUEST.create(NODE1, "ceph-pool");
       LAB.run(NODE1, "qm", "start", "100");
       LAB.waitFor("the guest's record", NODE1, () -> RECORD.later(NODE1, 0));
@@ -272,8 +274,47 @@ class CephOnThreeNodesTest {
   }
 
   @Test
+  void aGuestsDiskMovesToCephFsAndTheGuestMovesWithoutIt() throws IOException {
+    GUEST.remove();
+    type(NODE1, "pveceph mds create && pveceph fs create --pg_num 8 --add-storage");
+    type(NODE1, "pvesm set cephfs --fuse 1 --content images,iso,backup");
+    GUEST.create(NODE1);
+    type(
+        NODE1,
+        "qm disk unlink 100 --idlist virtio0 --force 1 && qm set 100 --virtio0 shared:0.008 && qm start 100");
+    String boot = GUEST.firstBeat(NODE1);
+
+    type(NODE1, "qm move-disk 100 virtio0 ceph-pool --delete 1");
+    type(NODE1, "qm move-disk 100 virtio0 cephfs --delete 1 --format qcow2");
+    assertThat(type(NODE3, "pvesm list cephfs")).contains("cephfs:100/vm-100-disk-0.qcow2");
+    type(NODE1, "qm snapshot 100 first && qm delsnapshot 100 first");
+    type(NODE1, "qm migrate 100 node2 --online");
+    type(NODE2, "qm move-disk 100 virtio0 shared --delete 1 --format raw");
+
+    LAB.awaitBeats(GUEST, NODE2);
+    assertThat(LAB.record(GUEST).boot()).isEqualTo(boot);
+    assertThat(LAB.record(GUEST).violations()).isZero();
+    assertThat(type(NODE3, "pvesm list cephfs && pvesm list ceph-pool")).doesNotContain("vm-100");
+
+    assertThat(type(NODE3, "cat /proc/mounts")).contains("/mnt/pve/cephfs");
+    type(NODE1, "pvesm remove cephfs");
+    LAB.waitFor(
+        "the end of the mount",
+        NODE3,
+        () -> !type(NODE3, "cat /proc/mounts").contains("/mnt/pve/cephfs"));
+
+    GUEST.remove();
+    type(NODE1, "pveceph mds destroy node1 && pveceph fs destroy cephfs --remove-pools 1");
+    assertThat(ceph(NODE1, "osd", "pool", "ls")).doesNotContain("cephfs");
+  }
+
+  private static String type(LabNode node, String line) {
+    return LAB.run(node, "sh", "-c", line);
+  }
+
+  @Test
+  @DiscardsLab("Ceph is gone")
   void whatIsTakenAwayLeavesNothing() {
-    LAB.discardAfterScenario();
     LabNode host = GUEST.host().orElseThrow();
     LAB.run(host, "qm", "stop", "100");
     LAB.run(host, "qm", "destroy", "100");

@@ -131,8 +131,8 @@ class ClusterChangesLabTest {
   }
 
   @Test
+  @DiscardsLab("the node's fence device is gone")
   void aRemovedNodeLeavesNothingBehindStaysOutAndJoinsAnewWithAToken() throws IOException {
-    LAB.discardAfterScenario(); // the node's fence device is gone
     LabNode member = GUEST.ensureRunning();
     LabNode gone = idleNode(member);
     String traces = "ls /etc/pve/nodes; cat /etc/pve/ha/fence.cfg";
@@ -168,8 +168,8 @@ class ClusterChangesLabTest {
   }
 
   @Test
+  @DiscardsLab("the links are not the lab's any more")
   void linksMoveWhileTheRingStays() throws IOException {
-    LAB.discardAfterScenario(); // the links are not the lab's any more
     GUEST.ensureRunning();
     FAULTS.awaitLinks();
     String ring = ring();

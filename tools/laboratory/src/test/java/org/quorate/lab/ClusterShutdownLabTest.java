@@ -104,8 +104,8 @@ class ClusterShutdownLabTest {
   }
 
   @Test
+  @DiscardsLab("it leaves a guest that starts at boot")
   void oneCommandShutsDownAClusterThatLacksANode() {
-    LAB.discardAfterScenario();
     LAB.run(NODE1, "qm", "create", "401", "--memory", "16", "--onboot", "1");
     LAB.run(NODE1, "qm", "set", "401", "--startup", "order=2,down=2");
     LAB.run(NODE1, "qm", "start", "401");

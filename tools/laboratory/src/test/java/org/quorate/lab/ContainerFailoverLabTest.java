@@ -47,7 +47,6 @@ class ContainerFailoverLabTest {
 
   @BeforeEach
   void startTheContainer() throws IOException {
-    LAB.discardAfterScenario();
     container.create(NODE1);
     observer.start();
     container.makeHighlyAvailable(NODE1);
@@ -62,6 +61,7 @@ class ContainerFailoverLabTest {
 
   @Test
   @Tag(Suite.CONTAINER_POWER)
+  @DiscardsLab("it leaves its container")
   void survivesPowerCutsWithADirtyJournal() {
     for (int round = 1; round <= ROUNDS; round++) {
       fenceDevices.awaitVerified();
@@ -79,6 +79,7 @@ class ContainerFailoverLabTest {
 
   @Test
   @Tag(Suite.CONTAINER_NETWORK)
+  @DiscardsLab("it leaves its container, and no fence devices")
   void survivesPartitionsWithoutFenceDevicesAndWithoutAReset() {
     fenceDevices.removeAll();
     List<Optional<ProcessId>> hosts = LAB.hosts();

@@ -84,8 +84,8 @@ class ContainersLabTest {
   }
 
   @Test
+  @DiscardsLab("a node has no /etc/pve")
   void aContainerOutlivesTheDaemonsAndCanBeStoppedWithoutTheClusterFileSystem() {
-    LAB.discardAfterScenario();
     bash(NODE1, "pct create 220 %s --rootfs local:0.1 --start 1".formatted(template("busybox")));
     String init = "pct exec 220 -- cut -d ' ' -f 22 /proc/1/stat";
     String started = bash(NODE1, init);
@@ -116,8 +116,8 @@ class ContainersLabTest {
   }
 
   @Test
+  @DiscardsLab("it leaves guests that start at boot")
   void bulkActionsPoolsAndTheStartAtBootCoverBothKindsOfGuest() {
-    LAB.discardAfterScenario();
     bash(
         NODE3,
         """

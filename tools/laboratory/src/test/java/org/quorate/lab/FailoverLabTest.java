@@ -90,9 +90,9 @@ class FailoverLabTest {
   }
 
   @Test
+  @DiscardsLab("it leaves a storage, and a limit on the replica's age")
   void anIsolatedNodeIsFencedAndItsGuestRunsWhereItsReplicaIsWithoutForeignWrites()
       throws IOException {
-    LAB.discardAfterScenario(); // it leaves a storage, and a limit on the replica's age
     LabNode isolated = GUEST.ensureRunning();
     LabNode keeper = FAULTS.others(isolated).getFirst();
     replicate(isolated, keeper);

@@ -22,8 +22,8 @@ class HaCommandsLabTest {
   private static final LabNode NODE3 = LAB.node("node3");
 
   @Test
+  @DiscardsLab("groups become rules once")
   void haManagersCommandsWorkAsTheGuidesTypeThem() {
-    LAB.discardAfterScenario(); // groups become rules once
     for (String id : List.of("100", "101")) {
       LAB.run(NODE1, "qm", "create", id, "--name", "g" + id, "--memory", "96");
     }

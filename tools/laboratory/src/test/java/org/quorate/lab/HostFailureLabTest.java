@@ -60,8 +60,8 @@ class HostFailureLabTest {
   }
 
   @Test
+  @DiscardsLab("it has no PDUs any more")
   void aPowerCutWithOnlyABmcWaitsForTheLease() {
-    LAB.discardAfterScenario();
     new FenceDevices(LAB.plan, LAB.paths).removePdus();
     FAULTS.unplug(host);
     LabNode survivor = awaitFailover();

@@ -63,8 +63,8 @@ class LabTest {
   }
 
   @Test
+  @DiscardsLab("the lab is down")
   void downLeavesNothingAlsoAfterACrashOfTheSupervisor() throws IOException {
-    LAB.discardAfterScenario();
     GUEST.ensureRunning();
     killSupervisor();
     assertThat(new Removal(PATHS).down()).isTrue();

@@ -130,9 +130,7 @@ class MonitoringLabTest {
   @Test
   void eachFaultIsReportedOnce() throws IOException {
     step(this::aTestMessageReachesEachTarget);
-    step(this::aCutLinkIsReportedOnce);
-    step(this::aFailedBackupIsReportedOnce);
-    step(this::aFillingDiskIsReportedOnce);
+    step(this::aCutLinkAFailedBackupAndAFillingDiskAreEachReportedOnce);
     step(this::aPowerCutIsOneIncident);
     theDashboardsQueriesHaveData();
     assertThat(servers.titles(MAILBOX)).hasSize(9).isEqualTo(servers.titles(WEBHOOK));
@@ -161,39 +159,35 @@ class MonitoringLabTest {
     assertThat(servers.titles(WEBHOOK)).hasSize(1);
   }
 
-  private void aCutLinkIsReportedOnce() {
+  /** At the same time, because each is reported only after it has lasted for a while. */
+  private void aCutLinkAFailedBackupAndAFillingDiskAreEachReportedOnce() {
+    List<String> rules = List.of("QuorateLinkDown", "QuorateBackupFailed", "QuorateDiskFilling");
     FAULTS.cutLink(NODE2, 1);
-    awaitRule("firing QuorateLinkDown");
-    awaitMessages(1);
+    LAB.waitFor("the doctor's warning", NODE2, () -> doctor().out().contains("link 1"));
     assertThat(doctor().code()).isEqualTo(1);
-    assertThat(LAB.run(NODE3, "pvecm", "status")).contains("WARNING: ", "link 1");
-    FAULTS.healLinks();
-    awaitRule("resolved QuorateLinkDown");
-    assertMessages("link 1", "resolved: .*link 1");
-  }
-
-  private void aFailedBackupIsReportedOnce() {
     addSmallStorage("backups", "64k");
     String[] backup = {"vzdump", "100", "--storage", "backups", "--compress", "0"};
     assertThat(LAB.shell.command(NODE1, backup).run().ok()).isFalse();
-    awaitRule("firing QuorateBackupFailed");
-    assertThat(doctor().out()).contains("the last backup of VM 100 failed");
-    LAB.run(NODE1, "mount", "-o", "remount,size=2g", "/mnt/shared/backups");
-    LAB.run(NODE1, backup);
-    awaitRule("resolved QuorateBackupFailed");
-    LAB.run(NODE1, "pvesm", "remove", "backups");
-    assertMessages("backup .* failed for VM 100", "backup .* succeeded");
-  }
-
-  private void aFillingDiskIsReportedOnce() {
     addSmallStorage("small", "100m");
     LAB.run(NODE1, "fallocate", "-l", "93m", "/mnt/shared/small/filler");
-    awaitRule("firing QuorateDiskFilling");
-    awaitMessages(1);
+    rules.forEach(rule -> awaitRule("firing " + rule));
+    awaitMessages(3);
+    assertThat(LAB.run(NODE3, "pvecm", "status")).contains("WARNING: ", "link 1");
+    assertThat(doctor().out()).contains("the last backup of VM 100 failed");
+
+    FAULTS.healLinks();
     LAB.run(NODE1, "rm", "/mnt/shared/small/filler");
-    awaitRule("resolved QuorateDiskFilling");
+    LAB.run(NODE1, "mount", "-o", "remount,size=2g", "/mnt/shared/backups");
+    LAB.run(NODE1, backup);
+    rules.forEach(rule -> awaitRule("resolved " + rule));
+    LAB.run(NODE1, "pvesm", "remove", "backups");
     LAB.run(NODE1, "pvesm", "remove", "small");
-    assertMessages("storage 'small' on node node1 is 93 % full", "resolved: storage 'small'");
+    awaitMessages(6);
+    assertMessagesAbout("link", "link 1", "resolved: .*link 1");
+    assertMessagesAbout("backup", "backup .* failed for VM 100", "backup .* succeeded");
+    assertMessagesAbout(
+        "small", "storage 'small' on node node1 is 93 % full", "resolved: storage 'small'");
+    assertThat(servers.titles(MAILBOX)).hasSize(earlier + 6);
   }
 
   /** The node that fails is the one that sends the cluster's messages. */
@@ -293,8 +287,13 @@ class MonitoringLabTest {
   /** Both targets have received exactly these messages since the step began. */
   private void assertMessages(String... patterns) {
     awaitMessages(patterns.length);
+    assertMessagesAbout("", patterns);
+  }
+
+  /** The same for the messages whose title contains a word. */
+  private void assertMessagesAbout(String word, String... patterns) {
     for (String at : List.of(MAILBOX, WEBHOOK)) {
-      assertThat(servers.titles(at).stream().skip(earlier))
+      assertThat(servers.titles(at).stream().skip(earlier).filter(title -> title.contains(word)))
           .as(at)
           .zipSatisfy(
               List.of(patterns), (title, pattern) -> assertThat(title).containsPattern(pattern));

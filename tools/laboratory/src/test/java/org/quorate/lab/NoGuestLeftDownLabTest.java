@@ -46,8 +46,8 @@ class NoGuestLeftDownLabTest {
   }
 
   @Test
+  @DiscardsLab("a node has no /etc/pve")
   void aMemberWhoseClusterFileSystemIsStoppedKillsItsGuestBeforeItRunsElsewhere() {
-    LAB.discardAfterScenario();
     bash(NODE3, "qm create 345 --memory 32 --virtio0 shared:0.01; ha-manager add vm:345");
     awaitStarted(345, "node3");
 
@@ -58,8 +58,8 @@ class NoGuestLeftDownLabTest {
   }
 
   @Test
+  @DiscardsLab("a node has no /etc/pve")
   void withoutTheClusterFileSystemGuestsCanBeStoppedAndTheirDisksAreNotFreed() {
-    LAB.discardAfterScenario();
     bash(
         NODE3,
         """
@@ -78,8 +78,8 @@ class NoGuestLeftDownLabTest {
   }
 
   @Test
+  @DiscardsLab("a node's database is on a tmpfs")
   void aMemberWithAFullRootDiskLosesItsGuestAndGetsGuestsAgainWhenItHasRoom() {
-    LAB.discardAfterScenario();
     bash(
         NODE3,
         """
@@ -113,8 +113,8 @@ class NoGuestLeftDownLabTest {
   }
 
   @Test
+  @DiscardsLab("it leaves a storage that one node lacks")
   void guestsWaitForAStorageThatComesAfterTheHostsAndStartWhereItIsFirst() {
-    LAB.discardAfterScenario();
     LAB.plan.nodes().forEach(NoGuestLeftDownLabTest::mountNas);
     bash(
         NODE2,

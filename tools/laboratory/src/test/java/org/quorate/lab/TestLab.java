@@ -98,11 +98,6 @@ public final class TestLab
     return this;
   }
 
-  /** The current scenario changes the cluster permanently, so the next one gets a fresh cluster. */
-  void discardAfterScenario() {
-    discarded = true;
-  }
-
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
     assertThat(paths.product().resolve("classpath"))
@@ -138,6 +133,7 @@ public final class TestLab
   /** Also sees failures of {@code @BeforeEach} and {@code @AfterEach} methods. */
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
+    discarded |= context.getRequiredTestMethod().isAnnotationPresent(DiscardsLab.class);
     discarded |= freshAfterFailure && context.getExecutionException().isPresent();
     reportFailure(context);
   }
