@@ -9,6 +9,7 @@ export interface Conditions {
   'not-allowed-nodes'?: Conditions['not_allowed_nodes'];
   /** The nodes that could not be checked. */
   unknown_nodes?: Conditions['not_allowed_nodes'];
+  'unknown-nodes'?: Conditions['not_allowed_nodes'];
   /** Drives on local storage. */
   local_disks?: { drivename: string; cdrom: number }[];
 }
@@ -47,5 +48,5 @@ export function way(conditions: Conditions, target: string, { hastate }: Pick<Gu
 
 /** Why it is not known whether the guest can migrate there; it may still be tried. */
 export function doubts(conditions: Conditions | Error | undefined, target: string): string[] {
-  return conditions instanceof Error ? [] : (conditions?.unknown_nodes?.[target]?.reasons ?? []);
+  return conditions instanceof Error ? [] : ((conditions?.unknown_nodes ?? conditions?.['unknown-nodes'])?.[target]?.reasons ?? []);
 }

@@ -55,7 +55,7 @@
 {:else}
   {@const { number, text, counts, guests, open } = incident}
   <div class="verdict">
-    <Icon shape={open || counts.down ? 'warn' : 'ok'} tone={counts.down ? 'bad' : open ? 'warn' : 'ok'} />
+    <Icon shape={open || counts.down || counts.unknown ? 'warn' : 'ok'} tone={counts.down ? 'bad' : open || counts.unknown ? 'warn' : 'ok'} />
     <div>
       <h1>{cause(incident)} {outcome(incident)}</h1>
       <p>{t('Incident {number}, {time}.', { number, time: began(incident) })} {incident.nodes.map(node => whereabouts(node, open)).join(' ')}</p>

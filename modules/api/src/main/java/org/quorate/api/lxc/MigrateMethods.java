@@ -22,6 +22,7 @@ import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationRequest;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -156,23 +157,27 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
     containers.config(vmid);
     List<String> allowed = new ArrayList<>();
     Map<String, Object> refused = new TreeMap<>();
+    Map<String, Object> unknown = new TreeMap<>();
     for (NodeName node : containers.migrationConditions().allOthers()) {
       if (call.optional("target").map(node.value()::equals).orElse(true)) {
-        List<String> reasons =
-            containers.migrationConditions().reasons(vmid, node, TargetStorages.SAME);
-        if (reasons.isEmpty()) {
-          allowed.add(node.value());
+        MigrationVerdict verdict =
+            containers.migrationConditions().forecast(vmid, node, TargetStorages.SAME);
+        if (!verdict.refusals().isEmpty()) {
+          refused.put(node.value(), Map.of("reasons", verdict.refusals()));
+        } else if (!verdict.unknown().isEmpty()) {
+          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
         } else {
-          refused.put(node.value(), Map.of("reasons", reasons));
+          allowed.add(node.value());
         }
       }
     }
-    return Map.of(
-        "running",
-        containers.driver().running(vmid) ? 1 : 0,
-        "allowed-nodes",
-        allowed,
-        "not-allowed-nodes",
-        refused);
+    Map<String, Object> answer = new TreeMap<>();
+    answer.put("running", containers.driver().running(vmid) ? 1 : 0);
+    answer.put("allowed-nodes", allowed);
+    answer.put("not-allowed-nodes", refused);
+    if (!unknown.isEmpty()) {
+      answer.put("unknown-nodes", unknown);
+    }
+    return answer;
   }
 }

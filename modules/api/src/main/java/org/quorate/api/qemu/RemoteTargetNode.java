@@ -77,8 +77,11 @@ final class RemoteTargetNode implements TargetNode {
               instanceof List<?> missing
           ? missing.stream().map(String::valueOf).toList()
           : List.of();
-    } catch (Refused unknown) {
-      return List.of(); // 0.1.0, which reports obstacles only when its QEMU is started
+    } catch (Refused failed) {
+      if (failed.getCause() instanceof ApiException refusal && refusal.status() == NO_SUCH_METHOD) {
+        return List.of(); // 0.1.0, which reports obstacles only when its QEMU is started
+      }
+      throw new IOException(failed.getMessage(), failed);
     }
   }
 

@@ -113,6 +113,19 @@ class RemoteTargetNodeTest {
     assertThatThrownBy(() -> broken.arrivalObstacles(vmid, arrival)).hasMessage("QEMU is missing");
   }
 
+  /** The source frees its copies of a migrated VM's disks if the target lacks nothing. */
+  @Test
+  void aTargetsFailureIsNotTakenForLackingNothing() throws IOException {
+    TargetNode broken =
+        target(
+            (node, request) -> {
+              throw ApiException.failed("the storage hangs");
+            });
+    assertThatThrownBy(() -> broken.obstacles(MIGRATION.vmid(), false))
+        .isInstanceOf(IOException.class)
+        .hasMessage("the storage hangs");
+  }
+
   @Test
   void theCpuIsReadOffTheNodesStatus() throws IOException {
     assertThat(answering(Map.of("cpuinfo", Map.of("flags", "fpu avx2"))).cpuFlags())

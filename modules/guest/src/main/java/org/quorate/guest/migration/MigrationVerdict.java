@@ -1,6 +1,7 @@
 package org.quorate.guest.migration;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What the checks of a migration found, one sentence each.
@@ -20,5 +21,15 @@ public record MigrationVerdict(List<String> refusals, List<String> unknown) {
 
   public static MigrationVerdict undecided(String why) {
     return new MigrationVerdict(List.of(), List.of(why));
+  }
+
+  /** The target did not answer, or failed: a later attempt may get either verdict. */
+  public static MigrationVerdict unanswered(Exception failure) {
+    return undecided(String.valueOf(failure.getMessage()));
+  }
+
+  /** The refusals, followed by what could not be checked. */
+  public List<String> all() {
+    return Stream.concat(refusals.stream(), unknown.stream()).toList();
   }
 }

@@ -2,12 +2,12 @@ package org.quorate.guest.vm;
 
 import java.io.IOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.model.NodeName;
@@ -41,9 +41,9 @@ public final class VmEvacuation implements EvacuationDriver {
         MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
     return new Candidate() {
       @Override
-      public List<String> obstacles(NodeName target) throws IOException {
+      public MigrationVerdict forecast(NodeName target) throws IOException {
         MigrationOptions options = withLocalDisks ? defaults.withLocalDisks() : defaults;
-        return conditions.forecast(vmid, config, target, running, options).refusals();
+        return conditions.forecast(vmid, config, target, running, options);
       }
 
       @Override

@@ -23,6 +23,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.update.UpdateFacts;
 import org.quorate.update.UpdateOptions;
 import org.quorate.update.UpdateRun;
 import org.quorate.update.agent.RunFile;
@@ -107,29 +108,33 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
       rows.stream()
           .filter(row -> node.equals(row.get("node")) && Destinations.isBusy(row))
           .forEach(row -> obstacles.add(Destinations.whyBusy(row)));
-      new Destinations(context)
-          .of(node)
-          .forEach(
-              (vmid, to) -> {
-                boolean moves = to.obstacle().isEmpty();
-                GuestType type = types.getOrDefault((long) vmid, GuestType.VM);
-                String migration = type == GuestType.VM ? "migrate" : "restart-migrate";
-                guests.add(
-                    Map.of(
-                        "vmid",
-                        vmid,
-                        "type",
-                        type.apiName(),
-                        "action",
-                        moves ? migration : options.stopGuests() ? "stop" : "refuse",
-                        "reason",
-                        to.obstacle()));
-                if (!moves && !options.stopGuests()) {
-                  obstacles.add(
-                      "%s %d cannot migrate from node %s: %s. Add '--unmovable stop' to shut it down meanwhile"
-                          .formatted(type.label(), vmid, node, to.obstacle()));
-                }
-              });
+      Map<Integer, UpdateFacts.Destination> destinations = Map.of();
+      try {
+        destinations = new Destinations(context).of(node);
+      } catch (IOException unknown) {
+        obstacles.add("node " + node + ": " + unknown.getMessage());
+      }
+      destinations.forEach(
+          (vmid, to) -> {
+            boolean moves = to.obstacle().isEmpty();
+            GuestType type = types.getOrDefault((long) vmid, GuestType.VM);
+            String migration = type == GuestType.VM ? "migrate" : "restart-migrate";
+            guests.add(
+                Map.of(
+                    "vmid",
+                    vmid,
+                    "type",
+                    type.apiName(),
+                    "action",
+                    moves ? migration : options.stopGuests() ? "stop" : "refuse",
+                    "reason",
+                    to.obstacle()));
+            if (!moves && !options.stopGuests()) {
+              obstacles.add(
+                  "%s %d cannot migrate from node %s: %s. Add '--unmovable stop' to shut it down meanwhile"
+                      .formatted(type.label(), vmid, node, to.obstacle()));
+            }
+          });
     }
     return Map.of(
         "node",

@@ -361,6 +361,15 @@ class UpdateLeaderTest implements NodeCalls {
   }
 
   @Test
+  void anUnknownVerdictIsAnObstacleInThePlan() throws Exception {
+    answers.put(VM, Map.of("allowed_nodes", List.of(), "unknown_nodes", NODE2));
+    Map<String, Object> plan =
+        new UpdateControl(context("node3"), cluster.file, _ -> {})
+            .plan(FakeCluster.options(Set.of()), List.of("node1"));
+    assertThat(plan.get("obstacles").toString()).contains("cannot tell where VM 100 can migrate");
+  }
+
+  @Test
   void aRunThatBeginsDuringThePlanIsNotOverwritten() throws Exception {
     meanwhile = () -> cluster.store("node2", Step.EVACUATE);
     assertThatThrownBy(() -> start(FakeCluster.options(Set.of())))

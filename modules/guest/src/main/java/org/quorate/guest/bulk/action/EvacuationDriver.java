@@ -2,7 +2,7 @@ package org.quorate.guest.bulk.action;
 
 import java.io.IOException;
 import java.util.Collection;
-import java.util.List;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -11,8 +11,8 @@ import org.quorate.model.VmId;
 public interface EvacuationDriver {
   /** A guest that is to leave, with its configuration and state at the start of its turn. */
   interface Candidate {
-    /** Why the guest cannot migrate to the node; empty if it can. */
-    List<String> obstacles(NodeName target) throws IOException;
+    /** Whether the guest can migrate to the node. */
+    MigrationVerdict forecast(NodeName target) throws IOException;
 
     void migrate(NodeName target, Progress progress) throws IOException, InterruptedException;
   }

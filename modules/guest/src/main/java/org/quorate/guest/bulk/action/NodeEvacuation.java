@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -100,19 +101,24 @@ final class NodeEvacuation {
     }
   }
 
-  /** Chooses the suitable node that has received the fewest guests. */
+  /**
+   * Chooses the suitable node that has received the fewest guests; one that could not be checked
+   * only if there is no other.
+   */
   private NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest)
       throws IOException {
-    List<NodeName> able = new ArrayList<>();
+    List<NodeName> verified = new ArrayList<>();
+    List<NodeName> unchecked = new ArrayList<>();
     Map<NodeName, String> why = new LinkedHashMap<>();
     for (NodeName node : driver.targets()) {
-      List<String> reasons = guest.obstacles(node);
-      if (reasons.isEmpty()) {
-        able.add(node);
+      MigrationVerdict verdict = guest.forecast(node);
+      if (!verdict.refusals().isEmpty()) {
+        why.put(node, verdict.refusals().getFirst());
       } else {
-        why.put(node, reasons.getFirst());
+        (verdict.unknown().isEmpty() ? verified : unchecked).add(node);
       }
     }
+    List<NodeName> able = verified.isEmpty() ? unchecked : verified;
     synchronized (given) {
       NodeName chosen =
           able.stream()

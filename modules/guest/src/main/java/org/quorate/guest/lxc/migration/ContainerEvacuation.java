@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -34,15 +35,15 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
     boolean copies = withLocalDisks || !conditions.processes().isRunning(vmid);
     return new Candidate() {
       @Override
-      public List<String> obstacles(NodeName target) throws IOException {
-        return conditions.reasons(
+      public MigrationVerdict forecast(NodeName target) throws IOException {
+        return conditions.forecast(
             vmid, target, TargetStorages.SAME, copies ? Optional.empty() : Optional.of(NO_COPIES));
       }
 
       @Override
       public void migrate(NodeName target, Progress progress)
           throws IOException, InterruptedException {
-        List<String> obstacles = copies ? List.of() : obstacles(target);
+        List<String> obstacles = copies ? List.of() : forecast(target).all();
         if (!obstacles.isEmpty()) {
           throw new Refused(obstacles.getFirst());
         }

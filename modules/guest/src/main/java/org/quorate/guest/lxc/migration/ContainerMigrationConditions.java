@@ -16,6 +16,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.migration.MigrationRequest;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -52,30 +53,28 @@ public record ContainerMigrationConditions(
     return nodes.allOthers();
   }
 
-  /** All known reasons why a container of this node cannot migrate there; one sentence each. */
-  public List<String> reasons(VmId vmid, NodeName target, TargetStorages mapping)
+  /** Whether a container of this node can migrate there. */
+  public MigrationVerdict forecast(VmId vmid, NodeName target, TargetStorages mapping)
       throws IOException {
-    return reasons(vmid, target, mapping, Optional.empty());
+    return forecast(vmid, target, mapping, Optional.empty());
   }
 
   /**
    * @param noCopies why local volumes may not be copied; empty if they may
    */
-  List<String> reasons(
+  MigrationVerdict forecast(
       VmId vmid, NodeName target, TargetStorages mapping, Optional<String> noCopies)
       throws IOException {
     ContainerConfig config = store.require(vmid);
     try {
       nodes.requireOnline(target);
     } catch (Refused offline) {
-      return List.of(String.valueOf(offline.getMessage()));
+      return MigrationVerdict.refusing(List.of(String.valueOf(offline.getMessage())));
     }
     List<String> refusals = nodes.refusalsOfState(vmid, config, false);
-    if (!refusals.isEmpty()) {
-      return refusals;
-    }
-    VolumeRoute route = route(vmid, config, target, mapping, noCopies);
-    return route.obstacles().isEmpty() ? onTarget(vmid, config, target, route) : route.obstacles();
+    return refusals.isEmpty()
+        ? verdict(vmid, config, target, route(vmid, config, target, mapping, noCopies))
+        : MigrationVerdict.refusing(refusals);
   }
 
   /** What keeps HA from migrating a container of any node, according to the configurations. */
@@ -113,10 +112,7 @@ public record ContainerMigrationConditions(
     VmId vmid = request.vmid();
     VolumeRoute route =
         route(vmid, config, request.target(), request.options().storages(), noCopies(request.ha()));
-    List<String> reasons =
-        route.obstacles().isEmpty()
-            ? onTarget(vmid, config, request.target(), route)
-            : route.obstacles();
+    List<String> reasons = verdict(vmid, config, request.target(), route).all();
     if (!reasons.isEmpty()) {
       throw new Refused(
           "cannot migrate CT %s to node '%s': %s"
@@ -129,25 +125,29 @@ public record ContainerMigrationConditions(
    * A running container must be able to start there. A stopped one only needs a node that manages
    * containers. A hook script may provide bridges, devices and volumes.
    */
-  private List<String> onTarget(
+  private MigrationVerdict verdict(
       VmId vmid, ContainerConfig config, NodeName target, VolumeRoute route) throws IOException {
+    if (!route.obstacles().isEmpty()) {
+      return MigrationVerdict.refusing(route.obstacles());
+    }
     List<StartObstacle> obstacles;
     try {
       obstacles = Uninterruptible.get(() -> cluster.containers(target).obstacles(vmid));
     } catch (Refused | IOException silent) {
-      return List.of(String.valueOf(silent.getMessage()));
+      return MigrationVerdict.unanswered(silent);
     }
     boolean running = processes.isRunning(vmid);
     Optional<String> script = config.get("hookscript");
-    return obstacles.stream()
-        .filter(obstacle -> running && !route.resolves(obstacle))
-        .filter(
-            obstacle ->
-                script.isEmpty()
-                    || script.get().equals(obstacle.name())
-                    || !obstacle.kind().isTransient())
-        .map(StartObstacle::text)
-        .toList();
+    return MigrationVerdict.refusing(
+        obstacles.stream()
+            .filter(obstacle -> running && !route.resolves(obstacle))
+            .filter(
+                obstacle ->
+                    script.isEmpty()
+                        || script.get().equals(obstacle.name())
+                        || !obstacle.kind().isTransient())
+            .map(StartObstacle::text)
+            .toList());
   }
 
   private VolumeRoute route(

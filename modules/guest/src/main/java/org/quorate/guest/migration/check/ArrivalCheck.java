@@ -139,6 +139,12 @@ public record ArrivalCheck(
     List<String> lacking = new ArrayList<>(node.obstacles(vmid, arrival.needsFreeMemory()));
     Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
         .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
+    // Its answer includes pending changes, for which it would not refuse a copy of local disks.
+    List<String> doubts = new ArrayList<>();
+    if (!arrival.copied().isEmpty() && !store.require(vmid).pending().values().isEmpty()) {
+      doubts.addAll(lacking);
+      lacking.clear();
+    }
     Set<String> machines = node.machineTypes();
     NodeMachines.obstacle(hardware.machine(), target, machines).ifPresent(lacking::add);
     // The standard layout came with 0.3.0, as did the single pass.
@@ -148,7 +154,7 @@ public record ArrivalCheck(
         ? MigrationVerdict.undecided(
             "node '%s' does not report whether it supports the running VM's hardware: upgrade Quorate there"
                 .formatted(target))
-        : MigrationVerdict.refusing(lacking);
+        : new MigrationVerdict(lacking, doubts);
   }
 
   private MigrationVerdict withCpu(VmId vmid, NodeName target, MigrationVerdict others)

@@ -185,14 +185,14 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * All known reasons why a guest of this node cannot migrate to another one; one sentence each,
-   * with the remedy.
+   * All reasons why a guest of this node cannot, or may not, migrate to another one; one sentence
+   * each, with the remedy.
    *
    * @param running whether the guest runs, so that its devices must be migratable too
    */
   public List<String> reasons(VmId vmid, VmConfig config, NodeName target, boolean running)
       throws IOException {
-    return forecast(vmid, config, target, running, DEFAULTS).refusals();
+    return forecast(vmid, config, target, running, DEFAULTS).all();
   }
 
   /**
@@ -224,10 +224,9 @@ public final class MigrationPreconditions {
       reasons.addAll(withoutRoom(vmid, target));
     }
     if (!running) {
-      if (reasons.isEmpty() && !copied) {
-        reasons.addAll(startObstacles(vmid, config, target));
-      }
-      return MigrationVerdict.refusing(reasons);
+      return reasons.isEmpty() && !copied
+          ? onStart(vmid, config, target)
+          : MigrationVerdict.refusing(reasons);
     }
     // Also with local disks, for which the caller may have a remedy.
     if (!asksTarget) {
@@ -236,8 +235,10 @@ public final class MigrationPreconditions {
     MigrationVerdict there;
     try {
       there = onArrival(vmid, config, target, options, true);
-    } catch (Refused | TargetNode.Unreachable no) {
+    } catch (Refused no) {
       there = MigrationVerdict.refusing(List.of(String.valueOf(no.getMessage())));
+    } catch (TargetNode.Unreachable | Unanswered silent) {
+      there = MigrationVerdict.unanswered(silent);
     }
     there.refusals().stream().filter(why -> !reasons.contains(why)).forEach(reasons::add);
     return new MigrationVerdict(reasons, there.unknown());
@@ -272,6 +273,7 @@ public final class MigrationPreconditions {
    *
    * @throws Refused if the guest is in no state to be live-migrated
    * @throws TargetNode.Unreachable if the target's daemon does not listen
+   * @throws Unanswered if the target fails to check the guest
    */
   private MigrationVerdict onArrival(
       VmId vmid,
@@ -296,7 +298,15 @@ public final class MigrationPreconditions {
     } catch (TargetNode.Unreachable starting) {
       throw starting;
     } catch (Refused | IOException silent) {
-      return MigrationVerdict.refusing(List.of(String.valueOf(silent.getMessage())));
+      throw new Unanswered(silent);
+    }
+  }
+
+  private static final class Unanswered extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Unanswered(Exception cause) {
+      super(cause.getMessage(), cause);
     }
   }
 
@@ -320,13 +330,12 @@ public final class MigrationPreconditions {
   }
 
   /** What that node lacks to start a stopped guest, but for CD images that it does without. */
-  private List<String> startObstacles(VmId vmid, VmConfig config, NodeName target)
-      throws IOException {
+  private MigrationVerdict onStart(VmId vmid, VmConfig config, NodeName target) throws IOException {
     List<String> lacking;
     try {
       lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, false));
     } catch (Refused | IOException silent) {
-      return List.of(String.valueOf(silent.getMessage()));
+      return MigrationVerdict.unanswered(silent);
     }
     if (!lacking.isEmpty()) {
       for (String key : cdImages.unused(vmid, config)) {
@@ -338,7 +347,7 @@ public final class MigrationPreconditions {
         }
       }
     }
-    return lacking;
+    return MigrationVerdict.refusing(lacking);
   }
 
   private static String stays(String device) {
@@ -479,13 +488,16 @@ public final class MigrationPreconditions {
   public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     checkHere(vmid, target, ignoreLock, options);
+    String refused = "cannot migrate VM " + vmid + " to node '" + target + "': ";
     try {
       // With local disks, 0.3.0 lets an administrator overcommit the target. Forecasts do not.
       boolean needsFreeMemory = !options.localDisks();
       for (String why :
           onArrival(vmid, store.require(vmid), target, options, needsFreeMemory).refusals()) {
-        throw new Refused("cannot migrate VM " + vmid + " to node '" + target + "': " + why);
+        throw new Refused(refused + why);
       }
+    } catch (Unanswered failed) {
+      throw new Refused(refused + failed.getMessage(), failed);
     } catch (TargetNode.Unreachable starting) {
       // The migration itself retries until the node's daemon is up.
     }

@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,6 +18,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
+import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.model.Refused;
 
@@ -153,9 +155,11 @@ class ContainerMigrationTest extends ContainerNodes {
 
     assertThatThrownBy(() -> migrate(NODE1, NODE1)).hasMessageContaining("already on node");
     assertThatThrownBy(() -> migrate(NODE1, NODE3)).hasMessageContaining("is not online");
-    assertThat(containers(NODE1).migrationConditions().reasons(CT, NODE3, TargetStorages.SAME))
+    assertThat(
+            containers(NODE1).migrationConditions().forecast(CT, NODE3, TargetStorages.SAME).all())
         .hasSize(1);
-    assertThat(containers(NODE1).migrationConditions().reasons(CT, NODE2, TargetStorages.SAME))
+    assertThat(
+            containers(NODE1).migrationConditions().forecast(CT, NODE2, TargetStorages.SAME).all())
         .isEmpty();
     quorate = false;
     assertThatThrownBy(() -> migrate(NODE1, NODE2)).hasMessageContaining("no quorum");
@@ -194,12 +198,27 @@ class ContainerMigrationTest extends ContainerNodes {
   }
 
   @Test
+  void aTargetThatFailsIsUnknownAndGetsNoContainer() throws Exception {
+    image("own", RAW);
+    configure(ROOT);
+    hook =
+        step -> {
+          throw new IOException("timed out");
+        };
+    assertThat(containers(NODE1).migrationConditions().forecast(CT, NODE2, TargetStorages.SAME))
+        .isEqualTo(MigrationVerdict.undecided("timed out"));
+    assertThatThrownBy(() -> migrate(NODE1, NODE2))
+        .hasMessageContaining("cannot migrate CT 900320 to node 'node2': timed out");
+    assertSettledOn(NODE1);
+  }
+
+  @Test
   void anEvacuationMovesAStoppedContainerWithItsLocalVolumes() throws Exception {
     byte[] content = image("own", RAW);
     configure(ROOT);
     EvacuationDriver evacuation = containers(NODE1).evacuation(() -> "");
     assertThat(evacuation.targets()).containsExactly(NODE2, NODE3);
-    assertThat(evacuation.candidate(CT, false).obstacles(NODE3)).isEmpty();
+    assertThat(evacuation.candidate(CT, false).forecast(NODE3).all()).isEmpty();
 
     evacuation.candidate(CT, false).migrate(NODE3, this);
 

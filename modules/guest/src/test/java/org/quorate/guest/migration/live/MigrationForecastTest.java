@@ -107,6 +107,43 @@ class MigrationForecastTest extends TwoNodes {
   }
 
   @Test
+  void aTargetThatFailsIsUnknownAndGetsNoVm() throws Exception {
+    way.set(
+        new Disturbed(new Direct(destination), () -> {}, () -> {}) {
+          @Override
+          public List<String> obstacles(VmId vmid, boolean running) throws IOException {
+            throw new IOException("timed out");
+          }
+        });
+    MigrationVerdict unknown = MigrationVerdict.undecided("timed out");
+    assertThat(forecast(TERMS)).isEqualTo(unknown);
+    assertThat(source.migrationConditions().forecast(VM, source.config(VM), NODE2, false, TERMS))
+        .isEqualTo(unknown);
+    assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false, TERMS))
+        .isInstanceOf(Refused.class)
+        .hasMessageEndingWith("timed out");
+  }
+
+  @Test
+  void anEarlierReleasesAnswerAboutPendingChangesDoesNotRefuseACopyOfLocalDisks() throws Exception {
+    way.set(
+        new Disturbed(new Direct(destination), () -> {}, () -> {}) {
+          @Override
+          public List<String> obstacles(VmId vmid, boolean running) {
+            return List.of("net1: no bridge");
+          }
+        });
+    String base = source.config(VM).text();
+    String local = "scsi1: own:100/vm-100-disk-1.raw,size=1M\n";
+    configure(base, local);
+    isRefused(TERMS.withLocalDisks(), "net1: no bridge");
+    configure(base, local + "\n[PENDING]\nnet1: virtio=02:00:00:00:00:01,bridge=vmbr9\n");
+    source.migrationConditions().check(VM, NODE2, false, TERMS.withLocalDisks());
+    assertThat(forecast(TERMS.withLocalDisks()).unknown()).isNotEmpty();
+    configure(base, "");
+  }
+
+  @Test
   void whatAnEarlierReleaseDoesNotReportIsUnknown() throws Exception {
     Set<String> machines = new HashSet<>();
     way.set(
