@@ -13,7 +13,7 @@ import org.quorate.lab.plan.Network;
 import org.quorate.testing.Suite;
 
 /** Two nodes and a witness go through a power failure, and then lose a node permanently. */
-@Tag(Suite.HA)
+@Tag(Suite.WITNESS)
 class WitnessChangesLabTest {
   @RegisterExtension
   static final TestLab LAB = new TestLab("witness-state", 3, Duration.ofSeconds(150));

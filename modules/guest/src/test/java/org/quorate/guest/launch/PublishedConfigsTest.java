@@ -161,6 +161,10 @@ class PublishedConfigsTest {
         (key, value) -> key.startsWith("virtiofs") ? value + ",path=/usr/share/doc" : value);
     values.remove("hugepages");
     values.remove("tablet");
+    if (Files.notExists(Path.of("/usr/share/OVMF/OVMF_CODE.fd"))) { // converted for Debian 13
+      values.computeIfPresent(
+          "efidisk0", (key, disk) -> disk.replaceAll(",efitype=[^,]*", "") + ",efitype=4m");
+    }
     Host host = PROBE.host();
     values.computeIfPresent(
         "machine",

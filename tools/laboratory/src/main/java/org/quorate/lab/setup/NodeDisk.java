@@ -78,6 +78,9 @@ public final class NodeDisk {
     copyEtc(etc);
     Files.writeString(etc.resolve("hostname"), node.name() + "\n");
     Files.writeString(etc.resolve("hosts"), hosts());
+    for (String ranges : List.of("subuid", "subgid")) { // as the package reserves them
+      Files.writeString(etc.resolve(ranges), "root:100000:65536\n");
+    }
     Programs.writeSecret(etc.resolve("shadow"), "root:" + passwordHash + ":20000:0:99999:7:::\n");
     Files.createDirectories(
         fresh.resolve("root"),
