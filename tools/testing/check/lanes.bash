@@ -2,7 +2,8 @@
 #   lab       clusters, whose daemons keep real deadlines. They wait for much of their time.
 #   host      tests on one host. They have time limits, but no deadlines.
 #   machine   the same in an emulated machine, and computations.
-# The last two have the same low priority: with a lower one than the other's, a lane would miss its time limits.
+# Suites in the lane "alone" need both cores, and run last.
+# The second and third have the same low priority: with a lower one than the other's, a lane would miss its time limits.
 # shellcheck shell=bash disable=SC2154 # the files of this directory share their variables
 
 readonly background_niceness=10
@@ -68,7 +69,8 @@ run_selection() { # gate, fast or suites
     run_once "$name"
     print_complete_outputs
   done
-  finished=("${@/#/$PWD/target/check/}")
+  finished=()
+  for name in "$@"; do [[ "${suites_of[alone]:-} " == *" $name "* ]] || finished+=("$PWD/target/check/$name"); done
   for pid in "${pids[@]}"; do
     while kill -0 "$pid" 2>/dev/null; do
       print_complete_outputs
@@ -79,4 +81,5 @@ run_selection() { # gate, fast or suites
   done
   print_complete_outputs
   progress ''
+  for name in ${suites_of[alone]:-}; do run_once "$name"; done
 }

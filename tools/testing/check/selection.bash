@@ -7,8 +7,11 @@ suite_rows() { grep -v '^#' tools/testing/check/suites.tsv; }
 suite_names() { suite_rows | cut -f 1 | grep -vxF '*'; }
 # The others only repeat what these do once.
 distinct_suites() { suite_rows | awk -F '\t' '$2 != "-" { print $1 }'; }
-# The suite itself, or its parts "SUITE.PART". Fails if there is neither.
-parts_of() { suite_names | awk -v suite="$1" '$0 == suite || index($0, suite ".") == 1' | grep .; }
+# The suite itself or its parts "SUITE.PART", and what it shares with another one. Fails if there is no such suite.
+parts_of() {
+  suite_names | awk -v suite="$1" '$0 == suite || index($0, suite ".") == 1' | grep . || return
+  [[ $1 != kernel-storage && $1 != kernel-guests ]] || echo kernel-zfs
+}
 function_of() { echo "suite_${1//[-.]/_}"; } # suite
 
 # The Java tests with a tag, one file a line.
@@ -48,7 +51,7 @@ list_suites() { # names; none for all
       total[$lane]=$((${total[$lane]:-0} + ${minutes/-/0}))
     fi
   done < <(suite_rows)
-  echo "The lanes run at the same time: lab ${total[lab]:-0}, host ${total[host]:-0} and machine ${total[machine]:-0} minutes."
+  echo "The lanes run at the same time: lab ${total[lab]:-0}, host ${total[host]:-0} and machine ${total[machine]:-0} minutes; then ${total[alone]:-0} alone."
   echo "SOAK is the length of a round in --soak; a suite without MINUTES runs only there, or by name."
   echo "MODULE:PACKAGE is a Java package of that module, MODULE:. its top package alone. A suite also covers its own tests."
 }

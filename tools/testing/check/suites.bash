@@ -145,21 +145,25 @@ suite_kernel_storage() {
   local classes
   mapfile -t classes < <(tagged_sources kernel-storage | class_names)
   prepare lab
-  beside stage "the storage contract on LVM, ZFS, NFS and CIFS; LVM's options" bin/test-storages \
-    org.quorate.storage.{StorageContractTest,block.LvmStorageTest}
-  stage "containers' volumes on them; iSCSI" bin/test-storages "${classes[@]}"
+  beside stage "the storage contract and containers' volumes on LVM, NFS and CIFS; iSCSI" bin/test-storages \
+    org.quorate.storage.{StorageContractTest,block.LvmStorageTest} "${classes[@]}"
   stage "SCSI reservations on an iSCSI server" bin/test-reservations
   wait_for_others
   stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
 }
 
 suite_kernel_guests() {
-  local largest=org.quorate.guest.vm.KernelStoragesTest others
-  mapfile -t others < <(tagged_sources kernel-guests | class_names | grep -vxF $largest)
+  local classes
+  mapfile -t classes < <(tagged_sources kernel-guests | class_names)
   prepare lab
-  beside stage "running guests on thin LVM, ZFS and NFS" bin/test-storages $largest
-  stage "backups, copies and replicas on them" bin/test-storages "${others[@]}"
-  wait_for_others
+  stage "guests, backups and replicas on LVM and NFS" bin/test-storages "${classes[@]}"
+}
+
+suite_kernel_zfs() {
+  local classes
+  mapfile -t classes < <({ tagged_sources kernel-storage; tagged_sources kernel-guests; } | class_names)
+  prepare lab
+  stage "the cases on ZFS" bin/test-storages --zfs org.quorate.storage.StorageContractTest "${classes[@]}"
 }
 
 suite_disk_moves() {

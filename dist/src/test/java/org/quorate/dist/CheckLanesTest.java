@@ -22,6 +22,7 @@ class CheckLanesTest {
         """
         disks.lab\t1\t-\tlab\tin a lab
         disks.host\t1\t-\thost\ton one host
+        servers\t1\t-\talone\tneeds both cores
         seeds\t1\t-\tmachine\tcomputes
         """);
     checkout.write("tools/testing/check/gate.bash", "run_gate() { stage gate true; }");
@@ -33,6 +34,7 @@ class CheckLanesTest {
         stages() { stage "$1 begins" true; stage "$1 ends" run "$1"; }
         suite_disks_lab() { stages lab; }
         suite_disks_host() { stages host; }
+        suite_servers() { stage servers test -e target/check/seeds/seconds -a -e target/check/disks.host/seconds; }
         suite_seeds() { stages machine; }
         """);
     checkout.program(
@@ -57,12 +59,12 @@ class CheckLanesTest {
         .containsPattern("\ndisks.lab\n.*lab begins\n.*lab ends\n")
         .containsPattern("\ndisks.host\n.*host begins\n.*host ends\n")
         .containsPattern("\nseeds\n.*machine begins\n.*machine ends\n")
-        .endsWith("7 reports\n");
+        .endsWith("8 reports\n");
     assertThat(niceness("host")).isEqualTo(Math.min(19, niceness("lab") + 10));
     assertThat(niceness("machine")).isEqualTo(niceness("host"));
     assertThat(checkout.run("./check --all").output().lines())
         .filteredOn(line -> line.contains("passed with the same inputs"))
-        .hasSize(4);
+        .hasSize(5);
   }
 
   @Test

@@ -136,7 +136,7 @@ class SuitesTest {
     assertThat(suites)
         .allSatisfy(
             row -> {
-              assertThat(row[3]).as("lane of %s", row[0]).isIn("lab", "host", "machine");
+              assertThat(row[3]).as("lane of %s", row[0]).isIn("lab", "host", "machine", "alone");
               List<String> lengths = Stream.of(row[1], row[2]).filter(not("-"::equals)).toList();
               assertThat(lengths)
                   .as("minutes of %s, in --all or in the soak", row[0])

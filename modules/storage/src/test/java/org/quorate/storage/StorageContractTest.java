@@ -27,6 +27,7 @@ import org.quorate.storage.block.TestedDevices;
 import org.quorate.storage.ceph.CephClient;
 import org.quorate.storage.directory.DirectoryStorage;
 import org.quorate.storage.mount.Mounts;
+import org.quorate.testing.NeedsZfs;
 import org.quorate.testing.Patience;
 
 /**
@@ -344,6 +345,7 @@ class StorageContractTest {
   }
 
   @Test
+  @NeedsZfs
   void proxmoxVesReplicationSnapshotsDoNotBlockARollbackAndCanBeDeleted() throws Exception {
     Storage storage = storage(Kind.ZFS);
     VolumeId disk = storage.allocate(TEMPLATE, DiskFormat.RAW, SIZE).id();

@@ -19,6 +19,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.testing.Suite;
+import org.quorate.testing.ZfsCases;
 
 /** Backup and restore on LVM and ZFS, on the host that {@code bin/test-storages} sets up. */
 @Tag(Suite.KERNEL_GUESTS)
@@ -33,22 +34,23 @@ class KernelBackupsTest {
     Files.createDirectories(dir.resolve("pve/priv/lock"));
     Files.writeString(
         dir.resolve("pve/storage.cfg"),
-        """
-        lvm: san
-        \tvgname node1
-        \tshared 1
-        \tcontent images
+        ZfsCases.usable(
+            """
+            lvm: san
+            \tvgname node1
+            \tshared 1
+            \tcontent images
 
-        lvmthin: thin
-        \tvgname node2
-        \tthinpool data
-        \tcontent images
+            lvmthin: thin
+            \tvgname node2
+            \tthinpool data
+            \tcontent images
 
-        zfspool: zfs
-        \tpool rpool/node1
-        \tsparse 1
-        \tcontent images
-        """,
+            zfspool: zfs
+            \tpool rpool/node1
+            \tsparse 1
+            \tcontent images
+            """),
         StandardOpenOption.APPEND);
   }
 

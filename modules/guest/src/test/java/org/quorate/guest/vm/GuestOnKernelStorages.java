@@ -14,6 +14,7 @@ import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Program;
+import org.quorate.testing.ZfsCases;
 
 /**
  * A guest and two nodes with thin LVM, ZFS and a mounted NFS server. {@code bin/test-storages} sets
@@ -27,29 +28,32 @@ abstract class GuestOnKernelStorages extends ReplicatedGuest {
       for (String left : volumes("thin", node)) {
         var removed = Program.run(List.of("lvremove", "--yes", node + "/" + left), LIMIT);
       }
-      var unused = Program.run(List.of("zfs", "destroy", "-r", "rpool/" + node), LIMIT);
-      FailingTargets.run("zfs", "create", "rpool/" + node);
+      if (Files.exists(Path.of("/dev/zfs"))) {
+        var unused = Program.run(List.of("zfs", "destroy", "-r", "rpool/" + node), LIMIT);
+        FailingTargets.run("zfs", "create", "rpool/" + node);
+      }
       Files.writeString(
           dir.resolve("pve/" + node + ".cfg"),
-          """
+          ZfsCases.usable(
+              """
 
-          lvmthin: thin
-          	vgname %1$s
-          	thinpool data
-          	content images
+              lvmthin: thin
+              	vgname %1$s
+              	thinpool data
+              	content images
 
-          zfspool: zfs
-          	pool rpool/%1$s
-          	sparse 1
-          	content images
+              zfspool: zfs
+              	pool rpool/%1$s
+              	sparse 1
+              	content images
 
-          nfs: filer
-          	server 127.0.0.1
-          	export /
-          	options vers=4.2
-          	content images
-          """
-              .formatted(node),
+              nfs: filer
+              	server 127.0.0.1
+              	export /
+              	options vers=4.2
+              	content images
+              """
+                  .formatted(node)),
           StandardOpenOption.APPEND);
     }
   }

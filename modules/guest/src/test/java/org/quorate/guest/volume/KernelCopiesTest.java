@@ -35,7 +35,9 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
+import org.quorate.testing.NeedsZfs;
 import org.quorate.testing.Suite;
+import org.quorate.testing.ZfsCases;
 
 /** Copies and rollbacks on LVM, thin LVM and ZFS, on the host of {@link KernelStoragesTest}. */
 @Tag(Suite.KERNEL_GUESTS)
@@ -49,23 +51,24 @@ class KernelCopiesTest extends TwoNodes {
       run("lvremove", "--yes", "--select", "lv_name=~^vm-", node.value()); // left by other tests
       Files.writeString(
           dir.resolve("pve/" + node + ".cfg"),
-          """
+          ZfsCases.usable(
+              """
 
-          lvmthin: thin
-          \tvgname %1$s
-          \tthinpool data
-          \tcontent images
+              lvmthin: thin
+              \tvgname %1$s
+              \tthinpool data
+              \tcontent images
 
-          lvm: thick
-          \tvgname %1$s
-          \tcontent images
+              lvm: thick
+              \tvgname %1$s
+              \tcontent images
 
-          zfspool: zfs
-          \tpool rpool/%1$s
-          \tsparse 1
-          \tcontent images
-          """
-              .formatted(node),
+              zfspool: zfs
+              \tpool rpool/%1$s
+              \tsparse 1
+              \tcontent images
+              """
+                  .formatted(node)),
           StandardOpenOption.APPEND);
     }
     source.driver().stop(VM, false, Progress.SILENT);
@@ -100,6 +103,7 @@ class KernelCopiesTest extends TwoNodes {
   }
 
   @Test
+  @NeedsZfs
   void aDiskStaysThinOnThinLvm() throws Exception {
     set("scsi0", "own:0.03125");
     write(disk(NODE1, VM, "scsi0"), 7, DATA);
@@ -138,6 +142,7 @@ class KernelCopiesTest extends TwoNodes {
   }
 
   @Test
+  @NeedsZfs
   void anInterruptedRollbackIsResumedAndItsSnapshotIsCloned() throws Exception {
     set("scsi0", "thin:0.004");
     set("scsi1", "zfs:0.004");

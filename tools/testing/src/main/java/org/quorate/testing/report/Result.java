@@ -23,6 +23,9 @@ record Result(String group, String name, double seconds, Outcome outcome, String
   /** The start of the reason that {@code SharedData} gives. */
   static final String ACCEPTED_SKIP = "../shared is absent";
 
+  /** The reason that {@code ZfsCases} gives. The other run's report has the result. */
+  private static final String ELSEWHERE = "runs with the other kernel";
+
   enum Outcome {
     PASSED,
     FAILED,
@@ -45,7 +48,11 @@ record Result(String group, String name, double seconds, Outcome outcome, String
     }
     List<Result> results = new ArrayList<>();
     for (int i = 0; i < cases.getLength(); i++) {
-      results.add(of((Element) cases.item(i)));
+      Element test = (Element) cases.item(i);
+      if (!(test.getElementsByTagName("skipped").item(0) instanceof Element skip
+          && skip.getTextContent().contains(ELSEWHERE))) {
+        results.add(of(test));
+      }
     }
     return results;
   }

@@ -19,7 +19,9 @@ import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.model.NodeName;
 import org.quorate.storage.VolumeId;
+import org.quorate.testing.NeedsZfs;
 import org.quorate.testing.Suite;
+import org.quorate.testing.ZfsCases;
 
 /**
  * Migration and replication of volumes on LVM and ZFS, on the host of {@code bin/test-storages}.
@@ -29,7 +31,8 @@ import org.quorate.testing.Suite;
 class KernelMigrationTest extends ContainerNodes {
   @Override
   String moreStorages(NodeName node) {
-    return """
+    return ZfsCases.usable(
+        """
         lvm: thick
         \tvgname %1$s
         \tcontent rootdir
@@ -43,7 +46,7 @@ class KernelMigrationTest extends ContainerNodes {
         \tpool rpool/%1$s
         \tcontent rootdir
         """
-        .formatted(node);
+            .formatted(node));
   }
 
   private void create(String storage) throws Exception {
@@ -99,6 +102,7 @@ class KernelMigrationTest extends ContainerNodes {
   }
 
   @Test
+  @NeedsZfs
   void aDatasetKeepsItsSnapshots() throws Exception {
     create("zfs");
     containers(NODE1).snapshots().take(CT, "one", "", this);
