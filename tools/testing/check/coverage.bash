@@ -7,6 +7,9 @@ readonly jacoco=$PWD/target/jacoco
 
 fetch_jacoco() {
   local version artifact
+  exec 6>"$jacoco.lock" # the lanes begin at the same time
+  flock 6
+  [ ! -e "$jacoco/dump.jar" ] || return 0
   version=$(sed -n 's:.*<jacoco.version>\(.*\)</jacoco.version>.*:\1:p' pom.xml)
   bin/install-packages build
   for artifact in "agent:$version:jar:runtime" "cli:$version:jar:nodeps"; do
@@ -14,8 +17,9 @@ fetch_jacoco() {
       -Dartifact="org.jacoco:org.jacoco.$artifact"
   done
   "$JAVA_HOME/bin/javac" -d "$jacoco/dump" tools/testing/src/main/java/org/quorate/testing/coverage/PeriodicDump.java
-  "$JAVA_HOME/bin/jar" --create --file "$jacoco/dump.jar" --manifest <(echo Premain-Class: org.quorate.testing.coverage.PeriodicDump) \
+  "$JAVA_HOME/bin/jar" --create --file "$jacoco/new.jar" --manifest <(echo Premain-Class: org.quorate.testing.coverage.PeriodicDump) \
     -C "$jacoco/dump" .
+  mv "$jacoco"/{new,dump}.jar
 }
 
 # For the run in progress. A lab lets its nodes see the two directories.

@@ -3,7 +3,8 @@
 #   host      tests on one host. They have time limits, but no deadlines.
 #   machine   the same in an emulated machine, and computations.
 # Suites in the lane "alone" need both cores, and run last.
-# The second and third have the same low priority: with a lower one than the other's, a lane would miss its time limits.
+# Beside a lab, the second and third have the same low priority: with a lower one than the other's, a lane would miss its
+# time limits. Under autogroup scheduling, they weigh as much as a node's quorate-api, and less than its other daemons.
 # shellcheck shell=bash disable=SC2154 # the files of this directory share their variables
 
 readonly background_niceness=10
@@ -12,13 +13,13 @@ readonly lane_outputs=target/check.lanes
 lane_of() { suite_rows | awk -F '\t' -v suite="$1" '$1 == suite { print $4 }'; }
 
 # Keeps the output of each suite until it is complete, so that the lines of two suites are not mixed.
-run_in_background() { # lane, suites
+run_in_background() { # lane, niceness, suites
   local name
   # shellcheck disable=SC2034
   local background_lane=$1
   trap 'exit 130' INT # bash lets background commands ignore it
-  renice --priority $(($(nice) + background_niceness)) --pid $BASHPID >/dev/null # the kernel limits it to 19
-  for name in "${@:2}"; do
+  renice --priority $(($(nice) + $2)) --pid $BASHPID >/dev/null # the kernel limits it to 19
+  for name in "${@:3}"; do
     kill -0 $$ 2>/dev/null || return
     run_once "$name" >"$lane_outputs/$name" 2>&1
     mv "$lane_outputs/$name"{,.complete}
@@ -43,7 +44,7 @@ record_dead_lane() { # exit code
 }
 
 run_selection() { # gate, fast or suites
-  local name each pid pids=() first=()
+  local name each pid pids=() first=() niceness=0
   local -A suites_of=()
   for name in "$@"; do
     case $name in
@@ -51,6 +52,9 @@ run_selection() { # gate, fast or suites
       *) suites_of[$(lane_of "$name")]+=" $name" ;;
     esac
   done
+  [ -z "${suites_of[lab]:-}" ] || niceness=$background_niceness
+  # shellcheck disable=SC2034
+  [ ${#suites_of[@]} -lt 2 ] || local may_rebuild=no
   rm -rf $lane_outputs
   mkdir $lane_outputs
   for each in lab host machine; do
@@ -61,7 +65,7 @@ run_selection() { # gate, fast or suites
       echo "In the background:${suites_of[$each]}" | fold -s -w 120
       for name in ${suites_of[$each]}; do rm -rf "target/check/$name"; done # a lane that dies must leave no older report
       # shellcheck disable=SC2086
-      run_in_background $each ${suites_of[$each]} &
+      run_in_background $each $niceness ${suites_of[$each]} &
       pids+=($!)
     fi
   done

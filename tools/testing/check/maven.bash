@@ -2,7 +2,8 @@
 # shellcheck shell=bash
 : "${seed?}" "${soak:?}" "${documents:?}" "${background_lane?}"
 
-memory='' # see in_memory
+memory=''       # see in_memory
+may_rebuild=yes # not while another lane may be using the classes
 
 # Holds the digest of the sources whose tests this ./check has compiled.
 readonly compiled_sources=target/check.compiled
@@ -26,6 +27,10 @@ build_alone() {
   local sources
   sources=$(manifest | grep -vE "$documents" | sha256sum)
   [ $# != 0 ] || [ "$(cat $compiled_sources 2>/dev/null)" != "$sources" ] || return 0
+  if [ $may_rebuild = no ] && [ -e $compiled_sources ]; then
+    echo "The sources have changed during this run. Run ./check again."
+    return 1
+  fi
   rm -f $compiled_sources
   if [ $# = 0 ]; then compile_tests; else bin/build-product --lint; fi
   echo "$sources" >$compiled_sources

@@ -43,11 +43,11 @@ tests_selected_by() { # a suite's code
 list_suites() { # names; none for all
   local name minutes round lane subject paths
   local -A total=()
-  printf '%-20s %7s %5s  %-7s  %s\n' SUITE MINUTES SOAK LANE 'SUBJECT, AND THE PATHS THAT IT COVERS'
+  printf '%-24s %7s %5s  %-7s  %s\n' SUITE MINUTES SOAK LANE 'SUBJECT, AND THE PATHS THAT IT COVERS'
   while IFS=$'\t' read -r name minutes round lane subject paths; do
     if [ $# = 0 ] || [[ " $* " == *" $name "* ]]; then
-      printf '%-20s %7s %5s  %-7s  %s\n' "$name" "$minutes" "$round" "$lane" "$subject"
-      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                               /'
+      printf '%-24s %7s %5s  %-7s  %s\n' "$name" "$minutes" "$round" "$lane" "$subject"
+      [ -z "$paths" ] || fold -s -w 100 <<<"$paths" | sed 's/ $//; s/^/                                                   /'
       total[$lane]=$((${total[$lane]:-0} + ${minutes/-/0}))
     fi
   done < <(suite_rows)

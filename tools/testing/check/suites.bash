@@ -78,7 +78,7 @@ suite_containers_host() {
 
 suite_containers_lab() {
   prepare_containers
-  QUORATE_OWN_CGROUPS=1 tagged containers-lab
+  tagged containers-lab
   stage "failover after a power cut and after a partition" tagged_tests container-failover -Dlab.rounds=1
 }
 
@@ -141,7 +141,7 @@ class_names() {
   sed 's#.*/src/test/java/##; s/\.java$//; s#/#.#g'
 }
 
-suite_kernel_storage() {
+suite_kernel_storage_user_mode() {
   local classes
   mapfile -t classes < <(tagged_sources kernel-storage | class_names)
   prepare lab
@@ -152,7 +152,7 @@ suite_kernel_storage() {
   stage "shared LVM from two kernels" bin/test-storages --shared-lvm "$(tagged_sources shared-lvm | class_names)"
 }
 
-suite_kernel_guests() {
+suite_kernel_guests_user_mode() {
   local classes
   mapfile -t classes < <(tagged_sources kernel-guests | class_names)
   prepare lab
@@ -224,7 +224,7 @@ suite_package_lab() {
   stage "installation on three hosts" bin/test-installation
 }
 
-suite_package_host() {
+suite_package_alone() {
   prepare_package
   stage "a second build gives the same packages" bin/test-reproducible
 }

@@ -1,6 +1,8 @@
 package org.quorate.storage.block;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,7 +29,10 @@ public final class RealHost extends RealDevices {
   @Override
   public List<String> devices() throws IOException {
     String volumes = run(List.of("lvs", "--noheadings", "--options", "lv_name", "node1"));
-    String datasets = run(List.of("zfs", "list", "-H", "-t", "volume,snapshot", "-o", "name"));
+    String datasets =
+        Files.exists(Path.of("/dev/zfs"))
+            ? run(List.of("zfs", "list", "-H", "-t", "volume,snapshot", "-o", "name"))
+            : "";
     return Stream.concat(
             volumes.lines().map(String::strip).filter(name -> !name.equals("data")),
             datasets.lines().filter(name -> name.startsWith(DATASET)))

@@ -53,7 +53,7 @@ public final class Counts {
       Path seconds = run.resolve("seconds");
       String time = Files.exists(seconds) ? Files.readString(seconds).strip() : "?";
       out.printf(
-          "%-17s %5s s  %s%n", run.getFileName(), time, line(byRun.getOrDefault(run, List.of())));
+          "%-24s %5s s  %s%n", run.getFileName(), time, line(byRun.getOrDefault(run, List.of())));
     }
     out.println(line(all));
     return count(all, Outcome.FAILED) == 0 && count(all, Outcome.PASSED) > 0;
