@@ -23,6 +23,21 @@ gate_lab() {
   tagged_tests gate
 }
 
+formatter_settings() { sed -n '/>spotless-maven-plugin</,/<\/plugin>/p'; }
+
+# The files of the latest release have passed this check, so they are left out while they and the formatter are unchanged.
+check_formatting() {
+  local release files=''
+  release=$(grep -s '^| [0-9]' docs/upgrading.md | sort -V | grep -oE '\b[0-9a-f]{7,40}\b' | tail -n 1) || true
+  if [ -n "$release" ] && git cat-file -e "$release" 2>/dev/null &&
+    [ "$(git show "$release:pom.xml" | formatter_settings)" = "$(formatter_settings <pom.xml)" ]; then
+    files=$({ git diff --name-only "$release" -- '*.java'; git ls-files --others --exclude-standard -- '*.java'; } |
+      sed 's#.*/##' | sort -u | paste -sd '|')
+    [ ${#files} -lt 100000 ] || files='' # the limit of one argument is 128 KiB
+  fi
+  mvn -q -B -ntp --fail-at-end spotless:check ${files:+"-DspotlessFiles=.*/($files)"}
+}
+
 checks_without_java() {
   stage "console: ESLint, type check, unit tests" bin/check-console
   stage "shellcheck" bin/check-scripts
@@ -32,7 +47,7 @@ run_fast() { # further sets of packages
   essential_stage "Debian packages" bin/install-packages build console unit scripts "$@"
   beside checks_without_java
   stage "build with Error Prone and NullAway" build --lint
-  beside stage "Java formatting" mvn -q -B -ntp --fail-at-end spotless:check
+  beside stage "Java formatting" check_formatting
   stage "unit, property, simulator, architecture and document tests" in_memory untagged_tests
   wait_for_others
 }

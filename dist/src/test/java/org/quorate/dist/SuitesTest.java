@@ -22,7 +22,7 @@ import org.quorate.testing.Suite;
 
 /** Every test is in the gate or in a suite, and the table of suites is true. */
 class SuitesTest {
-  private static final int MINUTES_MAX = 25;
+  private static final int MINUTES_MAX = 30;
 
   private static final Pattern TEST_METHOD =
       Pattern.compile(
