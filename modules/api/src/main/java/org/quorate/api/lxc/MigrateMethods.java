@@ -18,11 +18,11 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestTasks;
+import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationRequest;
-import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -164,10 +164,11 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
             containers.migrationConditions().forecast(vmid, node, TargetStorages.SAME);
         if (!verdict.refusals().isEmpty()) {
           refused.put(node.value(), Map.of("reasons", verdict.refusals()));
-        } else if (!verdict.unknown().isEmpty()) {
-          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
-        } else {
+        } else if (verdict.unknown().isEmpty()) {
           allowed.add(node.value());
+        }
+        if (verdict.isUncertain()) {
+          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
         }
       }
     }

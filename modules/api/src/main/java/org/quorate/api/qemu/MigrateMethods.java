@@ -17,6 +17,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
+import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationForecast;
@@ -24,7 +25,6 @@ import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationPlan;
 import org.quorate.guest.migration.MigrationRequest;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
-import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.migration.nodes.Arrival;
@@ -355,10 +355,11 @@ final class MigrateMethods {
         MigrationVerdict verdict = conditions.forecast(vmid, config, node, running, options);
         if (!verdict.refusals().isEmpty()) {
           refused.put(node.value(), Map.of("reasons", verdict.refusals()));
-        } else if (!verdict.unknown().isEmpty()) {
-          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
-        } else {
+        } else if (verdict.unknown().isEmpty()) {
           allowed.add(node.value());
+        }
+        if (verdict.isUncertain()) {
+          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
         }
       }
     }

@@ -64,7 +64,8 @@ final class MigratableCommand {
       if (other.equals(node)) {
         return "here";
       }
-      return allowed().contains(other) ? "yes" : refused().containsKey(other) ? "no" : "?";
+      boolean certain = refused().containsKey(other) && !unknown().containsKey(other);
+      return allowed().contains(other) ? "yes" : certain ? "no" : "?";
     }
   }
 

@@ -2,7 +2,7 @@ package org.quorate.guest.bulk.action;
 
 import java.io.IOException;
 import java.util.Collection;
-import org.quorate.guest.migration.MigrationVerdict;
+import org.quorate.guest.MigrationVerdict;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;

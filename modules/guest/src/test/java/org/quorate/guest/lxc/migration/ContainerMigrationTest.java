@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
-import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.model.Refused;
 
@@ -206,7 +206,7 @@ class ContainerMigrationTest extends ContainerNodes {
           throw new IOException("timed out");
         };
     assertThat(containers(NODE1).migrationConditions().forecast(CT, NODE2, TargetStorages.SAME))
-        .isEqualTo(MigrationVerdict.undecided("timed out"));
+        .isEqualTo(MigrationVerdict.unanswered(new IOException("timed out")));
     assertThatThrownBy(() -> migrate(NODE1, NODE2))
         .hasMessageContaining("cannot migrate CT 900320 to node 'node2': timed out");
     assertSettledOn(NODE1);

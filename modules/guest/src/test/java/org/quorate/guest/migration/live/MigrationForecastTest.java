@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.MigrationVerdict;
 import org.quorate.guest.migration.check.NodeMachines;
 import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.model.Refused;
@@ -115,7 +115,7 @@ class MigrationForecastTest extends TwoNodes {
             throw new IOException("timed out");
           }
         });
-    MigrationVerdict unknown = MigrationVerdict.undecided("timed out");
+    MigrationVerdict unknown = MigrationVerdict.unanswered(new IOException("timed out"));
     assertThat(forecast(TERMS)).isEqualTo(unknown);
     assertThat(source.migrationConditions().forecast(VM, source.config(VM), NODE2, false, TERMS))
         .isEqualTo(unknown);

@@ -1,4 +1,4 @@
-package org.quorate.guest.migration;
+package org.quorate.guest;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,13 +23,19 @@ public record MigrationVerdict(List<String> refusals, List<String> unknown) {
     return new MigrationVerdict(List.of(), List.of(why));
   }
 
-  /** The target did not answer, or failed: a later attempt may get either verdict. */
+  /** The target did not answer, or failed: it gets no guest now, but a later check may differ. */
   public static MigrationVerdict unanswered(Exception failure) {
-    return undecided(String.valueOf(failure.getMessage()));
+    List<String> why = List.of(String.valueOf(failure.getMessage()));
+    return new MigrationVerdict(why, why);
+  }
+
+  /** Whether something could not be checked, and nothing else stands against the migration. */
+  public boolean isUncertain() {
+    return !unknown.isEmpty() && unknown.containsAll(refusals);
   }
 
   /** The refusals, followed by what could not be checked. */
   public List<String> all() {
-    return Stream.concat(refusals.stream(), unknown.stream()).toList();
+    return Stream.concat(refusals.stream(), unknown.stream()).distinct().toList();
   }
 }
