@@ -45,6 +45,7 @@ test('a CD and local disks keep no guest that can do without or take them along'
   const unsure = { ...conditions, unknown_nodes: { node4: { reasons: ['an earlier release'] } } };
   assert.deepEqual(doubts(unsure, 'node4'), ['an earlier release']);
   assert.deepEqual(doubts(unsure, 'node1'), []);
+  assert.deepEqual(doubts({ ...unsure, not_allowed_nodes: unsure.unknown_nodes }, 'node4'), []);
   assert.deepEqual(way(conditions, 'node3', {}).obstacles, ['hostpci0 is a device of this host']);
   assert.deepEqual(way(conditions, 'node2', { hastate: 'started' }).obstacles, ['scsi0: not shared']);
   assert.deepEqual(way({ ...conditions, running: 0 }, 'node2', {}).obstacles, ['scsi0: not shared']);

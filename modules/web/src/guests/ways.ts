@@ -30,10 +30,14 @@ export interface Way {
   obstacles: string[];
 }
 
+function refusals(conditions: Conditions, target: string): string[] {
+  return (conditions.not_allowed_nodes ?? conditions['not-allowed-nodes'])?.[target]?.reasons ?? [];
+}
+
 /** @param guest whether HA manages it: HA migrates only guests on shared resources */
 export function way(conditions: Conditions, target: string, { hastate }: Pick<Guest, 'hastate'>): Way {
   const found: Way = { eject: [], copy: [], obstacles: [] };
-  for (const reason of (conditions.not_allowed_nodes ?? conditions['not-allowed-nodes'])?.[target]?.reasons ?? []) {
+  for (const reason of refusals(conditions, target)) {
     const drive = conditions.local_disks?.find(each => reason.startsWith(`${each.drivename}: `));
     if (drive?.cdrom) {
       found.eject.push(drive.drivename);
@@ -48,5 +52,9 @@ export function way(conditions: Conditions, target: string, { hastate }: Pick<Gu
 
 /** Why it is not known whether the guest can migrate there; it may still be tried. */
 export function doubts(conditions: Conditions | Error | undefined, target: string): string[] {
-  return conditions instanceof Error ? [] : ((conditions?.unknown_nodes ?? conditions?.['unknown-nodes'])?.[target]?.reasons ?? []);
+  if (!conditions || conditions instanceof Error) {
+    return [];
+  }
+  const unknown = (conditions.unknown_nodes ?? conditions['unknown-nodes'])?.[target]?.reasons ?? [];
+  return unknown.filter(reason => !refusals(conditions, target).includes(reason));
 }

@@ -106,6 +106,26 @@ class QuorateTest {
   }
 
   @Test
+  void aNodeThatCannotBeCheckedIsShownAsUnknownAndExplainedOnce() {
+    Map<String, ?> silent = Map.of("reasons", List.of("timed out"));
+    Map<String, ?> old = Map.of("reasons", List.of("upgrade it"));
+    LocalCalls answers =
+        (verb, path, parameters) ->
+            path.equals("/cluster/resources")
+                ? List.of(Map.of("type", "qemu", "vmid", 100, "name", "web", "node", "node1"))
+                : Map.of(
+                    "not_allowed_nodes", Map.of("node2", silent),
+                    "unknown_nodes", Map.of("node2", silent, "node3", old));
+    Terminal terminal = new Terminal(List.of(), answers);
+    assertThat(terminal.run("quorate", "migratable")).isZero();
+    assertThat(terminal.shown().lines().skip(1).map(line -> line.strip().replaceAll(" +", " ")))
+        .containsExactly(
+            "100 web here ? ?",
+            "VM 100 cannot migrate to node2: timed out",
+            "VM 100 may not be able to migrate to node3: upgrade it");
+  }
+
+  @Test
   void aContainerHasNoForecastAndANodeWithoutContainersHidesNoVm() {
     LocalCalls answers =
         (verb, path, parameters) ->

@@ -7,7 +7,8 @@ import java.util.stream.Stream;
  * What the checks of a migration found, one sentence each.
  *
  * @param refusals why the migration would be refused
- * @param unknown what could not be checked; the migration may be tried, but is not promised
+ * @param unknown what could not be checked; without refusals the migration may be tried, but is not
+ *     promised
  */
 public record MigrationVerdict(List<String> refusals, List<String> unknown) {
   public MigrationVerdict {

@@ -2,7 +2,6 @@ package org.quorate.api.lxc;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestTasks;
-import org.quorate.guest.MigrationVerdict;
+import org.quorate.api.guests.MigrationTargets;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
@@ -155,29 +154,18 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
   private Object preconditions(Call call) throws IOException {
     VmId vmid = call.vmid();
     containers.config(vmid);
-    List<String> allowed = new ArrayList<>();
-    Map<String, Object> refused = new TreeMap<>();
-    Map<String, Object> unknown = new TreeMap<>();
-    for (NodeName node : containers.migrationConditions().allOthers()) {
-      if (call.optional("target").map(node.value()::equals).orElse(true)) {
-        MigrationVerdict verdict =
-            containers.migrationConditions().forecast(vmid, node, TargetStorages.SAME);
-        if (!verdict.refusals().isEmpty()) {
-          refused.put(node.value(), Map.of("reasons", verdict.refusals()));
-        } else if (verdict.unknown().isEmpty()) {
-          allowed.add(node.value());
-        }
-        if (verdict.isUncertain()) {
-          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
-        }
-      }
-    }
+    var conditions = containers.migrationConditions();
+    MigrationTargets targets =
+        MigrationTargets.of(
+            conditions.allOthers(),
+            call.optional("target"),
+            node -> conditions.forecast(vmid, node, TargetStorages.SAME));
     Map<String, Object> answer = new TreeMap<>();
     answer.put("running", containers.driver().running(vmid) ? 1 : 0);
-    answer.put("allowed-nodes", allowed);
-    answer.put("not-allowed-nodes", refused);
-    if (!unknown.isEmpty()) {
-      answer.put("unknown-nodes", unknown);
+    answer.put("allowed-nodes", targets.allowed());
+    answer.put("not-allowed-nodes", targets.refused());
+    if (!targets.unknown().isEmpty()) {
+      answer.put("unknown-nodes", targets.unknown());
     }
     return answer;
   }

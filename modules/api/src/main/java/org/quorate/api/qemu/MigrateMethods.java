@@ -17,7 +17,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
-import org.quorate.guest.MigrationVerdict;
+import org.quorate.api.guests.MigrationTargets;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationForecast;
@@ -344,31 +344,20 @@ final class MigrateMethods {
     VmId vmid = call.vmid();
     VmConfig config = guests.config(vmid);
     MigrationPreconditions conditions = guests.migrationConditions();
-    List<String> allowed = new ArrayList<>();
-    Map<String, Object> refused = new TreeMap<>();
-    Map<String, Object> unknown = new TreeMap<>();
     boolean running = guests.driver().running(vmid);
     MigrationOptions options =
         MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
-    for (NodeName node : conditions.allOthers()) {
-      if (call.optional("target").map(node.value()::equals).orElse(true)) {
-        MigrationVerdict verdict = conditions.forecast(vmid, config, node, running, options);
-        if (!verdict.refusals().isEmpty()) {
-          refused.put(node.value(), Map.of("reasons", verdict.refusals()));
-        } else if (verdict.unknown().isEmpty()) {
-          allowed.add(node.value());
-        }
-        if (verdict.isUncertain()) {
-          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
-        }
-      }
-    }
+    MigrationTargets targets =
+        MigrationTargets.of(
+            conditions.allOthers(),
+            call.optional("target"),
+            node -> conditions.forecast(vmid, config, node, running, options));
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("running", running ? 1 : 0);
-    answer.put("allowed_nodes", allowed);
-    answer.put("not_allowed_nodes", refused);
-    if (!unknown.isEmpty()) {
-      answer.put("unknown_nodes", unknown);
+    answer.put("allowed_nodes", targets.allowed());
+    answer.put("not_allowed_nodes", targets.refused());
+    if (!targets.unknown().isEmpty()) {
+      answer.put("unknown_nodes", targets.unknown());
     }
     answer.put("local_disks", localDisks(config));
     answer.put("local_resources", conditions.localDevices(config));

@@ -73,10 +73,7 @@ final class RemoteTargetNode implements TargetNode {
   public List<String> obstacles(VmId vmid, boolean running) throws IOException {
     String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/obstacles";
     try {
-      return call(Verb.GET, url, Map.of("running", running ? "1" : "0")).get("missing")
-              instanceof List<?> missing
-          ? missing.stream().map(String::valueOf).toList()
-          : List.of();
+      return missing(call(Verb.GET, url, Map.of("running", running ? "1" : "0")));
     } catch (Refused failed) {
       if (failed.getCause() instanceof ApiException refusal && refusal.status() == NO_SUCH_METHOD) {
         return List.of(); // 0.1.0, which reports obstacles only when its QEMU is started
@@ -97,10 +94,7 @@ final class RemoteTargetNode implements TargetNode {
     }
     String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/obstacles";
     try {
-      if (call(Verb.GET, url, parameters).get("missing") instanceof List<?> missing) {
-        return Optional.of(missing.stream().map(String::valueOf).toList());
-      }
-      return Optional.empty();
+      return Optional.of(missing(call(Verb.GET, url, parameters)));
     } catch (Refused no) {
       if (no.getCause() instanceof ApiException refusal
           && (refusal.status() == NO_SUCH_METHOD
@@ -109,6 +103,13 @@ final class RemoteTargetNode implements TargetNode {
       }
       throw no;
     }
+  }
+
+  private List<String> missing(Map<?, ?> answer) throws IOException {
+    if (answer.get("missing") instanceof List<?> missing) {
+      return missing.stream().map(String::valueOf).toList();
+    }
+    throw new IOException("node '" + node + "' did not report what it lacks for the VM");
   }
 
   @Override

@@ -141,6 +141,8 @@ class RemoteTargetNodeTest {
       TargetNode node = answering(strange);
       assertThatThrownBy(() -> node.prepare(MIGRATION, HARDWARE, StreamOptions.USUAL))
           .isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> node.obstacles(MIGRATION.vmid(), false))
+          .isInstanceOf(IOException.class);
       assertThatThrownBy(() -> node.resume(MIGRATION)).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> node.drop(MIGRATION)).isInstanceOf(IOException.class);
     }

@@ -2,6 +2,7 @@ package org.quorate.cli.quorate;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -171,8 +172,10 @@ final class MigratableCommand {
       session.out().println(line.toString().stripTrailing());
     }
     for (Row row : rows) {
+      Map<?, ?> doubted = new LinkedHashMap<>(row.unknown());
+      doubted.keySet().removeIf(row.refused()::containsKey);
       explain(session, row, row.refused(), "cannot migrate to");
-      explain(session, row, row.unknown(), "may not be able to migrate to");
+      explain(session, row, doubted, "may not be able to migrate to");
     }
   }
 

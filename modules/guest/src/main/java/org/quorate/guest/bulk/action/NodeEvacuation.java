@@ -105,8 +105,8 @@ final class NodeEvacuation {
    * Chooses the suitable node that has received the fewest guests; one that could not be checked
    * only if there is no other.
    */
-  private NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest)
-      throws IOException {
+  /** Prefers a node that was checked, and among those the one that has received fewest guests. */
+  NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest) throws IOException {
     List<NodeName> verified = new ArrayList<>();
     List<NodeName> unchecked = new ArrayList<>();
     Map<NodeName, String> why = new LinkedHashMap<>();

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.config.Layout;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.migration.nodes.Arrival;
@@ -140,11 +141,12 @@ public record ArrivalCheck(
     Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
         .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
     // Its answer includes pending changes, for which it would not refuse a copy of local disks.
-    List<String> doubts = new ArrayList<>();
-    if (!arrival.copied().isEmpty() && !store.require(vmid).pending().values().isEmpty()) {
-      doubts.addAll(lacking);
-      lacking.clear();
-    }
+    VmConfig config = store.require(vmid);
+    List<String> doubts =
+        arrival.copied().isEmpty()
+            ? List.of()
+            : lacking.stream().filter(why -> mayBePending(why, config)).toList();
+    lacking.removeAll(doubts);
     Set<String> machines = node.machineTypes();
     NodeMachines.obstacle(hardware.machine(), target, machines).ifPresent(lacking::add);
     // The standard layout came with 0.3.0, as did the single pass.
@@ -155,6 +157,13 @@ public record ArrivalCheck(
             "node '%s' does not report whether it supports the running VM's hardware: upgrade Quorate there"
                 .formatted(target))
         : new MigrationVerdict(lacking, doubts);
+  }
+
+  /** False if the obstacle begins with an option that has no pending change. */
+  private static boolean mayBePending(String obstacle, VmConfig config) {
+    Set<String> pending = config.pending().values().keySet();
+    String option = obstacle.split(": ", 2)[0];
+    return !pending.isEmpty() && (pending.contains(option) || config.get(option).isEmpty());
   }
 
   private MigrationVerdict withCpu(VmId vmid, NodeName target, MigrationVerdict others)

@@ -185,17 +185,6 @@ public final class MigrationPreconditions {
   }
 
   /**
-   * All reasons why a guest of this node cannot, or may not, migrate to another one; one sentence
-   * each, with the remedy.
-   *
-   * @param running whether the guest runs, so that its devices must be migratable too
-   */
-  public List<String> reasons(VmId vmid, VmConfig config, NodeName target, boolean running)
-      throws IOException {
-    return forecast(vmid, config, target, running, DEFAULTS).all();
-  }
-
-  /**
    * The result of the checks that a migration with these options makes, without side effects. A
    * stopped guest must also be able to start on the target.
    */
@@ -237,7 +226,7 @@ public final class MigrationPreconditions {
       there = onArrival(vmid, config, target, options, true);
     } catch (Refused no) {
       there = MigrationVerdict.refusing(List.of(String.valueOf(no.getMessage())));
-    } catch (TargetNode.Unreachable | Unanswered silent) {
+    } catch (TargetNode.Unreachable silent) {
       there = MigrationVerdict.unanswered(silent);
     }
     there.refusals().stream().filter(why -> !reasons.contains(why)).forEach(reasons::add);
@@ -273,7 +262,6 @@ public final class MigrationPreconditions {
    *
    * @throws Refused if the guest is in no state to be live-migrated
    * @throws TargetNode.Unreachable if the target's daemon does not listen
-   * @throws Unanswered if the target fails to check the guest
    */
   private MigrationVerdict onArrival(
       VmId vmid,
@@ -298,15 +286,7 @@ public final class MigrationPreconditions {
     } catch (TargetNode.Unreachable starting) {
       throw starting;
     } catch (Refused | IOException silent) {
-      throw new Unanswered(silent);
-    }
-  }
-
-  private static final class Unanswered extends IOException {
-    private static final long serialVersionUID = 1;
-
-    Unanswered(Exception cause) {
-      super(cause.getMessage(), cause);
+      return MigrationVerdict.unanswered(silent);
     }
   }
 
@@ -496,8 +476,6 @@ public final class MigrationPreconditions {
           onArrival(vmid, store.require(vmid), target, options, needsFreeMemory).refusals()) {
         throw new Refused(refused + why);
       }
-    } catch (Unanswered failed) {
-      throw new Refused(refused + failed.getMessage(), failed);
     } catch (TargetNode.Unreachable starting) {
       // The migration itself retries until the node's daemon is up.
     }

@@ -33,7 +33,9 @@ class EjectedCdMigrationTest extends TwoNodes {
   @ValueSource(strings = {"store", "own", "undefined"})
   void itMigratesRunningAndStopped(String storage) throws Exception {
     restartWith(storage + ":iso/gone.iso");
-    assertThat(source.migrationConditions().reasons(VM, source.config(VM), NODE2, true)).isEmpty();
+    assertThat(
+            source.migrationConditions().forecast(VM, source.config(VM), NODE2, true, TERMS).all())
+        .isEmpty();
     source.migrationConditions().check(VM, NODE2, false);
     source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
     assertThat(state(destination)).isEqualTo("running");

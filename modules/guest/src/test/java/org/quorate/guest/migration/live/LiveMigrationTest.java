@@ -107,7 +107,8 @@ class LiveMigrationTest extends TwoNodes {
     Files.writeString(names, "data\n\tmap node=node1,path=/srv\n");
     source.driver().stop(VM, false, Progress.SILENT);
     source.changes().set(VM, ConfigChange.set(Map.of("virtiofs0", "data")), Progress.SILENT);
-    assertThat(source.migrationConditions().reasons(VM, source.config(VM), NODE2, false))
+    assertThat(
+            source.migrationConditions().forecast(VM, source.config(VM), NODE2, false, TERMS).all())
         .containsExactly("virtiofs0: mapping 'data' has no entry for node 'node2': add one");
   }
 

@@ -140,6 +140,8 @@ class MigrationForecastTest extends TwoNodes {
     configure(base, local + "\n[PENDING]\nnet1: virtio=02:00:00:00:00:01,bridge=vmbr9\n");
     source.migrationConditions().check(VM, NODE2, false, TERMS.withLocalDisks());
     assertThat(forecast(TERMS.withLocalDisks()).unknown()).isNotEmpty();
+    configure(base, local + "net1: virtio=02:00:00:00:00:01\n\n[PENDING]\ncores: 2\n");
+    isRefused(TERMS.withLocalDisks(), "net1: no bridge");
     configure(base, "");
   }
 

@@ -1,0 +1,70 @@
+package org.quorate.guest.bulk.action;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.quorate.guest.MigrationVerdict;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+class NodeEvacuationTest {
+  private static final MigrationVerdict ALLOWS = MigrationVerdict.refusing(List.of());
+  private static final MigrationVerdict REFUSES = MigrationVerdict.refusing(List.of("no bridge"));
+  private static final MigrationVerdict UNCHECKED = MigrationVerdict.undecided("too old");
+  private static final MigrationVerdict SILENT =
+      MigrationVerdict.unanswered(new IOException("timed out"));
+
+  private final NodeEvacuation evacuation = new NodeEvacuation(null, Map.of(), null, false);
+
+  /** One guest, and the verdicts of node0, node1 and so on. */
+  private record Nodes(List<MigrationVerdict> verdicts)
+      implements EvacuationDriver, EvacuationDriver.Candidate {
+    @Override
+    public Collection<NodeName> targets() {
+      return IntStream.range(0, verdicts.size()).mapToObj(n -> new NodeName("node" + n)).toList();
+    }
+
+    @Override
+    public Candidate candidate(VmId vmid, boolean withLocalDisks) {
+      return this;
+    }
+
+    @Override
+    public MigrationVerdict forecast(NodeName target) {
+      return verdicts.get(List.copyOf(targets()).indexOf(target));
+    }
+
+    @Override
+    public void migrate(NodeName target, Progress progress) {
+      throw new AssertionError("choosing a node migrates nothing");
+    }
+  }
+
+  private String choose(MigrationVerdict... verdicts) throws IOException {
+    Nodes nodes = new Nodes(List.of(verdicts));
+    return evacuation.choose(nodes, nodes).value();
+  }
+
+  @Test
+  void guestsAreSpreadOverTheNodesThatWereChecked() throws IOException {
+    for (String expected : List.of("node1", "node3", "node1")) {
+      assertThat(choose(UNCHECKED, ALLOWS, REFUSES, ALLOWS)).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void anUncheckedNodeIsTheLastResortAndASilentOneIsNone() throws IOException {
+    assertThat(choose(SILENT, REFUSES, UNCHECKED)).isEqualTo("node2");
+    assertThatThrownBy(() -> choose(SILENT, REFUSES))
+        .isInstanceOf(Refused.class)
+        .hasMessageContainingAll("timed out", "no bridge");
+  }
+}
