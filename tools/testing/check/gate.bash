@@ -1,9 +1,5 @@
 # The stages of the gate.
 # shellcheck shell=bash
-: "${test_roots:?}"
-
-# The test classes of the gate that contain a pattern. A tag at the start of a line is that of the whole class.
-untagged_sources() { grep -rlE --include='*Test.java' "$1" -- "${test_roots[@]}" | xargs -r grep -L '^@Tag('; }
 
 # One Maven would start a module's tests only after those of all modules that it uses. Three keep two cores busy.
 untagged_tests() {
@@ -28,9 +24,8 @@ formatter_settings() { sed -n '/>spotless-maven-plugin</,/<\/plugin>/p'; }
 # The files of the latest release have passed this check, so they are left out while they and the formatter are unchanged.
 check_formatting() {
   local release files=''
-  release=$(grep -s '^| [0-9]' docs/upgrading.md | sort -V | grep -oE '\b[0-9a-f]{7,40}\b' | tail -n 1) || true
-  if [ -n "$release" ] && git cat-file -e "$release" 2>/dev/null &&
-    [ "$(git show "$release:pom.xml" | formatter_settings)" = "$(formatter_settings <pom.xml)" ]; then
+  release=$(bin/released-package --commit 2>/dev/null) || true
+  if [ -n "$release" ] && [ "$(git show "$release:pom.xml" | formatter_settings)" = "$(formatter_settings <pom.xml)" ]; then
     files=$({ git diff --name-only "$release" -- '*.java'; git ls-files --others --exclude-standard -- '*.java'; } |
       sed 's#.*/##' | sort -u | paste -sd '|')
     [ ${#files} -lt 100000 ] || files='' # the limit of one argument is 128 KiB

@@ -19,6 +19,9 @@ tagged_sources() { # tag
   grep -rlE --include='*.java' "@Tag\(Suite\.$(tr a-z- A-Z_ <<<"$1")\)" -- "${test_roots[@]}" || true
 }
 
+# The test classes of the gate that contain a pattern. A tag at the start of a line is that of the whole class.
+untagged_sources() { grep -rlE --include='*Test.java' "$1" -- "${test_roots[@]}" | xargs -r grep -L '^@Tag('; }
+
 # The shell code that a suite runs: its function, the functions of suites.bash that it calls, and its scripts.
 code_of() { # suite
   local code name script

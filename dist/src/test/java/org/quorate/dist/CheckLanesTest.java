@@ -37,9 +37,7 @@ class CheckLanesTest {
         suite_servers() { stage servers test -e target/check/seeds/seconds -a -e target/check/disks.host/seconds; }
         suite_seeds() { stages machine; }
         """);
-    checkout.program(
-        "count-tests",
-        "echo $(find \"$@\" -name '*.xml' | wc -l) reports; ! grep -rq '<failure' \"$@\"");
+    checkout.countWithoutJvm();
   }
 
   private int niceness(String lane) throws Exception {

@@ -42,10 +42,7 @@ class CheckVerdictsTest {
         suite_sites() { stage sites called sites bin/test-sites; }
         suite_power() { stage power called power; }
         """);
-    // Without a JVM, because it is called after every run.
-    checkout.program(
-        "count-tests",
-        "echo $(find \"$@\" -name '*.xml' | wc -l) reports; ! grep -rq '<failure' \"$@\"");
+    checkout.countWithoutJvm();
     checkout.program("test-sites", "");
     checkout.write("docs/sites.md", "Type:\n\n    node1# pvecm status\n");
     checkout.write(HA_TEST, "@" + "Tag(Suite.HA)");
@@ -108,6 +105,10 @@ class CheckVerdictsTest {
     assertThat(runsAfterChanging("docs/sites.md", "Enter:\n\n    node1# pvecm nodes\n"))
         .containsExactly("documents", "sites");
     assertThat(runsAfterChanging("bin/test-sites", "changed"))
+        .containsExactly("gate", "documents", "sites");
+    assertThat(runsAfterChanging("bin/check-scripts", "")).containsExactly("gate", "documents");
+    runsAfterChanging("bin/test-sites", "bin/in-user-mode");
+    assertThat(runsAfterChanging("bin/in-machine", ""))
         .containsExactly("gate", "documents", "sites");
     assertThat(runsAfterChanging(HA_TEST, "@" + "Tag(Suite.HA) OtherTest"))
         .containsExactly("gate", "documents", "ha");

@@ -49,6 +49,13 @@ final class SmallCheckout {
     write("modules/model/src/test/java/a/OneTest.java", "class OneTest {}");
   }
 
+  /** For tests with many runs, after each of which the reports are counted. */
+  void countWithoutJvm() throws IOException {
+    program(
+        "count-tests",
+        "echo $(find \"$@\" -name '*.xml' | wc -l) reports; ! grep -rq '<failure' \"$@\"");
+  }
+
   /** Copies a file or directory of the real checkout. */
   void copy(String part) throws IOException {
     try (Stream<Path> files = Files.walk(ROOT.resolve(part))) {

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.quorate.testing.report.Counts;
 
 /**
  * Divides test classes between two runs of {@code bin/test-storages}: an emulated machine runs the
@@ -29,14 +30,16 @@ public final class ZfsCases implements ExecutionCondition {
             || context.getRequiredTestMethod().isAnnotationPresent(NeedsZfs.class);
     return needsZfs == Boolean.parseBoolean(hasZfs)
         ? ConditionEvaluationResult.enabled("")
-        : ConditionEvaluationResult.disabled("runs with the other kernel");
+        : ConditionEvaluationResult.disabled(Counts.ELSEWHERE);
   }
 
   /** The text of a {@code storage.cfg}, with its ZFS storages disabled in the run without ZFS. */
   public static String usable(String storages) {
-    return "false".equals(System.getProperty(PARAMETER))
-        ? storages.replaceAll("(?m)^zfspool: .*\n", "$0\tdisable 1\n")
-        : storages;
+    return hasZfs() ? storages : storages.replaceAll("(?m)^zfspool: .*\n", "$0\tdisable 1\n");
+  }
+
+  public static boolean hasZfs() {
+    return !"false".equals(System.getProperty(PARAMETER));
   }
 
   /** Not a class, and not a parameterized test as a whole. */

@@ -28,7 +28,7 @@ abstract class GuestOnKernelStorages extends ReplicatedGuest {
       for (String left : volumes("thin", node)) {
         var removed = Program.run(List.of("lvremove", "--yes", node + "/" + left), LIMIT);
       }
-      if (Files.exists(Path.of("/dev/zfs"))) {
+      if (ZfsCases.hasZfs()) {
         var unused = Program.run(List.of("zfs", "destroy", "-r", "rpool/" + node), LIMIT);
         FailingTargets.run("zfs", "create", "rpool/" + node);
       }

@@ -1,10 +1,9 @@
 package org.quorate.storage.block;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.quorate.testing.ZfsCases;
 
 /**
  * The host of {@code bin/test-storages}: its volume group {@code node1}, which holds nothing but
@@ -30,7 +29,7 @@ public final class RealHost extends RealDevices {
   public List<String> devices() throws IOException {
     String volumes = run(List.of("lvs", "--noheadings", "--options", "lv_name", "node1"));
     String datasets =
-        Files.exists(Path.of("/dev/zfs"))
+        ZfsCases.hasZfs()
             ? run(List.of("zfs", "list", "-H", "-t", "volume,snapshot", "-o", "name"))
             : "";
     return Stream.concat(

@@ -23,9 +23,6 @@ record Result(String group, String name, double seconds, Outcome outcome, String
   /** The start of the reason that {@code SharedData} gives. */
   static final String ACCEPTED_SKIP = "../shared is absent";
 
-  /** The reason that {@code ZfsCases} gives. The other run's report has the result. */
-  private static final String ELSEWHERE = "runs with the other kernel";
-
   enum Outcome {
     PASSED,
     FAILED,
@@ -50,7 +47,7 @@ record Result(String group, String name, double seconds, Outcome outcome, String
     for (int i = 0; i < cases.getLength(); i++) {
       Element test = (Element) cases.item(i);
       if (!(test.getElementsByTagName("skipped").item(0) instanceof Element skip
-          && skip.getTextContent().contains(ELSEWHERE))) {
+          && skip.getTextContent().contains(Counts.ELSEWHERE))) {
         results.add(of(test));
       }
     }
