@@ -1,5 +1,5 @@
 # Which suites exist, and which of them a change calls for. Reads suites.tsv.
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2013 # the loops read words
 
 mapfile -t test_roots < <(compgen -G "*/src/test/java" || true; compgen -G "*/*/src/test/java")
 
