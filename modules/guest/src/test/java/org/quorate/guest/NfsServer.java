@@ -16,7 +16,10 @@ public final class NfsServer implements AutoCloseable {
 
   private static final String CONFIG =
       """
-      NFS_CORE_PARAM { Protocols = 3; Enable_NLM = false; Enable_RQUOTA = false; }
+      NFS_CORE_PARAM {
+        Protocols = 3; Enable_NLM = false; Enable_RQUOTA = false;
+        Allow_Set_Io_Flusher_Fail = true; # Ganesha 6 otherwise needs CAP_SYS_RESOURCE
+      }
       NFSv4 { Graceless = true; RecoveryRoot = /run/ganesha; }
       EXPORT {
         Export_Id = 1; Path = /srv; Protocols = 3; Access_Type = RW; Squash = No_Root_Squash;
