@@ -68,7 +68,7 @@ jobs:
           echo "suites=$suites" >>"$GITHUB_OUTPUT"
 
   suite:
-    name: suite ${{ matrix.suite }}
+    name: suite ${{ matrix.suite }} on Debian ${{ matrix.debian }}
     needs: list
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -76,20 +76,32 @@ jobs:
       fail-fast: false
       matrix:
         suite: ${{ fromJSON(needs.list.outputs.suites) }}
+        debian: ["13"]
+        include: # only a package with a portable JDK can be tested in a cluster of both releases
+          - { suite: package.lab, debian: "12" }
+          - { suite: update, debian: "12" }
+          - { suite: hosts, debian: "12" }
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
           persist-credentials: false
+      - name: Install a portable JDK, because Debian 12 has none
+        if: matrix.debian == '12'
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
       - name: Run the suite
         env:
+          DEBIAN: ${{ matrix.debian }}
           SUITE: ${{ matrix.suite }}
-        run: sudo --preserve-env=CI ./check --bare 13 --suite "$SUITE"
+        run: sudo --preserve-env=CI,JAVA_HOME ./check --bare "$DEBIAN" --suite "$SUITE"
       - name: Make the reports readable
         if: ${{ !cancelled() }}
         run: sudo chown -R "$USER" .
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:
-          name: suite-${{ matrix.suite }}
+          name: suite-${{ matrix.suite }}-${{ matrix.debian }}
           path: target/bare-*/
