@@ -241,7 +241,9 @@ suite_update() {
 
 suite_hosts() {
   prepare_package lab
-  stage "failover on three virtual servers" bin/test-servers
+  local drills=()
+  [ "$soak" = no ] || drills=(--drills)
+  stage "failover on three virtual servers" bin/test-servers "${drills[@]}"
 }
 
 suite_watchdogs() {

@@ -27,6 +27,7 @@ shared_test_classes() {
 
 # Filters the manifest. A suite reads neither the scripts of the gate and of other suites, nor the tests of modules that it
 # does not name, nor test classes that it does not select, nor the scripts of machines unless it boots one.
+# Without the Debian package, it reads of the package's own files only the units and the rules for monitoring.
 files_of_suite() { # its code
   awk '
     FILENAME == ARGV[1] { named[$0] = 1; next }
@@ -34,11 +35,13 @@ files_of_suite() { # its code
     { path = $0; sub(/^[^ ]*  /, "", path); name = path; sub(/.*\//, "", name); module = path }
     path ~ /^(\.ci\/|\.github\/|tools\/benchmarks\/|tools\/testing\/check\/(suites|gate)\.|bin\/in-bare-debian$)/ { next }
     path ~ /^bin\/(test|check)-/ && !(name in named) { next }
+    path ~ /^(package$|dist\/src\/main\/(package\/|embedded\/|list-components|needed-libraries))/ &&
+      path !~ /\/(units|monitoring)\// && !("prepare_package" in named) { next }
     name ~ /^(in-machine|in-user-mode|fetch-zfs|machine-options\.bash)$/ && !("in-machine" in named || "in-user-mode" in named) { next }
     sub(/\/src\/test\/.*/, "", module) && sub(/^(modules\/|tools\/)?/, "", module) && !(module in named) { next }
     sub(/Test\.java$/, "", name) && !(path in selected) && !(name in named) && !((name "Test") in named) { next }
     { print }' \
-    <(grep -oE '[A-Za-z0-9]+' <<<"$1"; grep -oE '(test|check|in)-[a-z-]+' <<<"$1"; shared_test_classes) \
+    <(grep -oE '[A-Za-z0-9]+' <<<"$1"; grep -oE '(test|check|in)-[a-z-]+|prepare_package' <<<"$1"; shared_test_classes) \
     <(tests_selected_by "$1") -
 }
 

@@ -107,7 +107,9 @@ class CheckVerdictsTest {
     assertThat(runsAfterChanging("bin/test-sites", "changed"))
         .containsExactly("gate", "documents", "sites");
     assertThat(runsAfterChanging("bin/check-scripts", "")).containsExactly("gate", "documents");
-    runsAfterChanging("bin/test-sites", "bin/in-user-mode");
+    runsAfterChanging("bin/test-sites", "prepare_package; bin/in-user-mode");
+    assertThat(runsAfterChanging("dist/src/main/package/control", ""))
+        .containsExactly("gate", "documents", "sites");
     assertThat(runsAfterChanging("bin/in-machine", ""))
         .containsExactly("gate", "documents", "sites");
     assertThat(runsAfterChanging(HA_TEST, "@" + "Tag(Suite.HA) OtherTest"))

@@ -47,8 +47,8 @@ class LiveMigrationTest {
   private static final LabNode NODE3 = PLAN.node("node3");
   private static final int ROUNDS = 10;
 
-  /** In each of five phases, alternately on the source and the target: 40 in all. */
-  private static final int DEATHS_PER_PHASE = 8;
+  /** In each of five phases, alternately on the source and the target. */
+  private static final int DEATHS_PER_PHASE = Seeds.repetitions(2, 8);
 
   /** Each node's local storages. */
   private static final List<String> OWN = List.of("own", "other");
@@ -305,9 +305,7 @@ class LiveMigrationTest {
         HeldTask.aim(phase, delays.nextInt(phase.usualMs), ms -> killDaemon(source, phase, ms));
       } catch (Exception | AssertionError failure) {
         throw new AssertionError(
-            "round %d of %s failed; replay: ./check --suite %s --seed %d"
-                .formatted(round, phase, Suite.MIGRATION, Seeds.ofRun()),
-            failure);
+            "round %d of %s failed; %s".formatted(round, phase, Seeds.replay(getClass())), failure);
       }
     }
   }
