@@ -46,6 +46,7 @@ final class FuseOperations {
   private final OpenFiles files;
   private final Listings listings;
   private final FileNames names;
+  private final RepeatedLookups repeated = new RepeatedLookups();
 
   FuseOperations(
       PveTree tree,
@@ -132,8 +133,12 @@ final class FuseOperations {
    * The kernel assumes that a node that it holds exists. ESTALE makes it look the path up again,
    * whereas ENOENT would reach the caller although the path may only have been replaced.
    */
-  private static Errno errno(Request request, Errno errno) {
-    return errno == Errno.ENOENT && request.opcode().isOfNode() ? Errno.ESTALE : errno;
+  private Errno errno(Request request, Errno errno) {
+    if (errno == Errno.ENOENT && request.opcode().isOfNode()) {
+      return repeated.gone(request.requester(), request.node());
+    }
+    repeated.failed(request.requester());
+    return errno;
   }
 
   private Reply lookup(Request request) throws FsException {
@@ -144,7 +149,8 @@ final class FuseOperations {
   /**
    * Replies with an entry. For a newly created inode the kernel would cache attributes that may
    * already be stale, so an unknown name gets no attribute caching and the kernel asks again.
-   * Neither does a leased name: that request tells when the lease has started.
+   * Neither does a leased name: that request tells when the lease has started. A repeated lookup
+   * gets no lease, so that the thread's next system call begins with a lookup of its own.
    */
   private Reply entry(Request request, Reply reply, String path) throws FsException {
     int moment = cache.moment();
@@ -154,7 +160,9 @@ final class FuseOperations {
     long node = nodes.looked(path, now.kind());
     if (request.opcode() == Opcode.CREATE) {
       names.created(node);
+      repeated.ended(request.requester());
     } else if (now.kind() == Attributes.Kind.FILE
+        && !repeated.foundFile(request.requester(), node)
         && names.lease(node, request.requester(), moment)) {
       return reply.entry(node, status, FileNames.LEASE, 0);
     }
@@ -203,7 +211,7 @@ final class FuseOperations {
     Attributes last =
         files
             .lastAttributes(request.node())
-            .orElseThrow(() -> new FsException(Errno.ESTALE, "node " + request.node()));
+            .orElseThrow(() -> new FsException(Errno.ENOENT, "node " + request.node()));
     return Reply.ok(request, ATTR_REPLY).attributes(Status.ofNameless(last, gid), 0);
   }
 
@@ -316,6 +324,7 @@ final class FuseOperations {
     names.opening(node);
     try {
       long handle = files.open(node);
+      repeated.ended(request.requester());
       return Reply.ok(request, OPEN_REPLY).u64(handle).u32(FOPEN_DIRECT_IO).u32(0);
     } catch (FsException gone) {
       names.closed(node);

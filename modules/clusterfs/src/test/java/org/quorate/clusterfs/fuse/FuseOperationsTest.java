@@ -19,6 +19,7 @@ import org.quorate.testing.property.Size;
 class FuseOperationsTest {
   private static final int LOOKUP = 1;
   private static final int FORGET = 2;
+  private static final int GETATTR = 3;
   private static final int UNLINK = 10;
   private static final int RENAME = 12;
   private static final int OPEN = 14;
@@ -27,6 +28,7 @@ class FuseOperationsTest {
   private static final int CREATE = 35;
   private static final int O_EXCL = 0x80;
   private static final int O_TRUNC = 0x200;
+  private static final int THREAD = 4711;
 
   private final MemoryTree tree = new MemoryTree();
   private final FuseOperations operations = answersOf(tree);
@@ -45,6 +47,8 @@ class FuseOperationsTest {
         .putInt(opcode)
         .putLong(77)
         .putLong(node)
+        .putLong(0) // user and group
+        .putInt(THREAD)
         .position(Request.HEADER)
         .put(body)
         .array();
@@ -120,6 +124,34 @@ class FuseOperationsTest {
     long a = lookup("a");
     ask(UNLINK, 1, "a\0".getBytes(UTF_8));
     assertThat(ask(OPEN, a, new byte[8]).getInt(4)).isEqualTo(-Errno.ESTALE.number());
+  }
+
+  /** The kernel repeats a lookup only once, and would pass a second ESTALE on to the program. */
+  @Test
+  void aFileThatIsRemovedAgainAfterTheRepeatedLookupIsAbsent() throws FsException {
+    for (int opcode : new int[] {OPEN, GETATTR}) {
+      for (Errno expected : new Errno[] {Errno.ESTALE, Errno.ENOENT}) {
+        tree.create("a");
+        long a = lookup("a");
+        tree.delete("a");
+        assertThat(ask(opcode, a, new byte[16]).getInt(4)).isEqualTo(-expected.number());
+        if (opcode == OPEN) { // the check of the cached name
+          assertThat(ask(LOOKUP, 1, "a\0".getBytes(UTF_8)).getInt(4)).isNegative();
+        }
+      }
+    }
+  }
+
+  /** With ENOENT, open(2) would not create the file. */
+  @Test
+  void aLaterCallIsNotTakenForTheRepetitionOfALookup() throws FsException {
+    for (int call = 0; call < 2; call++) {
+      tree.create("a");
+      lookup("a");
+      long a = lookup("a");
+      tree.delete("a");
+      assertThat(ask(OPEN, a, new byte[8]).getInt(4)).isEqualTo(-Errno.ESTALE.number());
+    }
   }
 
   /** Another node created the file between the kernel's LOOKUP and its CREATE. */
