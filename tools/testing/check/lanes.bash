@@ -1,5 +1,5 @@
 # Runs the selected suites in three lanes at once, each of which runs one suite at a time:
-#   lab       clusters, whose daemons keep real deadlines. They wait for much of their time.
+#   lab       clusters and fence agents, which keep real deadlines. They wait for much of their time.
 #   host      tests on one host. They have time limits, but no deadlines.
 #   machine   the same in an emulated machine, and computations.
 # Suites in the lane "alone" need both cores, and run last.
