@@ -37,6 +37,7 @@ class ApiBoundaryTest {
           "qemu.AgentCommands",
           "guests.BandwidthLimit",
           "guests.GuestTasks",
+          "guests.MigrationTargets",
           "guests.SnapshotRows",
           "guests.StatusRow",
           "qemu.GuestCheck",
