@@ -19,12 +19,14 @@ gate_lab() {
   tagged_tests gate
 }
 
+# Its files have passed the gate, so a check that reads each file by itself may leave them out. Empty in a shallow clone.
+latest_release() { bin/released-package --commit 2>/dev/null || true; }
+
 formatter_settings() { sed -n '/>spotless-maven-plugin</,/<\/plugin>/p'; }
 
-# The files of the latest release have passed this check, so they are left out while they and the formatter are unchanged.
 check_formatting() {
   local release files=''
-  release=$(bin/released-package --commit 2>/dev/null) || true
+  release=$(latest_release)
   if [ -n "$release" ] && [ "$(git show "$release:pom.xml" | formatter_settings)" = "$(formatter_settings <pom.xml)" ]; then
     files=$({ git diff --name-only "$release" -- '*.java'; git ls-files --others --exclude-standard -- '*.java'; } |
       sed 's#.*/##' | sort -u | paste -sd '|')
@@ -34,7 +36,9 @@ check_formatting() {
 }
 
 checks_without_java() {
-  stage "console: ESLint, type check, unit tests" bin/check-console
+  local release
+  release=$(latest_release)
+  stage "console: ESLint, type check, unit tests" bin/check-console ${release:+--since "$release"}
   stage "shellcheck" bin/check-scripts
 }
 
