@@ -36,7 +36,9 @@ on() { # node, command: as root of that host
       -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o KexAlgorithms=curve25519-sha256 \
       "10.89.0.$node" "$(printf '%q ' "$@")"
   else
-    nsenter -t "$(cat "$work/$node/leader")" -m -u -i -n -p -C \
+    # A host that shuts down stops all its processes for a moment. Waiting for one, nsenter would stop too, and forever.
+    # shellcheck disable=SC2016
+    nsenter -t "$(cat "$work/$node/leader")" -m -u -i -n -p -C --no-fork /bin/sh -c '"$@"; exit' sh \
       env -i HOME=/root TERM=dumb DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"
   fi
 }
