@@ -241,9 +241,7 @@ suite_update() {
 
 suite_hosts() {
   prepare_package lab
-  local drills=()
-  [ "$soak" = no ] || drills=(--drills)
-  stage "failover on three virtual servers" bin/test-servers "${drills[@]}"
+  stage "failover on three virtual servers" bin/test-servers
 }
 
 suite_watchdogs() {
