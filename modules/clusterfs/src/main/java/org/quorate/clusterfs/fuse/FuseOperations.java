@@ -161,8 +161,8 @@ final class FuseOperations {
     if (request.opcode() == Opcode.CREATE) {
       names.created(node);
       repeated.ended(request.requester());
-    } else if (now.kind() == Attributes.Kind.FILE
-        && !repeated.foundFile(request.requester(), node)
+    } else if (!repeated.found(request.requester(), node, now.kind())
+        && now.kind() == Attributes.Kind.FILE
         && names.lease(node, request.requester(), moment)) {
       return reply.entry(node, status, FileNames.LEASE, 0);
     }

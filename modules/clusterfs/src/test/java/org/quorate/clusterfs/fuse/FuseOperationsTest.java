@@ -142,6 +142,16 @@ class FuseOperationsTest {
     }
   }
 
+  @Test
+  void aDirectoryThatIsRemovedAgainAfterTheRepeatedLookupIsAbsent() throws FsException {
+    for (Errno expected : new Errno[] {Errno.ESTALE, Errno.ENOENT}) {
+      tree.mkdir("d");
+      long d = lookup("d");
+      tree.delete("d");
+      assertThat(ask(GETATTR, d, new byte[16]).getInt(4)).isEqualTo(-expected.number());
+    }
+  }
+
   /** With ENOENT, open(2) would not create the file. */
   @Test
   void aLaterCallIsNotTakenForTheRepetitionOfALookup() throws FsException {
