@@ -38,6 +38,7 @@ class ApiBoundaryTest {
           "guests.BandwidthLimit",
           "guests.GuestTasks",
           "guests.MigrationTargets",
+          "guests.ObstacleAnswer",
           "guests.SnapshotRows",
           "guests.StatusRow",
           "qemu.GuestCheck",

@@ -5,7 +5,6 @@ import static org.quorate.api.lxcnodes.ContainerTargetMethods.OBSTACLES;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import org.quorate.api.Caller;
 import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.nodes.ContainerTarget;
@@ -45,25 +45,7 @@ public record RemoteContainerTarget(NodeName node, NodeForwarder others)
 
   @Override
   public List<StartObstacle> obstacles(VmId vmid) throws IOException {
-    Object answer = map(call(Verb.GET, "/lxc/" + vmid + OBSTACLES, Map.of())).get("obstacles");
-    if (!(answer instanceof List<?> rows)) {
-      throw new IOException("unexpected response from node '" + node + "'");
-    }
-    return rows.stream()
-        .map(RemoteContainerTarget::map)
-        .map(RemoteContainerTarget::obstacle)
-        .toList();
-  }
-
-  /** A kind of a later release is an obstacle all the same. */
-  private static StartObstacle obstacle(Map<?, ?> row) {
-    StartObstacle.Kind kind =
-        Arrays.stream(StartObstacle.Kind.values())
-            .filter(one -> one.word().equals(row.get("kind")))
-            .findFirst()
-            .orElse(StartObstacle.Kind.MACHINE);
-    return new StartObstacle(
-        kind, String.valueOf(row.get("name")), String.valueOf(row.get("text")));
+    return ObstacleAnswer.read(node, call(Verb.GET, "/lxc/" + vmid + OBSTACLES, Map.of()));
   }
 
   @Override

@@ -2,7 +2,6 @@ package org.quorate.api.qemu;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.quorate.api.Caller;
 import org.quorate.api.NodeForwarder;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
@@ -135,24 +135,14 @@ final class RemoteTargetNode implements TargetNode {
     String url = "/nodes/" + node + "/qemu/" + vmid + "/start-check";
     Object answer;
     try {
-      answer = call(Verb.GET, url, Map.of()).get("obstacles");
+      answer = call(Verb.GET, url, Map.of());
     } catch (Refused failed) {
       throw new Refused(
           "cannot query node '%s' for the disks of VM %s (Quorate 0.2.0 and earlier do not report them): %s"
               .formatted(node, vmid, failed.getMessage()),
           failed);
     }
-    List<StartObstacle> obstacles = new ArrayList<>();
-    for (Object row : answer instanceof List<?> rows ? rows : List.of()) {
-      for (StartObstacle.Kind kind : StartObstacle.Kind.values()) {
-        if (row instanceof Map<?, ?> one && kind.word().equals(one.get("kind"))) {
-          obstacles.add(
-              new StartObstacle(
-                  kind, String.valueOf(one.get("name")), String.valueOf(one.get("text"))));
-        }
-      }
-    }
-    return obstacles;
+    return ObstacleAnswer.read(node, answer);
   }
 
   @Override

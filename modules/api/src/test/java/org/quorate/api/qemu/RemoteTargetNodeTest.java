@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.NodeForwarder;
+import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.StreamOptions;
@@ -63,6 +64,17 @@ class RemoteTargetNodeTest {
             "PUT /nodes/node2/qemu/100/incoming {id=0000000000000001}",
             "POST /nodes/node2/qemu/100/incoming/resume {id=0000000000000001}",
             "DELETE /nodes/node2/qemu/100/incoming {id=0000000000000001}");
+  }
+
+  @Test
+  void onlyAnEmptyListMeansThatNothingKeepsTheGuestFromStarting() throws IOException {
+    VmId vmid = MIGRATION.vmid();
+    assertThat(answering(Map.of("obstacles", List.of())).startObstacles(vmid)).isEmpty();
+    Map<String, String> later = Map.of("kind", "of-a-later-release", "name", "x", "text", "no x");
+    assertThat(answering(Map.of("obstacles", List.of(later))).startObstacles(vmid))
+        .containsExactly(new StartObstacle(StartObstacle.Kind.MACHINE, "x", "no x"));
+    assertThatThrownBy(() -> answering(Map.of()).startObstacles(vmid))
+        .isInstanceOf(IOException.class);
   }
 
   @Test

@@ -105,7 +105,6 @@ final class NodeEvacuation {
    * Chooses the suitable node that has received the fewest guests; one that could not be checked
    * only if there is no other.
    */
-  /** Prefers a node that was checked, and among those the one that has received fewest guests. */
   NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest) throws IOException {
     List<NodeName> verified = new ArrayList<>();
     List<NodeName> unchecked = new ArrayList<>();

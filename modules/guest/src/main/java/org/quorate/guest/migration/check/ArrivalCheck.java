@@ -141,11 +141,11 @@ public record ArrivalCheck(
     Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
         .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
     // Its answer includes pending changes, for which it would not refuse a copy of local disks.
-    VmConfig config = store.require(vmid);
-    List<String> doubts =
-        arrival.copied().isEmpty()
-            ? List.of()
-            : lacking.stream().filter(why -> mayBePending(why, config)).toList();
+    List<String> doubts = List.of();
+    if (!arrival.copied().isEmpty()) {
+      VmConfig config = store.require(vmid);
+      doubts = lacking.stream().filter(why -> mayBePending(why, config)).toList();
+    }
     lacking.removeAll(doubts);
     Set<String> machines = node.machineTypes();
     NodeMachines.obstacle(hardware.machine(), target, machines).ifPresent(lacking::add);
