@@ -61,7 +61,8 @@
     <!-- The compiler's checks; the profile quick leaves them out, which changes no class file. Each can fail the build:
          a warning that nobody reads costs as much time as an error. -->
     <lint.main>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsGetClass:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:HidingField:ERROR -Xep:IntLongMath:ERROR -Xep:ListRemoveAmbiguous:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:NarrowCalculation:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:WaitNotInLoop:ERROR</lint.main>
-    <lint.test>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</lint.test>
+    <lint.test>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF -XepExcludedPaths:${lint.test.excluded}</lint.test>
+    <lint.test.excluded>none</lint.test.excluded> <!-- a regular expression for paths, from the gate -->
     <!-- What a test JVM needs: native access for the FFM API; the agents' own warning is noise.
          Classes are not verified, which shortens each start; the lab's daemons and their training runs do verify them. -->
     <test.jvm.args>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xss4m -XX:+UseTransparentHugePages -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>

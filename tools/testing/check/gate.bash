@@ -23,16 +23,29 @@ gate_lab() {
 latest_release() { bin/released-package --commit 2>/dev/null || true; }
 
 formatter_settings() { sed -n '/>spotless-maven-plugin</,/<\/plugin>/p'; }
+test_linter_settings() { sed -n -e 's/ -XepExcludedPaths:[^<]*//' -e '/<lint\.test>/p' -e '/error-\?prone\.version>/p'; }
+
+# The names of the Java files that differ from the latest release, joined by |. Empty if all files must be checked.
+changed_java_files() { # a filter that prints the check's settings in pom.xml, pattern of the files
+  local release files
+  release=$(latest_release)
+  [ -n "$release" ] && [ "$(git show "$release:pom.xml" | "$1")" = "$("$1" <pom.xml)" ] || return 0
+  files=$({ git diff --name-only "$release" -- "$2"; git ls-files --others --exclude-standard -- "$2"; } |
+    sed 's#.*/##' | sort -u | paste -sd '|')
+  [ ${#files} -ge 100000 ] || echo "$files" # the limit of one argument is 128 KiB
+}
 
 check_formatting() {
-  local release files=''
-  release=$(latest_release)
-  if [ -n "$release" ] && [ "$(git show "$release:pom.xml" | formatter_settings)" = "$(formatter_settings <pom.xml)" ]; then
-    files=$({ git diff --name-only "$release" -- '*.java'; git ls-files --others --exclude-standard -- '*.java'; } |
-      sed 's#.*/##' | sort -u | paste -sd '|')
-    [ ${#files} -lt 100000 ] || files='' # the limit of one argument is 128 KiB
-  fi
+  local files
+  files=$(changed_java_files formatter_settings '*.java')
   mvn -q -B -ntp --fail-at-end spotless:check ${files:+"-DspotlessFiles=.*/($files)"}
+}
+
+# NullAway's result for a file depends on other files, so the product's sources are always linted.
+build_with_linters() {
+  local tests
+  tests=$(changed_java_files test_linter_settings '*/src/test/*.java')
+  build --lint ${tests:+"-Dlint.test.excluded=.*/(?!$tests)[^/]*"}
 }
 
 checks_without_java() {
@@ -45,7 +58,7 @@ checks_without_java() {
 run_fast() { # further sets of packages
   essential_stage "Debian packages" bin/install-packages build console unit scripts "$@"
   beside checks_without_java
-  stage "build with Error Prone and NullAway" build --lint
+  stage "build with Error Prone and NullAway" build_with_linters
   beside stage "Java formatting" check_formatting
   stage "unit, property, simulator, architecture and document tests" in_memory untagged_tests
   wait_for_others

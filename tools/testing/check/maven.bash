@@ -20,7 +20,7 @@ compile_tests() {
 }
 
 # Builds the product and its tests, unless an earlier run of this ./check has. With --lint, always and with the linters.
-build() { # [--lint]
+build() { # [--lint [-DPROPERTY=VALUE]]
   { flock 6; build_alone "$@"; } 6>target/check.build.lock # the lanes begin at the same time
 }
 build_alone() {
@@ -32,7 +32,7 @@ build_alone() {
     return 1
   fi
   rm -f $compiled_sources
-  if [ $# = 0 ]; then compile_tests; else bin/build-product --lint; fi
+  if [ $# = 0 ]; then compile_tests; else bin/build-product "$@"; fi
   echo "$sources" >$compiled_sources
 }
 
