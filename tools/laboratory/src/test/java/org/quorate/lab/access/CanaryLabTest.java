@@ -97,7 +97,7 @@ class CanaryLabTest {
     root.require(post("/access/groups", "groupid=customers"));
     root.require(put("/access/users/" + OtherTenant.USER, "groups=staff"));
     root.require(post("/access/users", "userid=carol@pve", "groups=customers"));
-    accounts.addAll(List.of(alice.ticket(), alice.token()));
+    accounts.addAll(aliceInBothFormats());
     createAccount("norights@pve", Map.of());
     createAccount(NODE_AUDITOR, Map.of("/nodes/node1", "PVEAuditor"));
     createAccount(AUDITOR, Map.of("/", "PVEAuditor"));
@@ -111,7 +111,11 @@ class CanaryLabTest {
     String password = canaries.create("password of " + user, Kind.CREDENTIAL);
     root.require(post("/access/users", "userid=" + user, "password=" + password));
     roles.forEach((path, role) -> Tenant.grant(root, user, path, role));
-    accounts.add(Client.login(user, password, NODE1));
+    accounts.add(Client.login(user, password, NODE1).keepingConnections());
+  }
+
+  private List<Client> aliceInBothFormats() {
+    return List.of(alice.ticket(), alice.token().keepingConnections());
   }
 
   @BeforeEach
@@ -175,7 +179,7 @@ class CanaryLabTest {
     for (String name : names) {
       for (Use use : ownGuest.uses(name)) {
         count++;
-        for (Client client : throughBothNodes(List.of(alice.ticket(), alice.token()))) {
+        for (Client client : throughBothNodes(aliceInBothFormats())) {
           if (attempt(client, use)) {
             findings.add(
                 use.description() + " is accepted with " + name, client, use.request().toString());
@@ -277,7 +281,7 @@ class CanaryLabTest {
             container().with("mp0=/root,mp=/host"),
             put("/pools/alice", "vms=" + stopped, "allow-move=1"),
             put("/access/acl", "path=/vms/" + stopped, "users=alice@pve", "roles=PVEVMAdmin"));
-    for (Client client : throughBothNodes(List.of(alice.ticket(), alice.token()))) {
+    for (Client client : throughBothNodes(aliceInBothFormats())) {
       for (Request request : attempts) {
         if (attempt(client, new Use(request.toString(), OwnGuest.VMID, request))) {
           findings.add(request + " is accepted", client, "");

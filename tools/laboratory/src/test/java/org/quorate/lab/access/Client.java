@@ -14,6 +14,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.quorate.lab.plan.LabNode;
@@ -27,8 +29,9 @@ import tools.jackson.databind.JsonNode;
  *
  * @param credentials the headers that authenticate a request
  * @param entry the node that receives the requests, and forwards those for other nodes
+ * @param format the second segment of each path: {@code json} or {@code extjs}
  */
-public record Client(String name, Map<String, String> credentials, LabNode entry) {
+public record Client(String name, Map<String, String> credentials, LabNode entry, String format) {
   /** For one request or task, on a machine that is busy with other work. */
   public static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -36,6 +39,13 @@ public record Client(String name, Map<String, String> credentials, LabNode entry
   private static final SSLSocketFactory TLS = UnverifiedTls.context().getSocketFactory();
 
   private static final String BOUNDARY = "quorate-lab-upload";
+
+  private static final Pattern EXTJS_ERROR =
+      Pattern.compile("\\{\"data\":null,\"success\":0,\"status\":(\\d+)");
+
+  public Client(String name, Map<String, String> credentials, LabNode entry) {
+    this(name, credentials, entry, "json");
+  }
 
   public static Client login(String user, String password, LabNode entry) {
     JsonNode ticket =
@@ -60,7 +70,15 @@ public record Client(String name, Map<String, String> credentials, LabNode entry
   }
 
   public Client through(LabNode node) {
-    return new Client(name, credentials, node);
+    return new Client(name, credentials, node, format);
+  }
+
+  /**
+   * For thousands of refused requests. In the format {@code json}, each error closes the connection
+   * and so costs a TLS handshake.
+   */
+  Client keepingConnections() {
+    return new Client(name, credentials, entry, "extjs");
   }
 
   /** Sends the request and waits for the task that it starts. */
@@ -125,7 +143,7 @@ public record Client(String name, Map<String, String> credentials, LabNode entry
   }
 
   private Answer exchange(String verb, String target, String contentType, byte[] body) {
-    URI uri = URI.create("https://127.0.0.1:" + entry.hostPort() + "/api2/json" + target);
+    URI uri = URI.create("https://127.0.0.1:" + entry.hostPort() + "/api2/" + format + target);
     try {
       var connection = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
       connection.setSSLSocketFactory(TLS);
@@ -146,7 +164,9 @@ public record Client(String name, Map<String, String> credentials, LabNode entry
           status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
         String text = in == null ? "" : new String(in.readAllBytes(), ISO_8859_1);
         String head = connection.getHeaderFields().toString();
-        return new Answer(status, head, text, Optional.empty(), "");
+        Matcher error = EXTJS_ERROR.matcher(text);
+        int result = error.lookingAt() ? Integer.parseInt(error.group(1)) : status;
+        return new Answer(result, head, text, Optional.empty(), "");
       }
     } catch (IOException failed) {
       throw new UncheckedIOException(this + ": no answer to " + verb + " " + target, failed);
