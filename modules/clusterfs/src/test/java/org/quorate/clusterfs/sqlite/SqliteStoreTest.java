@@ -12,11 +12,13 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.sqlite.SqliteStore.Durability;
@@ -83,6 +85,35 @@ class SqliteStoreTest {
           .hasMessageContaining("cannot write to the database");
       assertThat(store.load()).hasSize(1);
     }
+  }
+
+  /** A part of the tree must never be taken for the whole. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDatabaseThatLostAPageIsRefusedAndLeftAsItIs(boolean truncated) throws IOException {
+    try (SqliteStore store = open(Durability.NORMAL)) {
+      store.persist(TreeLoader.firstStart(null, 1));
+      for (int inode = 10; inode < 50; inode++) {
+        Row row = new Row(inode, 0, inode, 1, 1, 8, "file" + inode, new byte[1000]);
+        store.persist(List.of(new RowChange.Put(row)));
+      }
+    }
+    Path file = temp.resolve("config.db");
+    byte[] whole = Files.readAllBytes(file);
+    int lastPage = whole.length - 4096;
+    byte[] shortened = Arrays.copyOf(whole, lastPage);
+    byte[] damaged = truncated ? shortened : Arrays.copyOf(shortened, whole.length);
+    Files.write(file, damaged);
+
+    assertThatThrownBy(
+            () -> {
+              try (SqliteStore store = open(Durability.NORMAL)) {
+                store.load();
+              }
+            })
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("is damaged", "restore a backup");
+    assertThat(file).hasBinaryContent(damaged);
   }
 
   @Test

@@ -144,6 +144,25 @@ class UpdateAgentTest {
     assertThat(status().done()).isEqualTo(NodeOrder.INSTALL);
   }
 
+  /** The agent first leaves the leader {@link NodeOrder#WITHDRAWAL_MS} to withdraw the order. */
+  @Test
+  void aNodeRebootsOnceAndNotWhileAGuestRuns() throws Exception {
+    cluster.store("node3", Step.REBOOT);
+    String run = cluster.tree.read(RunFile.PATH).orElseThrow();
+    cluster.write(RunFile.PATH, run.replace("\"bootId\":\"\"", "\"bootId\":\"boot/0\""));
+    idle = false;
+    agent.run();
+    Thread.sleep(NodeOrder.WITHDRAWAL_MS);
+    agent.run();
+    assertThat(commands).isEmpty();
+
+    idle = true;
+    agent.run();
+    agent.run();
+    assertThat(commands).containsExactly("systemctl reboot --no-block");
+    assertThat(status().done()).isEqualTo(NodeOrder.REBOOT);
+  }
+
   @Test
   void aBootStartsTheGuestsUnlessARunKeepsTheNodeEmpty() throws Exception {
     cluster.store("node3", Step.REBOOT);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,9 @@ class UpdateLeaderTest implements NodeCalls {
   private final List<String> posted = new ArrayList<>();
   private final List<HealthCheck> checks = new ArrayList<>();
 
+  private boolean noout;
+  private boolean cephRefuses;
+
   /** Happens while the leader waits for an answer. */
   private Runnable meanwhile = () -> {};
 
@@ -92,7 +96,7 @@ class UpdateLeaderTest implements NodeCalls {
     return "UPID";
   }
 
-  /** Without HA resources and Ceph, nothing is sent to either. */
+  /** Without HA resources, nothing is sent to the HA manager. */
   private UpdateContext context(String self) throws InterruptedException {
     HealthMonitor health = new HealthMonitor(checks, cluster, () -> 0);
     while (health.current().checks().stream()
@@ -107,7 +111,18 @@ class UpdateLeaderTest implements NodeCalls {
         this,
         null,
         new Evacuation(cluster.facts.ha(), cluster, (_, _, _) -> List.of()),
-        new CephNode(node, cluster.tree.root(), directory, null, null));
+        new CephNode(node, cluster.tree.root(), directory, null, this::ceph));
+  }
+
+  private String ceph(List<String> argv) throws IOException {
+    if (!argv.contains("noout")) {
+      return argv.contains("dump") ? "{\"flags\":\"%s\"}".formatted(noout ? "noout" : "") : "[]";
+    }
+    if (cephRefuses) {
+      throw new IOException("Ceph refuses");
+    }
+    noout = argv.contains("set");
+    return "";
   }
 
   private UpdateLeader leader(String self) throws InterruptedException {
@@ -261,6 +276,34 @@ class UpdateLeaderTest implements NodeCalls {
     evacuate();
     assertThat(cluster.run().state()).isEqualTo(UpdateRun.State.ABORTING);
     assertThat(posted).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nooutIsSetBeforeTheInstallationAndAfterwardsIsAsItWas(boolean before) throws Exception {
+    cluster.write("priv/ceph.client.admin.keyring", "");
+    cluster.publish("node1", PublishedStatus.GUESTS, "{}");
+    Files.delete(cluster.tree.root().resolve("nodes/node1/qemu-server/100.conf"));
+    Files.delete(cluster.tree.root().resolve("nodes/node1/lxc/200.conf"));
+    noout = before;
+    cephRefuses = true;
+    UpdateLeader leader = evacuate();
+    if (!before) {
+      leader.run();
+      assertWaitsFor("noout");
+      cephRefuses = false;
+      leader.run();
+      leader.run();
+    }
+    assertThat(progress().step()).isEqualTo(Step.INSTALL);
+    assertThat(noout).isTrue();
+
+    cephRefuses = false;
+    cluster.now = cluster.now.plus(Duration.ofHours(1));
+    List.of("node1", "node2", "node3").forEach(node -> cluster.report(node, "1.0"));
+    leader.run();
+    assertThat(cluster.run().state()).isEqualTo(UpdateRun.State.FAILED);
+    assertThat(noout).isEqualTo(before);
   }
 
   @Test
