@@ -32,10 +32,14 @@ code_of() { # suite
   echo "$code"
   for script in $(grep -oE 'bin/test-[a-z-]+' <<<"$code" | sort -u); do
     echo "$script"
-    [ -e "$script" ] || continue
-    cat "$script"
-    ! grep -q dist/src/test "$script" || cat dist/src/test/*/*.bash
+    [ ! -e "$script" ] || with_sourced_files "$script"
   done
+}
+
+with_sourced_files() { # script
+  local file
+  cat "$1"
+  while read -r file; do with_sourced_files "$file"; done < <(sed -n 's|^ *source "$root/\(dist/src/test/[^"]*\)".*|\1|p' "$1")
 }
 
 tests_selected_by() { # a suite's code

@@ -34,6 +34,7 @@ files_of_suite() { # its code
     FILENAME == ARGV[2] { selected[$0] = 1; sub(/\/src\/test\/.*/, ""); sub(/.*\//, ""); named[$0] = 1; next }
     { path = $0; sub(/^[^ ]*  /, "", path); name = path; sub(/.*\//, "", name); module = path }
     path ~ /^(\.ci\/|\.github\/|tools\/benchmarks\/|tools\/testing\/check\/(suites|gate)\.|bin\/in-bare-debian$)/ { next }
+    path ~ /^dist\/src\/test\/.*\.bash$/ { next } # those that it sources are part of its code
     path ~ /^bin\/(test|check)-/ && !(name in named) { next }
     path ~ /^(package$|dist\/src\/main\/(package\/|embedded\/|list-components|needed-libraries))/ &&
       path !~ /\/(units|monitoring)\// && !("prepare_package" in named) { next }
