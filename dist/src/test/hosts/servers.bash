@@ -57,7 +57,10 @@ make_clock() {
 start_nfs_server() {
   mkdir -p "$work/nfs"
   cat >"$work/ganesha.conf" <<TEXT
-NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; }
+NFS_CORE_PARAM {
+  Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false;
+  Allow_Set_Io_Flusher_Fail = true; # Ganesha 6 otherwise needs CAP_SYS_RESOURCE
+}
 NFSv4 { Graceless = true; RecoveryRoot = /run/ganesha; Only_Numeric_Owners = true; }
 EXPORT {
   Export_Id = 1; Path = "$work/nfs"; Pseudo = /vms; Protocols = 4; Access_Type = RW; Squash = No_Root_Squash;

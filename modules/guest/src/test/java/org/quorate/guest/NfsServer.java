@@ -27,20 +27,20 @@ public final class NfsServer implements AutoCloseable {
       }
       """;
 
-  /**
-   * The server's files are stored in memory and vanish with it. Arguments: the configuration, and
-   * the test's process.
-   */
+  /** Arguments: the configuration, the test's process, and the directory to export. */
   private static final String START =
       """
       set -e
-      mount -t tmpfs run /run && mount -t tmpfs files /srv && mkdir /run/ganesha /run/rpcbind
+      mount -t tmpfs run /run && mount --bind "$3" /srv && mkdir /run/ganesha /run/rpcbind
       ip link set lo up
       ip link add qnfs1 type veth peer name qnfs0 netns "$2"
       ip addr add 10.94.8.2/30 dev qnfs1 && ip link set qnfs1 up
       nsenter -t "$2" -n sh -c 'ip addr add 10.94.8.1/30 dev qnfs0 && ip link set qnfs0 up'
       exec unshare --pid --fork --kill-child sh -c 'rpcbind && exec ganesha.nfsd -F -L STDERR -f "$0"' "$1"
       """;
+
+  /** Not the test's temporary directory, which may be a tmpfs: Ganesha 6 exports none. */
+  private final Path files = Files.createTempDirectory(Path.of("/var/tmp"), "quorate-nfs");
 
   private final Process program;
 
@@ -58,13 +58,14 @@ public final class NfsServer implements AutoCloseable {
                 START,
                 "sh",
                 config.toString(),
-                "" + ProcessHandle.current().pid())
+                "" + ProcessHandle.current().pid(),
+                files.toString())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
     for (int tries = 600; !Files.readString(log).contains("NFS SERVER INITIALIZED"); tries--) {
       if (program.waitFor(100, TimeUnit.MILLISECONDS) || tries == 0) {
-        program.destroyForcibly();
+        stop();
         throw new IOException(Files.readString(log));
       }
     }
@@ -85,7 +86,12 @@ public final class NfsServer implements AutoCloseable {
     try {
       ProgramRunner.REAL.run(List.of("ip", "link", "delete", "qnfs0"));
     } finally {
-      program.destroyForcibly();
+      stop();
     }
+  }
+
+  private void stop() throws IOException {
+    program.destroyForcibly().onExit().join();
+    ProgramRunner.REAL.run(List.of("rm", "-rf", files.toString()));
   }
 }
