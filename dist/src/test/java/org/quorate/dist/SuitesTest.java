@@ -24,6 +24,9 @@ import org.quorate.testing.Suite;
 class SuitesTest {
   private static final int MINUTES_MAX = 30;
 
+  /** Its three emulated servers go through one story, which cannot be divided. */
+  private static final int HOSTS_MINUTES_MAX = 45;
+
   private static final Pattern TEST_METHOD =
       Pattern.compile(
           "(?m)^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|FuzzTest|Property)\\b");
@@ -138,11 +141,11 @@ class SuitesTest {
             row -> {
               assertThat(row[3]).as("lane of %s", row[0]).isIn("lab", "host", "machine", "alone");
               List<String> lengths = Stream.of(row[1], row[2]).filter(not("-"::equals)).toList();
+              int max = row[0].equals("hosts") ? HOSTS_MINUTES_MAX : MINUTES_MAX;
               assertThat(lengths)
                   .as("minutes of %s, in --all or in the soak", row[0])
                   .isNotEmpty()
-                  .allSatisfy(
-                      minutes -> assertThat(Integer.parseInt(minutes)).isBetween(1, MINUTES_MAX));
+                  .allSatisfy(minutes -> assertThat(Integer.parseInt(minutes)).isBetween(1, max));
             });
   }
 
