@@ -1,6 +1,8 @@
 package org.quorate.api;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
@@ -44,5 +46,10 @@ final class IgnoredParameters implements Tasks {
           warnings.forEach(warning -> log.line("WARN: " + warning));
           body.run(log);
         });
+  }
+
+  @Override
+  public void awaitEnd(Set<String> types, String id, Duration limit) throws InterruptedException {
+    tasks.awaitEnd(types, id, limit);
   }
 }

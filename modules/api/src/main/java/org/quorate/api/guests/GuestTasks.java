@@ -1,6 +1,8 @@
 package org.quorate.api.guests;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,18 @@ import org.quorate.operations.tasks.TaskBody;
 
 /** Runs the work of a call as a task of the guest that the call names. */
 public final class GuestTasks {
+  private static final Set<String> STOPS = Set.of("qmstop", "vzstop", "hastop");
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+
   private GuestTasks() {}
+
+  /**
+   * For a call that is refused while its guest runs. Some clients send it as soon as their stop has
+   * been accepted, without waiting for that task.
+   */
+  public static void awaitStop(Call call) throws InterruptedException {
+    call.tasks().awaitEnd(STOPS, call.vmid().toString(), STOP_LIMIT);
+  }
 
   /** Returns the task's ID, which is the call's answer. */
   public static String start(Call call, String type, TaskBody body) {

@@ -255,7 +255,7 @@ public final class ContainerMethods implements MethodSet {
     return null;
   }
 
-  private Object destroy(Call call) throws IOException {
+  private Object destroy(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     boolean ignoreLock = ContainerParameters.ignoreLock(call);
     boolean force = call.flag("force", false);
@@ -263,6 +263,7 @@ public final class ContainerMethods implements MethodSet {
     boolean purge = call.flag("purge", false);
     containers.config(vmid);
     haRules.requireMayDestroy(vmid, purge);
+    GuestTasks.awaitStop(call);
     containers.removal().check(vmid, ignoreLock, force);
     return GuestTasks.start(
         call,

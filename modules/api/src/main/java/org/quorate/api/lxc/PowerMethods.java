@@ -117,7 +117,7 @@ record PowerMethods(Containers containers, HaGuestRules ha) implements MethodSet
         handler);
   }
 
-  private Object start(Call call) throws IOException {
+  private Object start(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     boolean fromHa = call.flag("ha", false);
     StartOptions options = startOptions(call, fromHa);
@@ -133,6 +133,7 @@ record PowerMethods(Containers containers, HaGuestRules ha) implements MethodSet
     }
     String running = "CT " + vmid + " already running";
     if (!fromHa) {
+      GuestTasks.awaitStop(call);
       if (containers.driver().running(vmid)) {
         throw ApiException.failed(running);
       }

@@ -12,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lifecycle.StartOverrides;
@@ -144,7 +145,7 @@ final class PowerMethods {
     return StatusRow.of(guests.startCheck().of(call.vmid()));
   }
 
-  private Object start(Call call) throws IOException {
+  private Object start(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     boolean ignoreLock = QemuMethods.ignoreLock(call);
     boolean fromHa = call.flag("ha", false);
@@ -164,10 +165,11 @@ final class PowerMethods {
       }
       return requestStart(call);
     }
-    if (!fromHa && guests.driver().running(vmid)) {
-      throw ApiException.failed("VM " + vmid + " already running");
-    }
     if (!fromHa) {
+      GuestTasks.awaitStop(call);
+      if (guests.driver().running(vmid)) {
+        throw ApiException.failed("VM " + vmid + " already running");
+      }
       guests.ownership().requireQuorumToStart(vmid);
       ha.requireMayStart(vmid);
     }

@@ -397,13 +397,14 @@ public final class QemuMethods implements MethodSet {
     return ConfigParameters.change(call, GuestOptions.given(call));
   }
 
-  private Object destroy(Call call) throws IOException {
+  private Object destroy(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     boolean ignoreLock = ignoreLock(call);
     boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
     boolean purge = call.flag("purge", false);
     guests.config(vmid);
     haRules.requireMayDestroy(vmid, purge);
+    GuestTasks.awaitStop(call);
     if (guests.driver().running(vmid)) {
       throw ApiException.failed(
           "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");

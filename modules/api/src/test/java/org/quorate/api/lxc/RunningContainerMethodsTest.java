@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
+import org.quorate.api.LateStops;
 import org.quorate.api.Request;
+import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleBackend;
 import org.quorate.api.console.NodeConsoles;
@@ -40,6 +42,7 @@ class RunningContainerMethodsTest {
 
   @TempDir Path directory;
   private ContainerNode node;
+  private boolean destroyed;
 
   @BeforeEach
   void aRunningContainer() throws IOException {
@@ -66,7 +69,9 @@ class RunningContainerMethodsTest {
 
   @AfterEach
   void destroy() {
-    assertThat(node.run(ADMIN, "DELETE /100", "force=1", "purge=1")).isEqualTo("vzdestroy");
+    if (!destroyed) {
+      assertThat(node.run(ADMIN, "DELETE /100", "force=1", "purge=1")).isEqualTo("vzdestroy");
+    }
     assertThat(node.file(100)).doesNotExist();
   }
 
@@ -88,6 +93,19 @@ class RunningContainerMethodsTest {
     assertThat(node.get("/100/status/current").path("pid")).isNotEqualTo(status.path("pid"));
     assertThat(node.run(ADMIN, "POST /100/status/shutdown")).isEqualTo("vzshutdown");
     assertThat(node.get("/100/status/current").path("status").asString()).isEqualTo("stopped");
+  }
+
+  @Test
+  void aStartOrDestructionWaitsForAStopThatWasAccepted() {
+    Tasks late = new LateStops(new TasksAtOnce(ContainerNode.NODE, node.log));
+    node.call(late, ADMIN, "POST /100/status/stop");
+    node.call(late, ADMIN, "POST /100/status/start");
+    assertThat(node.get("/100/status/current").path("status").asString()).isEqualTo("running");
+
+    node.call(late, ADMIN, "POST /100/status/stop");
+    node.call(late, ADMIN, "DELETE /100");
+    assertThat(node.log).last().isEqualTo("TASK OK");
+    destroyed = true;
   }
 
   @Test

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
+import org.quorate.api.LateStops;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Permission;
 import org.quorate.api.Target;
@@ -446,6 +447,25 @@ class QemuMethodsTest {
             ApiException.class, refused -> assertThat(refused.errors()).containsKey("recovered"));
     assertThatThrownBy(() -> call(Verb.DELETE, GUESTS + "/100", Map.of()))
         .hasMessageContaining("is managed by HA");
+  }
+
+  @Test
+  void aStartOrDestructionWaitsForAStopThatWasAccepted() {
+    Tasks late = new LateStops(new TasksAtOnce(NODE, log));
+    create(Map.of("memory", "16", "kvm", "0"));
+    call(Verb.POST, GUESTS + "/100/status/start", Map.of());
+    try {
+      table.answer(Verb.POST, GUESTS + "/100/status/stop", Map.of(), late);
+      table.answer(Verb.POST, GUESTS + "/100/status/start", Map.of(), late);
+      assertThat(map(GUESTS + "/100/status/current")).containsEntry("status", "running");
+
+      table.answer(Verb.POST, GUESTS + "/100/status/stop", Map.of(), late);
+      table.answer(Verb.DELETE, GUESTS + "/100", Map.of(), late);
+      assertThat(log).last().isEqualTo("TASK OK");
+    } catch (Throwable failure) {
+      call(Verb.POST, GUESTS + "/100/status/stop", Map.of());
+      throw failure;
+    }
   }
 
   @Test

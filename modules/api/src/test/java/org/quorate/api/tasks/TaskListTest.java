@@ -8,15 +8,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Exchanger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
@@ -63,6 +66,32 @@ class TaskListTest {
 
   private Object get(String path, Map<String, String> parameters) {
     return table.answer(Verb.GET, path, parameters, tasks);
+  }
+
+  @Test
+  @Timeout(60)
+  void awaitingTheEndWaitsOnlyForTheNamedTasksAndWithinTheLimit() throws InterruptedException {
+    CountDownLatch release = new CountDownLatch(1);
+    Upid stalled = tasks.start("qmstop", "101", UserId.ROOT, log -> release.await());
+    tasks.start("qmshutdown", "100", UserId.ROOT, log -> release.await());
+    Thread caller = Thread.currentThread();
+    Upid stop =
+        tasks.start(
+            "qmstop",
+            "100",
+            UserId.ROOT,
+            log -> {
+              log.line("stopping");
+              await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+            });
+
+    tasks.awaitEnd(Set.of("qmstop"), "100", Duration.ofDays(1));
+    assertThat(tasks.exitStatus(stop)).contains("OK");
+    tasks.awaitEnd(Set.of("qmstop"), "101", Duration.ofMillis(10));
+    assertThat(tasks.isRunning(stalled)).isTrue();
+
+    release.countDown();
+    await().until(() -> tasks.active().isEmpty());
   }
 
   @Test

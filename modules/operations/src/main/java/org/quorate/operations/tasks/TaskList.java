@@ -110,6 +110,16 @@ public final class TaskList implements Tasks {
     }
   }
 
+  @Override
+  public void awaitEnd(Set<String> types, String id, Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    for (Upid task : List.copyOf(running.keySet())) {
+      if (types.contains(task.type()) && task.id().equals(id)) {
+        awaitNews(task, Integer.MAX_VALUE, Duration.ofNanos(end - System.nanoTime()));
+      }
+    }
+  }
+
   /** Logs to a guest's interrupted tasks what recovery found or rolled back. */
   public void found(VmId vmid, String what) {
     String guest = "VM " + vmid;

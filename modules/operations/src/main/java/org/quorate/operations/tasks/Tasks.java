@@ -1,5 +1,7 @@
 package org.quorate.operations.tasks;
 
+import java.time.Duration;
+import java.util.Set;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 
@@ -16,4 +18,10 @@ public interface Tasks {
    * @return the task's id; the body may still have to begin
    */
   Upid start(String type, String id, UserId user, TaskBody body);
+
+  /**
+   * Waits until the tasks of these types that now work on {@code id} have ended, or for the limit.
+   * The default suits tasks that end before {@link #start} returns.
+   */
+  default void awaitEnd(Set<String> types, String id, Duration limit) throws InterruptedException {}
 }
