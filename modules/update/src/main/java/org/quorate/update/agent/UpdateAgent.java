@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.node.HostReadings;
@@ -41,6 +42,7 @@ public final class UpdateAgent {
   private final ClusterFacts cluster;
   private final RunFile file;
   private final PackageInstaller installer;
+  private final LongSupplier nanos;
 
   /** The answer to the current attempt; replaced when an order ends or another attempt begins. */
   private AgentStatus status = new AgentStatus("", "", NodeOrder.NONE, "", Map.of(), false);
@@ -49,10 +51,20 @@ public final class UpdateAgent {
   private OptionalLong reportingSinceNanos = OptionalLong.empty();
 
   public UpdateAgent(Host host, ClusterFacts cluster, RunFile file, PackageInstaller installer) {
+    this(host, cluster, file, installer, System::nanoTime);
+  }
+
+  UpdateAgent(
+      Host host,
+      ClusterFacts cluster,
+      RunFile file,
+      PackageInstaller installer,
+      LongSupplier nanos) {
     this.host = host;
     this.cluster = cluster;
     this.file = file;
     this.installer = installer;
+    this.nanos = nanos;
   }
 
   public void schedule(Scheduler scheduler) {
@@ -74,7 +86,7 @@ public final class UpdateAgent {
 
   /** One round. */
   void run() throws Exception {
-    long sinceNanos = reportingSinceNanos.orElseGet(System::nanoTime);
+    long sinceNanos = reportingSinceNanos.orElseGet(nanos);
     reportingSinceNanos = OptionalLong.empty();
     Optional<UpdateRun> stored =
         cluster.reporting().quorate().isEmpty()
@@ -88,11 +100,11 @@ public final class UpdateAgent {
       status =
           new AgentStatus(
               host.readings().bootId(), run.attemptId(), NodeOrder.NONE, "", Map.of(), false);
-      sinceNanos = System.nanoTime();
+      sinceNanos = nanos.getAsLong();
     }
     publish();
     reportingSinceNanos = OptionalLong.of(sinceNanos);
-    long reportingMs = Duration.ofNanos(System.nanoTime() - sinceNanos).toMillis();
+    long reportingMs = Duration.ofNanos(nanos.getAsLong() - sinceNanos).toMillis();
     boolean idle = cluster.members().equals(cluster.nodes()) && host.idle().call();
     NodeOrder order =
         NodeOrder.of(

@@ -38,6 +38,8 @@ class UpdateAgentTest {
   /** What systemd says about the installation's unit. */
   private String unit = "SubState=dead\n";
 
+  private long nanos;
+
   @BeforeEach
   void theNodeIsToInstall() throws IOException {
     cluster = new FakeCluster(directory);
@@ -57,7 +59,8 @@ class UpdateAgentTest {
                 (key, value) -> cluster.publish(NODE.value(), key, value)),
             cluster.facts,
             cluster.file,
-            installer);
+            installer,
+            () -> nanos);
     cluster.store("node3", Step.INSTALL);
     installer.store(new PackageInstaller.Staged(FakeCluster.RUN_ID, List.of(), "", "", ""));
   }
@@ -152,7 +155,7 @@ class UpdateAgentTest {
     cluster.write(RunFile.PATH, run.replace("\"bootId\":\"\"", "\"bootId\":\"boot/0\""));
     idle = false;
     agent.run();
-    Thread.sleep(NodeOrder.WITHDRAWAL_MS);
+    nanos += NodeOrder.WITHDRAWAL_MS * 1_000_000L;
     agent.run();
     assertThat(commands).isEmpty();
 
