@@ -127,7 +127,10 @@ public final class UpdateCommands {
                 });
       }
     }
-    List<?> obstacles = plan.get("obstacles") instanceof List<?> list ? list : List.of();
+    if (!(plan.get("obstacles") instanceof List<?> obstacles)) {
+      out.println("\nIt is unknown whether the update can start: unexpected response.");
+      return 1;
+    }
     out.println(
         obstacles.isEmpty()
             ? "\nThe update can start. It refreshes the package lists first, and may then find more packages."

@@ -188,6 +188,9 @@ public final class ApiGuests implements Guests {
     } catch (LocalApi.Absent absent) {
       return Optional.of("quorate-api is not running: see 'systemctl status quorate-api'");
     }
+    if (!check.path("obstacles").isArray()) {
+      throw new IOException("unexpected response from quorate-api");
+    }
     startLimits.put(sid, Duration.ofSeconds(check.path("timeout").asLong(0)));
     List<String> texts = new ArrayList<>();
     check.path("obstacles").forEach(obstacle -> texts.add(obstacle.path("text").asString("")));

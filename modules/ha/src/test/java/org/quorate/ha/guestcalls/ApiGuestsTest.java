@@ -149,6 +149,12 @@ class ApiGuestsTest {
   }
 
   @Test
+  void anAnswerWithoutTheListOfObstaclesIsNotTakenForNone() {
+    answers = call -> "{\"status\":200,\"data\":{}}";
+    assertThatThrownBy(() -> guests().obstacle(VM)).hasMessageContaining("unexpected response");
+  }
+
+  @Test
   void aStoppedGuestWithSharedDisksLeavesANodeWhoseApiIsDown() throws IOException {
     server.close();
     NodeName self = new NodeName("node1");
