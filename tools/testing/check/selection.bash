@@ -39,6 +39,7 @@ code_of() { # suite
 with_sourced_files() { # script
   local file
   cat "$1"
+  # shellcheck disable=SC2016 # it searches for the text "$root"
   while read -r file; do with_sourced_files "$file"; done < <(sed -n 's|^ *source "$root/\(dist/src/test/[^"]*\)".*|\1|p' "$1")
 }
 
