@@ -18,8 +18,8 @@ public final class GuestTasks {
   private GuestTasks() {}
 
   /**
-   * For a call that is refused while its guest runs. Some clients send it as soon as their stop has
-   * been accepted, without waiting for that task.
+   * For a call that must not overtake a stop of its guest. Some clients send it as soon as their
+   * stop has been accepted, without waiting for that task.
    */
   public static void awaitStop(Call call) throws InterruptedException {
     call.tasks().awaitEnd(STOPS, call.vmid().toString(), STOP_LIMIT);

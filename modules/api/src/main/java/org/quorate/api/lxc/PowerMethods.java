@@ -123,6 +123,9 @@ record PowerMethods(Containers containers, HaGuestRules ha) implements MethodSet
     StartOptions options = startOptions(call, fromHa);
     boolean debug = call.flag("debug", false);
     containers.config(vmid);
+    if (!fromHa) {
+      GuestTasks.awaitStop(call);
+    }
     if (delegates(call)) {
       if (debug) {
         throw ApiException.parameter(
@@ -133,7 +136,6 @@ record PowerMethods(Containers containers, HaGuestRules ha) implements MethodSet
     }
     String running = "CT " + vmid + " already running";
     if (!fromHa) {
-      GuestTasks.awaitStop(call);
       if (containers.driver().running(vmid)) {
         throw ApiException.failed(running);
       }

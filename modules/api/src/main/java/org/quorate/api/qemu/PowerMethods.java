@@ -154,6 +154,9 @@ final class PowerMethods {
       throw ApiException.parameter("recovered", "Only the HA manager may use this option.");
     }
     guests.config(vmid);
+    if (!fromHa) {
+      GuestTasks.awaitStop(call);
+    }
     StartOverrides once = new StartOverrides(call.optional(MACHINE), call.optional(FORCE_CPU));
     if (forHa(vmid, fromHa)) {
       if (!once.equals(StartOverrides.NOTHING)) {
@@ -166,7 +169,6 @@ final class PowerMethods {
       return requestStart(call);
     }
     if (!fromHa) {
-      GuestTasks.awaitStop(call);
       if (guests.driver().running(vmid)) {
         throw ApiException.failed("VM " + vmid + " already running");
       }

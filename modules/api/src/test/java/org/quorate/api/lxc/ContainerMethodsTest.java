@@ -16,9 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.AnyCalls;
+import org.quorate.api.LateStops;
 import org.quorate.api.MethodTable;
+import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.model.ServiceId;
+import org.quorate.operations.tasks.Tasks;
 import org.quorate.testing.Seeds;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -168,6 +171,17 @@ unprivileged: 1
     assertThat(node.run(ROOT, "POST /100/status/stop", "ha=1", "skiplock=1")).isEqualTo("vzstop");
     assertThat(node.requests).hasSize(3).endsWith("stop [ct:100, 7]", "stop [ct:100, 0]");
     assertThat(node.refusal(ADMIN, "DELETE /100")).contains("managed by HA");
+  }
+
+  @Test
+  void aStartOfAManagedContainerReachesHaAfterAStopThatWasAccepted() {
+    Tasks late = new LateStops(new TasksAtOnce(ContainerNode.NODE, node.log));
+    node.managed.add(ServiceId.parse("ct:100"));
+
+    node.call(late, ADMIN, "POST /100/status/stop");
+    node.call(late, ADMIN, "POST /100/status/start");
+
+    assertThat(node.requests).hasSize(2).startsWith("stop [ct:100, 0]");
   }
 
   @Test

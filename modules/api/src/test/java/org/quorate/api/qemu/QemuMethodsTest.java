@@ -469,6 +469,21 @@ class QemuMethodsTest {
   }
 
   @Test
+  void requestsForAManagedGuestReachHaAfterAStopThatWasAccepted() {
+    Tasks late = new LateStops(new TasksAtOnce(NODE, log));
+    create(Map.of());
+    managed.add(ServiceId.parse("vm:100"));
+
+    table.answer(Verb.POST, GUESTS + "/100/status/stop", Map.of(), late);
+    table.answer(Verb.POST, GUESTS + "/100/status/start", Map.of(), late);
+    table.answer(Verb.POST, GUESTS + "/100/status/stop", Map.of(), late);
+    table.answer(Verb.DELETE, GUESTS + "/100", Map.of("purge", "1"), late);
+
+    assertThat(requests)
+        .startsWith("vm:100 STOPPED within 0", "vm:100 STARTED", "vm:100 STOPPED within 0");
+  }
+
+  @Test
   void aDestroyedGuestIsPurgedFromWhateverNamesIt() throws IOException {
     create(Map.of("virtio0", "local:0.01"));
     ServiceId sid = ServiceId.parse("vm:100");

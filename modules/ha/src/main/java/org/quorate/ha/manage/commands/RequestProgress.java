@@ -62,8 +62,9 @@ record RequestProgress(Outcome outcome, String text, Duration after) {
     }
     boolean wanted = config.requested() == RequestedState.STARTED;
     return switch (goal) {
+      case HaGoal.Started _ when !wanted -> failed("a later request has stopped it");
       case HaGoal.Started _ ->
-          wanted ? start(record, seen) : failed("a later request has stopped it");
+          hasCommand(record, seen) ? underWay(record, seen) : start(record, seen);
       case HaGoal.Stopped _ -> stop(record, wanted, seen);
       case HaGoal.Migrated(NodeName target) -> migration(target, record, wanted, seen);
       case HaGoal.Settled _ -> settling(record, wanted, seen);

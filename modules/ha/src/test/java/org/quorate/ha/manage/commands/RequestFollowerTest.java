@@ -171,6 +171,14 @@ class RequestFollowerTest implements Progress {
   }
 
   @Test
+  void aStartIsNotDoneWhileAStopIsQueued() {
+    Service queued = running(NODE1).with(it -> it.queued = true);
+
+    assertThatThrownBy(() -> await(START, Map.of(0, queued, 20, off(STOPPED))))
+        .hasMessageContaining("has stopped it");
+  }
+
+  @Test
   void aStopLastsThroughTheQueueAndALongShutdown() throws Exception {
     Service queued = running(NODE1).with(it -> it.queued = true);
 
