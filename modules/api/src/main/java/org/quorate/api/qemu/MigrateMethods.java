@@ -17,6 +17,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
+import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.MigrationTargets;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -36,7 +37,6 @@ import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -237,12 +237,12 @@ final class MigrateMethods {
                 + vmid
                 + " is managed by HA, so its disks must be available on every node: move them first.");
       }
-      return task(
+      return GuestTasks.start(
           call,
           "hamigrate",
           log -> new HaGuestRules(GuestType.VM, ha).requestMigration(vmid, target, log));
     }
-    return task(
+    return GuestTasks.start(
         call,
         "qmigrate",
         log -> {
@@ -272,10 +272,6 @@ final class MigrateMethods {
           "Only root may use unencrypted migration: set 'migration: type=insecure' in"
               + " datacenter.cfg to allow it for all users.");
     }
-  }
-
-  private static Object task(Call call, String type, TaskBody body) {
-    return call.tasks().start(type, call.vmid().toString(), call.user(), body).toString();
   }
 
   /**

@@ -20,7 +20,6 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Mount;
-import org.quorate.operations.tasks.TaskBody;
 
 /**
  * A guest's power operations. For an HA-managed guest, start, stop and shutdown only send a request
@@ -175,7 +174,7 @@ final class PowerMethods {
       guests.ownership().requireQuorumToStart(vmid);
       ha.requireMayStart(vmid);
     }
-    return task(
+    return GuestTasks.start(
         call,
         "qmstart",
         log -> {
@@ -198,7 +197,8 @@ final class PowerMethods {
     }
     return isStoppedByHa(vmid, fromHa)
         ? requestStop(call, 0)
-        : task(call, "qmstop", log -> guests.driver().stop(vmid, ignoreLock, patience(call), log));
+        : GuestTasks.start(
+            call, "qmstop", log -> guests.driver().stop(vmid, ignoreLock, patience(call), log));
   }
 
   private Object shutdown(Call call) throws IOException {
@@ -211,7 +211,7 @@ final class PowerMethods {
     }
     return isStoppedByHa(vmid, fromHa)
         ? requestStop(call, (int) timeout(call).toSeconds())
-        : task(
+        : GuestTasks.start(
             call,
             "qmshutdown",
             log -> guests.driver().shutdown(vmid, timeout(call), force, ignoreLock, log));
@@ -221,14 +221,15 @@ final class PowerMethods {
     VmId vmid = call.vmid();
     requireRunning(vmid);
     guests.ownership().requireQuorumToStart(vmid);
-    return task(call, "qmreboot", log -> guests.driver().reboot(vmid, timeout(call), log));
+    return GuestTasks.start(
+        call, "qmreboot", log -> guests.driver().reboot(vmid, timeout(call), log));
   }
 
   private Object reset(Call call) throws IOException {
     VmId vmid = call.vmid();
     boolean ignoreLock = QemuMethods.ignoreLock(call);
     requireRunning(vmid);
-    return task(call, "qmreset", log -> guests.machines().reset(vmid, ignoreLock));
+    return GuestTasks.start(call, "qmreset", log -> guests.machines().reset(vmid, ignoreLock));
   }
 
   private void requireRunning(VmId vmid) throws IOException {
@@ -261,15 +262,11 @@ final class PowerMethods {
 
   private Object requestStart(Call call) {
     VmId vmid = call.vmid();
-    return task(call, "hastart", log -> ha.requestStart(vmid, log));
+    return GuestTasks.start(call, "hastart", log -> ha.requestStart(vmid, log));
   }
 
   private Object requestStop(Call call, int timeoutSeconds) {
     VmId vmid = call.vmid();
-    return task(call, "hastop", log -> ha.requestStop(vmid, timeoutSeconds, log));
-  }
-
-  private static Object task(Call call, String type, TaskBody body) {
-    return call.tasks().start(type, call.vmid().toString(), call.user(), body).toString();
+    return GuestTasks.start(call, "hastop", log -> ha.requestStop(vmid, timeoutSeconds, log));
   }
 }

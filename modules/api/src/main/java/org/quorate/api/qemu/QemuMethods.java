@@ -409,18 +409,14 @@ public final class QemuMethods implements MethodSet {
       throw ApiException.failed(
           "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");
     }
-    return call.tasks()
-        .start(
-            "qmdestroy",
-            vmid.toString(),
-            call.user(),
-            log -> {
-              guests
-                  .driver()
-                  .destroy(
-                      vmid, unreferenced, ignoreLock, () -> haRules.leave(vmid, purge, log), log);
-              registrations.remove(GuestType.VM, vmid, purge, log);
-            })
-        .toString();
+    return GuestTasks.start(
+        call,
+        "qmdestroy",
+        log -> {
+          guests
+              .driver()
+              .destroy(vmid, unreferenced, ignoreLock, () -> haRules.leave(vmid, purge, log), log);
+          registrations.remove(GuestType.VM, vmid, purge, log);
+        });
   }
 }

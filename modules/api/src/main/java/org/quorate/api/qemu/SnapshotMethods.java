@@ -11,6 +11,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.SnapshotRows;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.VmConfig;
@@ -158,6 +159,6 @@ final class SnapshotMethods implements MethodSet {
 
   private Object task(Call call, String type, TaskBody body) throws IOException {
     guests.config(call.vmid());
-    return call.tasks().start(type, call.vmid().toString(), call.user(), body).toString();
+    return GuestTasks.start(call, type, body);
   }
 }
