@@ -37,7 +37,7 @@ public final class ApiPage {
       * A response has the form `{"data": …}`. An error response has `message` and, for status 400, `errors` with a reason for each parameter. The HTTP status line also contains the message.
       * Programs use an [API token](../guide/access.md#api-tokens). Users log in with `POST /access/ticket` and send the ticket in the cookie `PVEAuthCookie`; every request other than GET also needs the header `CSRFPreventionToken`.
       * A long-running operation returns a task ID (`UPID:…`). `GET /nodes/{node}/tasks/{upid}/status` reports `running`, then `stopped` with `exitstatus`.
-      * A request to start or destroy a single guest waits up to 10 seconds for a stop of that guest that is still running.
+      * A request to start or destroy a single guest waits up to 10 seconds for a stop of that guest that is still running. It waits for a shutdown only if HA manages the guest.
       * Status 501 means that Quorate does not implement the method; the message names an alternative.
       * [API compatibility](api-compatibility.md) describes the words of errors, empty answers and parameters without effect.
 

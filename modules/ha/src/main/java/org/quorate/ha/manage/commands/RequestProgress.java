@@ -62,7 +62,7 @@ record RequestProgress(Outcome outcome, String text, Duration after) {
     }
     boolean wanted = config.requested() == RequestedState.STARTED;
     return switch (goal) {
-      case HaGoal.Started _ when !wanted -> failed("a later request has stopped it");
+      case HaGoal.Started _ when !wanted -> failed("another request has stopped it");
       case HaGoal.Started _ ->
           hasCommand(record, seen) ? underWay(record, seen) : start(record, seen);
       case HaGoal.Stopped _ -> stop(record, wanted, seen);

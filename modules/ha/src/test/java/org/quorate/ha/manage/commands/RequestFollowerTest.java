@@ -179,6 +179,19 @@ class RequestFollowerTest implements Progress {
   }
 
   @Test
+  void aStartLastsThroughAQueuedMigration() throws Exception {
+    await(
+        START,
+        Map.of(
+            0, running(NODE1).with(it -> it.queued = true),
+            10, migrating(NODE1, NODE2),
+            40, running(NODE2)));
+
+    assertThat(lines).last().isEqualTo("vm:100: it is running on node 'node2'");
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
   void aStopLastsThroughTheQueueAndALongShutdown() throws Exception {
     Service queued = running(NODE1).with(it -> it.queued = true);
 
@@ -243,7 +256,7 @@ class RequestFollowerTest implements Progress {
         Arguments.of(STOP, off(ERROR), "HA could not stop vm:100: it is in state error"),
         Arguments.of(MOVE, new Service(ERROR, NODE2), "state error on node 'node2'"),
         Arguments.of(MOVE, in(FENCE), "it is on node 'node1', in state fence"),
-        Arguments.of(START, off(STOPPED), "a later request has stopped it"),
+        Arguments.of(START, off(STOPPED), "another request has stopped it"),
         Arguments.of(STOP, running(NODE1), "its requested state is started again"),
         Arguments.of(
             START,
