@@ -49,7 +49,7 @@ files_of_suite() { # its code
 inputs_of() { # gate or suite
   local code page
   grep -hE '^(ID|VERSION_ID)=' /etc/os-release
-  grep '^JAVA_VERSION=' "$JAVA_HOME/release"
+  cat "$JAVA_HOME/release" # with the vendor, which decides whether a cluster mixes Debian releases
   echo "coverage $coverage, recordings $([ -d ../shared ] && echo present || echo absent)"
   case $1 in
     documents) manifest ;;
