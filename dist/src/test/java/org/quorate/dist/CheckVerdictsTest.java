@@ -96,6 +96,16 @@ class CheckVerdictsTest {
     assertThat(runsOf("--all", 1)).as("its failure outweighs the pass").containsExactly("ha");
   }
 
+  /** The vendor decides whether a cluster mixes Debian releases. */
+  @Test
+  void anotherVendorsJdkRepeatsEverything() throws Exception {
+    String release = "JAVA_VERSION=\"25.0.1\"\nIMPLEMENTOR=";
+    checkout.program("find-jdk", "echo $PWD/target");
+    runsAfterChanging("target/release", release + "Debian");
+    assertThat(runsAfterChanging("target/release", release + "Adoptium"))
+        .containsExactly("gate", "documents", "ha", "sites");
+  }
+
   @Test
   void aChangeRepeatsOnlyTheRunsThatReadTheFile() throws Exception {
     checkout.git("init -b main");
