@@ -118,7 +118,8 @@ begin_runs() {
   # A second run would delete the reports and classes of the first.
   mkdir -p target
   exec 7>target/check.lock
-  flock -n 7 || refuse "another ./check is running in this checkout. Wait for it, or use a second clone."
+  # The stages of a run that was just interrupted take a moment to end.
+  flock -w 3 7 || refuse "another ./check is running in this checkout. Wait for it, or use a second clone."
   trap 'exit 130' INT # a JVM catches the signal, and bash would go on with the next stage
   rm -f "$compiled_sources"
   busy_before=$(busy_seconds)

@@ -12,8 +12,9 @@ readonly documents=' (docs/.*|[^/]*\.md)$' # in lines of the manifest
 manifest() {
   local files
   mapfile -t files < <({
-    git ls-files --cached --others --exclude-standard 2>/dev/null || # an unpacked archive has no repository
-      find . \( -name target -o -name node_modules -o -name .lab \) -prune -o -type f -printf '%P\n'
+    git ls-files --cached --others --exclude-standard 2>/dev/null ||
+      # An unpacked archive has no repository. A bare system gets git during its first run, and both lists must be equal.
+      find . \( -name .git -o -name target -o -name node_modules -o -name .lab \) -prune -o ! -type d -printf '%P\n'
   } | LC_ALL=C sort -u)
   { find "${files[@]}" -maxdepth 0 -type f -exec sha256sum {} + 2>/dev/null || true; } # some may be deleted
   { find "${files[@]}" -maxdepth 0 \( -type l -printf '%l  %p\n' -o -perm -100 -printf 'program  %p\n' \) 2>/dev/null || true; }

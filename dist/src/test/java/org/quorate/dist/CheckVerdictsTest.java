@@ -72,6 +72,19 @@ class CheckVerdictsTest {
     assertThat(runsOf("--all --again", 0)).containsExactly("gate", "documents", "ha", "sites");
   }
 
+  /** On a bare system, the first run installs git. */
+  @Test
+  void aRunThatInstallsGitIsRemembered() throws Exception {
+    checkout.program("git", "[ -e target/has-git ] && PATH=${PATH#*:} exec git \"$@\"");
+    Path installed = checkout.write("target/has-git", "");
+    Files.createSymbolicLink(checkout.tree.resolve("link"), Path.of("check"));
+    checkout.git("init");
+    Files.delete(installed);
+    checkout.write("target/gate", "touch target/has-git");
+    assertThat(runsOf("--all", 0)).contains("gate");
+    assertThat(runsOf("--all", 0)).isEmpty();
+  }
+
   @Test
   void aKilledRunEndsItsStages() throws Exception {
     checkout.write("target/gate", "kill -KILL $$; sleep 80; echo continued >>target/calls");
