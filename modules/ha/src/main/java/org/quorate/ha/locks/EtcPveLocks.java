@@ -37,7 +37,7 @@ public final class EtcPveLocks implements LockStore {
 
   @Override
   public void refresh(String path) throws IOException {
-    tree.touch(path, Instant.now());
+    tree.refreshLock(path);
   }
 
   @Override

@@ -192,6 +192,16 @@ public final class Tree implements AutoCloseable {
         });
   }
 
+  /** See {@link LockRefresh}. */
+  public void refreshLock(String path) throws IOException {
+    limit.call(
+        "refreshing " + path,
+        () -> {
+          LockRefresh.apply(root.resolve(path));
+          return path;
+        });
+  }
+
   public void touch(String path, Instant time) throws IOException {
     limit.call(
         "touching " + path,

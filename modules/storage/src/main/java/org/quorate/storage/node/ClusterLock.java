@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.quorate.model.tree.LockRefresh;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.VolumeGroupUsers;
 import org.slf4j.Logger;
@@ -181,7 +181,7 @@ final class ClusterLock implements BlockStorage.Exclusion {
       long now = System.nanoTime();
       for (Path directory : held) {
         try {
-          Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
+          LockRefresh.apply(directory);
         } catch (IOException refused) {
           throw new IOException(
               "cannot renew storage lock '" + directory + "'. Check that this node has quorum",

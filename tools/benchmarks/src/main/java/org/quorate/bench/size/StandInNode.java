@@ -125,7 +125,7 @@ final class StandInNode implements AutoCloseable {
   private void holdLock() throws IOException {
     String lock = "priv/lock/" + LockName.agent(name).directory();
     if (files.tree().exists(lock)) {
-      files.tree().touch(lock, Instant.now());
+      files.tree().refreshLock(lock);
     } else {
       files.tree().directories(lock);
     }
