@@ -67,9 +67,13 @@ public sealed interface Input {
   /** A timer tick; expected once a second. */
   record Tick() implements Input {}
 
+  /** A transaction with every {@link Command.Persist} issued so far begins; the steps go on. */
+  record Storing() implements Input {}
+
   /**
-   * Every {@link Command.Persist} issued so far is on disk. Must be input after each batch of
-   * steps, even if there was nothing to store.
+   * The transaction of the last {@link Storing} is on disk; without one, every {@link
+   * Command.Persist} issued so far. Must be input after each batch of steps that leaves no
+   * transaction in progress, even if there was nothing to store.
    */
   record Stored() implements Input {}
 

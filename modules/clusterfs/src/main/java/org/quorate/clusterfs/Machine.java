@@ -9,6 +9,15 @@ import java.util.List;
 public interface Machine {
   List<Command> step(Input input, Now now);
 
+  /**
+   * Whether a {@link Command.Complete} must wait until the changes before it are on this node's
+   * disk. Otherwise the machine itself waits for {@link Input.Stored} where that matters, and can
+   * go on during a transaction.
+   */
+  default boolean answersNeedOwnDisk() {
+    return true;
+  }
+
   /** What readers may see after the last step; immutable, so any thread may keep it. */
   View view();
 }

@@ -31,6 +31,10 @@ public final class PendingRows {
     return wanted;
   }
 
+  public int size() {
+    return changes.size();
+  }
+
   /** Removes and returns the changes for the next transaction. */
   public List<RowChange> take() {
     List<RowChange> all = List.copyOf(changes.values());

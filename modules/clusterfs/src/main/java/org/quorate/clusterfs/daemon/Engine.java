@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,9 +40,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine, in one thread at a time. Every event is an input in its queue. Inputs
- * that are queued together are processed as a batch, and their changes are stored in one
- * transaction. A batch is first stored, then published to readers, and then callers and watchers
- * are notified.
+ * that are queued together are processed as a batch, which is published to readers before callers
+ * and watchers are notified. Among Quorate's members the changes are stored in the background, so
+ * that ordering never waits for a disk. Standalone and beside pmxcfs, a batch is stored first.
  */
 final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -57,11 +58,21 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   private static final long TICK_MILLIS = 1000;
 
+  /**
+   * Bounds the memory for a disk that hangs for days. With more unstored rows the engine waits for
+   * the disk, and the other members exclude it.
+   */
+  private static final int UNSTORED_MAX = 500_000;
+
+  /** Only starts a pass, which takes the result of a transaction. */
+  private static final Arrival TRANSACTION_ENDED = new Arrival(new Input.Stored(), null, 0);
+
   /** An input, and which connection of which group it came from. */
   private record Arrival(Input input, @Nullable Group group, long connection) {}
 
   private final Machine machine;
   private final Store store;
+  private final BackgroundStore background;
   private final SharedLoop<Arrival> loop = new SharedLoop<>(QUEUE_MAX, TICK_MILLIS);
   private final AckPacing acks = new AckPacing(this::needsAcks, AckPacing.REST);
   private final Map<Long, CompletableFuture<Outcome>> waiting = new ConcurrentHashMap<>();
@@ -83,6 +94,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   Engine(Machine machine, Store store) {
     this.machine = machine;
     this.store = store;
+    this.background = new BackgroundStore(store, this::transactionEnded);
     this.view = machine.view();
   }
 
@@ -112,6 +124,11 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   /** Processes the queued inputs in this thread, which should have real-time priority. */
   void process() {
+    loop.visit();
+  }
+
+  private void transactionEnded() {
+    loop.add(TRANSACTION_ENDED);
     loop.visit();
   }
 
@@ -239,7 +256,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
         batch.step(new Input.Tick());
       }
       for (Arrival next = queue.get(); next != null; next = queue.get()) {
-        if (isOfNow(next)) {
+        if (!(next.input() instanceof Input.Stored) && isOfNow(next)) {
           batch.step(next.input());
         }
         if (batch.steps >= BATCH_MAX) {
@@ -266,7 +283,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   /** Flushes deferred changes on a clean shutdown; losing them after a failure is harmless. */
   private void storePostponed() {
     List<RowChange> postponed = unstored.take();
-    if (!postponed.isEmpty()) {
+    if (background.finish().isEmpty() && !postponed.isEmpty()) {
       try {
         store.apply(postponed);
       } catch (IOException failed) {
@@ -309,6 +326,9 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     private boolean infoChanged;
     private int steps;
 
+    /** Whether a step's answers must wait for this node's disk. */
+    private boolean storesFirst = machine.answersNeedOwnDisk();
+
     Batch(Hands hands) {
       cluster = hands.cluster();
       listener = hands.listener();
@@ -320,6 +340,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       for (Command command : machine.step(input, now)) {
         carryOut(command);
       }
+      storesFirst |= machine.answersNeedOwnDisk();
     }
 
     private void carryOut(Command command) {
@@ -359,7 +380,11 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       return connections.merge(group, 1L, Long::sum);
     }
 
+    /** Waits until all changes so far are on disk; false if that failed. */
     private boolean store() {
+      if (background.isBusy() && !finishTransaction()) {
+        return false;
+      }
       if (!unstored.wanted()) {
         return true;
       }
@@ -367,18 +392,43 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
         store.apply(unstored.take());
         return true;
       } catch (IOException failed) {
-        LOG.error("the database cannot be written", failed);
-        ends.replaceAll(end -> new Command.Complete(end.id(), new Outcome.Failed(Errno.EIO)));
-        step(new Input.PersistFailed(String.valueOf(failed.getMessage())));
+        storeFailed(failed);
         return false;
       }
     }
 
-    void end() {
-      if (steps == 0) {
+    private boolean finishTransaction() {
+      Optional<IOException> failure = background.finish();
+      failure.ifPresentOrElse(this::storeFailed, () -> step(new Input.Stored()));
+      return failure.isEmpty();
+    }
+
+    private void storeFailed(IOException failure) {
+      LOG.error("the database cannot be written", failure);
+      ends.replaceAll(end -> new Command.Complete(end.id(), new Outcome.Failed(Errno.EIO)));
+      step(new Input.PersistFailed(String.valueOf(failure.getMessage())));
+    }
+
+    private void storeInBackground() {
+      if ((background.hasEnded() && !finishTransaction()) || background.isBusy()) {
         return;
       }
-      if (store()) {
+      if (!unstored.wanted()) {
+        step(new Input.Stored());
+      }
+      if (unstored.wanted()) {
+        step(new Input.Storing());
+        background.begin(unstored.take());
+      }
+    }
+
+    void end() {
+      if (steps == 0 && !background.hasEnded()) {
+        return;
+      }
+      if (!storesFirst && unstored.size() <= UNSTORED_MAX) {
+        storeInBackground();
+      } else if (store()) {
         step(new Input.Stored());
         store();
       }
@@ -405,6 +455,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   @Override
   public void close() {
     loop.stop();
+    background.close();
     failAll();
   }
 }

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.wire.Index;
+import org.quorate.clusterfs.wire.Revision;
 
 /**
  * The election of the member whose tree all members of a round adopt. Pure; every member computes
@@ -35,9 +36,13 @@ public record Election(
   /**
    * @param said the epoch histories that members sent
    * @param byEpoch false = always elect by version and mtime, as pmxcfs does
+   * @param revision the rules that all members know
    */
   public static Election of(
-      SortedMap<Member, Index> indexes, Map<Member, byte[]> said, boolean byEpoch) {
+      SortedMap<Member, Index> indexes,
+      Map<Member, byte[]> said,
+      boolean byEpoch,
+      Revision revision) {
     Map<Member, EpochState> told = new HashMap<>();
     said.forEach(
         (member, payload) -> EpochState.parse(payload).ifPresent(past -> told.put(member, past)));
@@ -46,10 +51,16 @@ public record Election(
     boolean pure = foreign.isEmpty();
     boolean comparable =
         byEpoch && pure && told.values().stream().allMatch(past -> past.record().comparable());
+    Comparator<Member> byPast =
+        switch (revision) {
+          case OF_0_3_0 -> Comparator.comparing(member -> past(told, member), EpochRecord.BY_EPOCH);
+          case OF_0_4_0 ->
+              Comparator.comparing(
+                  member -> TreeRank.of(past(told, member), index(indexes, member).version()));
+        };
     Member best = indexes.firstKey();
     for (Member member : indexes.keySet()) {
-      int order =
-          comparable ? EpochRecord.BY_EPOCH.compare(past(told, member), past(told, best)) : 0;
+      int order = comparable ? byPast.compare(member, best) : 0;
       if (order == 0) {
         order = BY_VERSION.compare(index(indexes, member), index(indexes, best));
       }

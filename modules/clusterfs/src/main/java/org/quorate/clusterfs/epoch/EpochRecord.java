@@ -31,7 +31,9 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
   private static final int FORMAT = 1;
   private static final int FIXED_BYTES = 1 + 8 + 1 + 1;
 
-  /** Orders by the latest epoch opened by a majority, then by the latest epoch of any kind. */
+  /**
+   * The order of 0.3.0: by the latest epoch opened by a majority, then by the latest of any kind.
+   */
   static final Comparator<EpochRecord> BY_EPOCH =
       Comparator.comparingLong(EpochRecord::lastStrong).thenComparingLong(EpochRecord::last);
 
@@ -42,6 +44,11 @@ public record EpochRecord(long promised, boolean fresh, List<Era> eras) {
   /** Whether the tree can be ordered by epoch; a fresh tree sorts before all others. */
   boolean comparable() {
     return fresh || !eras.isEmpty();
+  }
+
+  /** Whether the node took part in one of the tree's epochs, which only Quorate does. */
+  public boolean lists(int nodeid) {
+    return eras.stream().anyMatch(era -> era.nodeids().contains(nodeid));
   }
 
   long last() {

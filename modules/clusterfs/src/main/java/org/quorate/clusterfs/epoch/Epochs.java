@@ -125,9 +125,19 @@ public final class Epochs implements RequestOutcomes {
 
   /**
    * Whether other members await this node's acknowledgement of a promise, the epoch's start, or one
-   * of their changes. {@link #stored} sends it and clears the flag.
+   * of their changes. The next transaction takes the flag over.
    */
   private boolean owed;
+
+  /**
+   * What this node may acknowledge once a transaction is on disk.
+   *
+   * @param ack empty between rounds
+   */
+  private record Transaction(Optional<Ack> ack, boolean owed) {}
+
+  /** The transaction in progress, from {@link #storing} until {@link #stored}. */
+  private Optional<Transaction> writing = Optional.empty();
 
   public Epochs(
       Member self,
@@ -355,9 +365,29 @@ public final class Epochs implements RequestOutcomes {
 
   // ---- acknowledgements received and sent
 
-  /** Called when everything submitted for storage is on this node's disk. */
+  /** Whether a request is answered only after acknowledgements, as it is without pmxcfs. */
+  public boolean awaitsAcks() {
+    return rules.speaks() && rules.awaitsMajority() && progress.foreign().isEmpty();
+  }
+
+  /** Called when a transaction begins with everything that was submitted for storage. */
+  public void storing() {
+    writing = Optional.of(submitted());
+  }
+
+  private Transaction submitted() {
+    long held = progress.entered() ? progress.position() : Ack.NOTHING;
+    Transaction all =
+        new Transaction(progress.round().map(now -> new Ack(now.id(), now.number(), held)), owed);
+    owed = false;
+    return all;
+  }
+
+  /** Called when that transaction is on this node's disk; without one, everything submitted. */
   public void stored(Now now) {
-    progress.round().ifPresent(this::tell);
+    Transaction done = writing.orElseGet(this::submitted);
+    writing = Optional.empty();
+    progress.round().ifPresent(current -> tell(current, done));
     proceed(now);
   }
 
@@ -365,14 +395,15 @@ public final class Epochs implements RequestOutcomes {
    * Other members wait for this node's acknowledgement only if it covers their changes or the epoch
    * itself.
    */
-  private void tell(Round current) {
-    long held = progress.entered() ? progress.position() : Ack.NOTHING;
-    Ack ack = new Ack(current.id(), current.number(), held);
+  private void tell(Round current, Transaction done) {
+    if (done.ack().filter(ack -> ack.round().equals(current.id())).isEmpty()) {
+      return;
+    }
+    Ack ack = done.ack().get();
     acks.put(self, ack);
-    if (owed && !progress.said().equals(Optional.of(ack)) && current.members().size() > 1) {
+    if (done.owed() && !progress.said().equals(done.ack()) && current.members().size() > 1) {
       out.accept(new Command.Multicast(Group.ACK, ack.encode()));
     }
-    owed = false;
     progress = progress.saying(ack);
   }
 

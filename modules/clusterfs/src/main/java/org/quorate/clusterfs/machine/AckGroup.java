@@ -9,15 +9,18 @@ import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.epoch.Epochs;
 import org.quorate.clusterfs.sync.Mode;
 import org.quorate.clusterfs.sync.Participant;
+import org.quorate.clusterfs.wire.Heartbeat;
 
 /**
- * This process's membership in the acknowledgement group, which has no rounds: it only joins and
- * rejoins.
+ * This process's membership in the acknowledgement group, which has no rounds: it joins, rejoins,
+ * and sends a heartbeat every second.
  */
 final class AckGroup implements Participant {
   private static final long REJOIN_MILLIS = 1_000;
 
+  private final Member self;
   private final Epochs epochs;
+  private final StalledMembers stalled;
   private final Consumer<Command> out;
 
   /** This process has joined, or is joining; a lost connection clears it. */
@@ -29,7 +32,12 @@ final class AckGroup implements Participant {
   /** When this process last joined, on the monotonic clock; never reset. */
   private long lastAttemptMillis = Long.MIN_VALUE;
 
-  AckGroup(Epochs epochs, Consumer<Command> out) {
+  /** Whether this process is a member, and has no heartbeat in flight. */
+  private boolean mayBeat;
+
+  AckGroup(Member self, Epochs epochs, StalledMembers stalled, Consumer<Command> out) {
+    this.self = self;
+    this.stalled = stalled;
     this.epochs = epochs;
     this.out = out;
   }
@@ -37,6 +45,8 @@ final class AckGroup implements Participant {
   /** A member that joined may have missed this node's acknowledgement. */
   @Override
   public void change(List<Member> members, List<Member> joined, Now now) {
+    mayBeat = members.contains(self);
+    stalled.ackMembers(members);
     epochs.sayAgain();
   }
 
@@ -47,17 +57,28 @@ final class AckGroup implements Participant {
 
   @Override
   public void deliver(Member sender, byte[] message, Now now) {
-    epochs.acknowledged(sender, message, now);
+    if (Heartbeat.matches(message)) {
+      mayBeat |= sender.equals(self);
+      stalled.heartbeat(sender);
+    } else {
+      epochs.acknowledged(sender, message, now);
+    }
   }
 
   @Override
   public void lost() {
     attached = false;
+    mayBeat = false;
+    stalled.ackMembers(List.of());
   }
 
   @Override
   public void multicastFailed(byte[] message) {
-    toldAll = false;
+    if (Heartbeat.matches(message)) {
+      mayBeat = attached;
+    } else {
+      toldAll = false;
+    }
   }
 
   @Override
@@ -73,6 +94,10 @@ final class AckGroup implements Participant {
     if (!toldAll) {
       toldAll = true;
       epochs.sayAgain();
+    }
+    if (mayBeat && epochs.rules().speaks()) {
+      mayBeat = false;
+      out.accept(new Command.Multicast(Group.ACK, Heartbeat.encode()));
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
@@ -17,6 +18,7 @@ import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Machine;
+import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
@@ -34,6 +36,7 @@ import org.quorate.clusterfs.tree.Entry;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.tree.TreeRules;
+import org.quorate.clusterfs.wire.Heartbeat;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.model.batch.BatchStep;
 
@@ -56,6 +59,7 @@ public final class ClusterFs implements Machine {
   private final GroupMachine dcdb;
   private final GroupMachine kvstore;
   private final AckGroup acks;
+  private final StalledMembers stalled;
   private final FormingTime forming = new FormingTime();
 
   /** The space reserved for requests in flight; released when they complete. */
@@ -125,7 +129,8 @@ public final class ClusterFs implements Machine {
     this.dcdb = new GroupMachine(Group.DCDB, identity.member(), tree, tree.epochs(), this::emit);
     this.kvstore =
         new GroupMachine(Group.KVSTORE, identity.member(), status, tree.epochs(), this::emit);
-    this.acks = new AckGroup(tree.epochs(), this::emit);
+    this.stalled = new StalledMembers(identity.member());
+    this.acks = new AckGroup(identity.member(), tree.epochs(), stalled, this::emit);
     tree.quorate(cluster.quorate());
     this.parts =
         new InfoParts(
@@ -165,9 +170,16 @@ public final class ClusterFs implements Machine {
           forming.groupChanged(cluster.quorate(), now);
         }
         in(change.group()).change(change.members(), change.joined(), now);
+        stalled.roundBegins(change.members(), change.joined());
+        excludeStalled();
       }
-      case Input.Delivered delivered ->
-          in(delivered.group()).deliver(delivered.sender(), delivered.message(), now);
+      case Input.Delivered(Group group, Member sender, byte[] message) -> {
+        stalled.spoke(sender);
+        in(group).deliver(sender, message, now);
+        if (group == Group.ACK && sender.equals(identity.member()) && Heartbeat.matches(message)) {
+          excludeStalled();
+        }
+      }
       case Input.GroupLost lost -> in(lost.group()).lost();
       case Input.MulticastFailed failed -> in(failed.group()).multicastFailed(failed.message());
       case Input.LocalRequest request -> request(request.id(), request.operation());
@@ -195,12 +207,14 @@ public final class ClusterFs implements Machine {
       case Input.VotesTold told -> {
         votes = Optional.of(told);
         offerVotes();
+        excludeStalled();
       }
       case Input.NodeList list -> {
         cluster = cluster.with(list);
         offerVotes();
       }
       case Input.Tick tick -> tick();
+      case Input.Storing storing -> tree.epochs().storing();
       case Input.Stored stored -> tree.epochs().stored(now);
       case Input.PersistFailed failed -> {
         unwritable = Optional.of(failed.reason());
@@ -222,6 +236,25 @@ public final class ClusterFs implements Machine {
               tree.epochs().device().reported(told.link());
               tree.epochs().votes(told.votes(), told.asked(), now);
             });
+  }
+
+  private void excludeStalled() {
+    if (votes.isEmpty()) {
+      return;
+    }
+    for (GroupMachine group : List.of(dcdb, kvstore)) {
+      // pmxcfs is never excluded: it would go on acknowledging changes by itself.
+      Predicate<Member> overdue =
+          member -> group.awaitsStateOf(member) && tree.epochs().record().lists(member.nodeid());
+      stalled
+          .among(group.members(), overdue, votes.get().votes())
+          .forEach(member -> group.exclude(member, now));
+    }
+  }
+
+  @Override
+  public boolean answersNeedOwnDisk() {
+    return !identity.clustered() || !tree.epochs().awaitsAcks();
   }
 
   private void confirmDeviceLink() {

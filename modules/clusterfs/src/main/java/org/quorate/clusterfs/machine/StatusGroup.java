@@ -25,6 +25,7 @@ import org.quorate.clusterfs.log.LogEntry;
 import org.quorate.clusterfs.sync.Application;
 import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.clusterfs.wire.StatusUpdate;
 import org.quorate.clusterfs.wire.WireWriter;
@@ -142,7 +143,11 @@ final class StatusGroup implements Application {
   /** This group has no leader: every member merges the logs and resends its own values. */
   @Override
   public Round round(
-      RoundId round, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now) {
+      RoundId round,
+      SortedMap<Member, byte[]> states,
+      Map<Member, byte[]> pasts,
+      Revision revision,
+      Now now) {
     int unreadable = log.merge(states.values());
     if (unreadable > 0) {
       out.accept(

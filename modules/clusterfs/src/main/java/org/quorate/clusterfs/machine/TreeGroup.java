@@ -37,6 +37,7 @@ import org.quorate.clusterfs.tree.VmList;
 import org.quorate.clusterfs.wire.Encoded;
 import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.clusterfs.wire.UpdateEntry;
@@ -172,9 +173,13 @@ final class TreeGroup implements Application {
 
   @Override
   public Round round(
-      RoundId round, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now) {
+      RoundId round,
+      SortedMap<Member, byte[]> states,
+      Map<Member, byte[]> pasts,
+      Revision revision,
+      Now now) {
     SortedMap<Member, Index> indexes = Index.parseAll(states);
-    Election election = Election.of(indexes, pasts, epochs.rules().byEpoch());
+    Election election = Election.of(indexes, pasts, epochs.rules().byEpoch(), revision);
     Index leading = election.index();
     leader = Optional.of(leading);
     boolean gated = election.past().isPresent();

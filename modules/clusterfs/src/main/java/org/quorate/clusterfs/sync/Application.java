@@ -10,6 +10,7 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
@@ -37,8 +38,14 @@ public interface Application {
    * Called when all members' states have arrived.
    *
    * @param pasts the epoch histories that members sent before their states
+   * @param revision the rules that all members know
    */
-  Round round(RoundId round, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now);
+  Round round(
+      RoundId round,
+      SortedMap<Member, byte[]> states,
+      Map<Member, byte[]> pasts,
+      Revision revision,
+      Now now);
 
   /**
    * The leader has sent OPEN: changes are applied from here on.

@@ -1,10 +1,11 @@
 package org.quorate.clusterfs.sync;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.wire.Revision;
 
 /** The members that apply batches in the current round, and the batches sent in it. */
 public final class BatchSupport {
@@ -19,13 +20,20 @@ public final class BatchSupport {
   }
 
   /** Those that sent BATCHES in this round; emptied when the states are requested. */
-  private final Set<Member> announced = new HashSet<>();
+  private final Map<Member, Revision> announced = new HashMap<>();
 
   /** The counts of this process's batches that have not been delivered yet, oldest first. */
   private final List<Long> inFlight = new ArrayList<>();
 
-  void announce(Member member) {
-    announced.add(member);
+  void announce(Member member, Revision revision) {
+    announced.put(member, revision);
+  }
+
+  /** The earliest revision among that many members. */
+  Revision revisionOf(int members) {
+    return isAnnouncedBy(members) && !announced.containsValue(Revision.OF_0_3_0)
+        ? Revision.OF_0_4_0
+        : Revision.OF_0_3_0;
   }
 
   void forgetMembers() {

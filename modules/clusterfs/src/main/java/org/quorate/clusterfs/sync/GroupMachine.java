@@ -13,8 +13,10 @@ import org.quorate.clusterfs.sync.MessageQueue.Queued;
 import org.quorate.clusterfs.wire.AppendCounts;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
+import org.quorate.clusterfs.wire.Exclusion;
 import org.quorate.clusterfs.wire.Header;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.clusterfs.wire.Turn;
 import org.quorate.model.InvalidInput;
@@ -40,6 +42,8 @@ import org.quorate.model.InvalidInput;
  * | START_SYNC | any of another round                        | START_SYNC    |
  * | START_SYNC | membership change                           | START_SYNC    |
  * | START_SYNC | message of a stranger                       | LEAVE         |
+ * | START_SYNC | exclusion of the only other member          | SYNCED        |
+ * | START_SYNC | exclusion of this node                      | LEAVE         |
  * | UPDATE     | UPDATE                                      | UPDATE        |
  * | UPDATE     | UPDATE_COMPLETE, result is the leader's     | SYNCED        |
  * | UPDATE     | UPDATE_COMPLETE, result is not the leader's | LEAVE         |
@@ -53,6 +57,9 @@ import org.quorate.model.InvalidInput;
  * | SYNCED     | malformed message                           | LEAVE         |
  * | SYNCED     | membership change                           | START_SYNC    |
  * | SYNCED     | membership without this node                | LEAVE         |
+ * | SYNCED     | exclusion of one of two other members       | START_SYNC    |
+ * | SYNCED     | exclusion of this node                      | LEAVE         |
+ * | SYNCED     | exclusion of this node by an excluded one   | SYNCED        |
  * | SYNCED     | older protocol                              | SYNCED        |
  * | SYNCED     | newer protocol                              | VERSION_ERROR |
  * | SYNCED     | connection lost                             | START         |
@@ -90,6 +97,8 @@ public final class GroupMachine implements Participant {
   private final DelayedAppends delayed = new DelayedAppends();
 
   private final BatchSupport batches = new BatchSupport();
+
+  private final Exclusions exclusions = new Exclusions();
 
   /** The hourly comparison; a membership change aborts it. */
   private final Verification verification = new Verification();
@@ -152,6 +161,23 @@ public final class GroupMachine implements Participant {
     return members.hasLowestNode(self);
   }
 
+  /** The members, without excluded ones; none while this process is not in the group. */
+  public List<Member> members() {
+    return members.all();
+  }
+
+  /** Whether the round waits for this member's state. */
+  public boolean awaitsStateOf(Member member) {
+    return mode == Mode.START_SYNC && !members.hasTold(member);
+  }
+
+  /** Asks all members to continue without a stalled one. */
+  public void exclude(Member member, Now now) {
+    if (canSend() && exclusions.propose(member)) {
+      outgoing.exclude(member, now);
+    }
+  }
+
   /** Sends a message that no caller waits for. */
   public void send(int subtype, byte[] payload, Now now) {
     outgoing.change(subtype, payload, now);
@@ -175,6 +201,11 @@ public final class GroupMachine implements Participant {
     return !changes.areFree() && batches.isAnnouncedBy(members.size())
         ? BatchSupport.State.AVAILABLE
         : BatchSupport.State.UNAVAILABLE;
+  }
+
+  /** The rules that all members know; valid once their states have arrived. */
+  public Revision revision() {
+    return batches.revisionOf(members.size());
   }
 
   /** Like {@link #request}, for a message that is void outside the current round. */
@@ -267,6 +298,11 @@ public final class GroupMachine implements Participant {
 
   @Override
   public void multicastFailed(byte[] bytes) {
+    Optional<Exclusion> exclusion = Exclusion.parse(bytes);
+    if (exclusion.isPresent()) {
+      exclusions.notSent(exclusion.get().member());
+      return;
+    }
     Optional<EpochMessage> own = epochMessage(bytes);
     if (own.filter(message -> message.kind() != Kind.BATCH).isPresent()) {
       leave(Mode.LEAVE, "this node could not send a message that confirms changes to /etc/pve");
@@ -289,6 +325,25 @@ public final class GroupMachine implements Participant {
       return;
     }
     rejoining.disconnected(false);
+    exclusions.forget();
+    regroup(memberList, joined, now);
+  }
+
+  private void excluded(Member member, Now now) {
+    if (member.equals(self)) {
+      leave(Mode.LEAVE, "the other nodes continued without this one, because its daemon stalled");
+    } else if (members.include(member)) {
+      log(
+          Level.WARN,
+          "quorate-clusterfs on node "
+              + member.nodeid()
+              + " does not respond: continuing without it. Check that node's disk and load");
+      exclusions.add(member);
+      regroup(members.all().stream().filter(one -> !one.equals(member)).toList(), List.of(), now);
+    }
+  }
+
+  private void regroup(List<Member> memberList, List<Member> joined, Now now) {
     round = new RoundId(++rounds, (int) now.wallSeconds(), self.nodeid(), self.pid());
     verification.forget();
     turns.forget();
@@ -328,7 +383,7 @@ public final class GroupMachine implements Participant {
     Optional<byte[]> past = application.past();
     if (past.isPresent()) {
       delayed.list(self, delayed.own());
-      batches.announce(self);
+      batches.announce(self, Revision.CURRENT);
       members.tellPast(self, past.get());
       members.tellState(self, application.state());
       compare(now);
@@ -344,7 +399,7 @@ public final class GroupMachine implements Participant {
   /** An ordered message (section 3.2). */
   @Override
   public void deliver(Member sender, byte[] bytes, Now now) {
-    if (!attached || mode.failed() || mode == Mode.START) {
+    if (!attached || mode.failed() || mode == Mode.START || exclusions.include(sender)) {
       return;
     }
     try {
@@ -354,7 +409,12 @@ public final class GroupMachine implements Participant {
             Mode.VERSION_ERROR,
             "node " + sender.nodeid() + " uses a newer protocol version: upgrade this node");
       } else if (version == group.protocolVersion()) {
-        receive(sender, Message.parse(bytes), bytes, now);
+        Optional<Exclusion> exclusion = Exclusion.parse(bytes);
+        if (exclusion.isEmpty()) {
+          receive(sender, Message.parse(bytes), bytes, now);
+        } else if (members.include(sender)) {
+          excluded(exclusion.get().member(), now);
+        }
       } else {
         epochMessage(bytes).ifPresent(message -> receiveEpoch(sender, message, now));
       }
@@ -393,7 +453,7 @@ public final class GroupMachine implements Participant {
       }
       case BATCHES -> {
         if (mode == Mode.START_SYNC) {
-          batches.announce(sender);
+          batches.announce(sender, Revision.parse(message.payload()));
         }
       }
       case BATCH -> {
@@ -516,7 +576,7 @@ public final class GroupMachine implements Participant {
   /** Compares the states once all have arrived. */
   private void compare(Now now) {
     Application.Round decided =
-        application.round(round, members.takeStates(), members.pasts(), now);
+        application.round(round, members.takeStates(), members.pasts(), revision(), now);
     members.decide(decided);
     changes.begin(decided.gated());
     if (members.amLeader() && members.size() > 1) {
@@ -615,6 +675,7 @@ public final class GroupMachine implements Participant {
   private void detach() {
     attached = false;
     members.become(List.of());
+    exclusions.forget();
     deferred.forget();
     turns.forget();
     changes.forget();

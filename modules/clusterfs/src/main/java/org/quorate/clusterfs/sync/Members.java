@@ -55,6 +55,10 @@ final class Members {
     return present.size();
   }
 
+  List<Member> all() {
+    return List.copyOf(present);
+  }
+
   boolean include(Member member) {
     return present.contains(member);
   }
@@ -99,6 +103,10 @@ final class Members {
         .filter(known -> Arrays.equals(known, state))
         .findFirst()
         .orElse(state);
+  }
+
+  boolean hasTold(Member member) {
+    return states.containsKey(member);
   }
 
   boolean haveAllTold() {

@@ -5,12 +5,15 @@ import java.util.function.Consumer;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.Group;
+import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.wire.AppendCounts;
 import org.quorate.clusterfs.wire.Encoded;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
+import org.quorate.clusterfs.wire.Exclusion;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.clusterfs.wire.Turn;
 
@@ -49,7 +52,11 @@ final class Outgoing {
   }
 
   void announceBatches(RoundId round, Now now) {
-    say(new EpochMessage(Kind.BATCHES, now.wallSeconds(), round, Message.NOTHING));
+    say(new EpochMessage(Kind.BATCHES, now.wallSeconds(), round, Revision.CURRENT.encode()));
+  }
+
+  void exclude(Member member, Now now) {
+    again(new Exclusion(group.protocolVersion(), now.wallSeconds(), member).encode());
   }
 
   /** Resends the same bytes. */

@@ -8,8 +8,7 @@ import org.quorate.model.InvalidInput;
  * knows. They have protocol version 0, which pmxcfs ignores as older than its own (section 2).
  *
  * @param round the sync round it belongs to
- * @param payload of all but {@link Kind#CLOSED} and {@link Kind#BATCHES}; what it means is known to
- *     the epochs
+ * @param payload of all but {@link Kind#CLOSED}; what it means is known to the epochs
  */
 public record EpochMessage(Kind kind, long time, RoundId round, byte[] payload) {
   public static final long PROTOCOL_VERSION = 0;
@@ -30,7 +29,7 @@ public record EpochMessage(Kind kind, long time, RoundId round, byte[] payload) 
     TURN_OVER(0x5106),
     /** Sent before a member's STATE: its appends of earlier rounds; {@link AppendCounts}. */
     APPENDS(0x5107),
-    /** Sent before a member's STATE: it applies {@link #BATCH}. */
+    /** Sent before a member's STATE: it applies {@link #BATCH}; {@link Revision}. */
     BATCHES(0x5108),
     /** Several changes as one: a NORMAL message that is void outside this round. */
     BATCH(0x5109);

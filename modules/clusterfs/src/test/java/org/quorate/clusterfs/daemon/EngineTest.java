@@ -293,6 +293,57 @@ class EngineTest {
     assertThat(happened).containsExactly("store 1", "multicast");
   }
 
+  /** Like a member of an epoch, which waits for acknowledgements itself. */
+  private static Machine member(List<Input> inputs) {
+    return new Machine() {
+      @Override
+      public List<Command> step(Input input, Now now) {
+        inputs.add(input);
+        return input instanceof Input.LocalRequest(long id, Operation _)
+            ? List.of(
+                new Command.Persist(List.of(new RowChange.Remove(id))),
+                new Command.Multicast(Group.DCDB, new byte[1]),
+                new Command.Complete(id, new Outcome.Done(0)))
+            : List.of();
+      }
+
+      @Override
+      public boolean answersNeedOwnDisk() {
+        return false;
+      }
+
+      @Override
+      public View view() {
+        return new ScriptedMachine.FixedView(1);
+      }
+    };
+  }
+
+  @Test
+  void aMemberGoesOnWhileItsDiskHangsAndClaimsNothingAsStored() throws FsException {
+    storeWaits = true;
+    List<Input> inputs = new CopyOnWriteArrayList<>();
+    Engine engine = engine(member(inputs));
+    for (int i = 0; i < 3; i++) {
+      engine.request(MKDIR);
+    }
+    assertThat(happened).containsExactly("multicast", "multicast", "multicast");
+    assertThat(inputs.stream().dropWhile(input -> !(input instanceof Input.Storing)))
+        .isNotEmpty()
+        .doesNotContain(new Input.Stored());
+    storing.countDown();
+    await().until(() -> happened.size() == 5 && inputs.getLast() instanceof Input.Stored);
+    assertThat(happened).endsWith("store 1", "store 2");
+  }
+
+  @Test
+  void aMemberLearnsThatATransactionFailed() throws FsException {
+    storeFails = true;
+    List<Input> inputs = new CopyOnWriteArrayList<>();
+    engine(member(inputs)).request(MKDIR);
+    await().until(() -> inputs.contains(new Input.PersistFailed("disk full")));
+  }
+
   @Test
   void whatMayBeStoredLaterIsStoredWithTheNextChange() {
     Engine engine =

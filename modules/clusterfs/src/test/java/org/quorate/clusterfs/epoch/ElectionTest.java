@@ -13,6 +13,7 @@ import org.quorate.clusterfs.Digest;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Index.IndexEntry;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 
 class ElectionTest {
@@ -44,22 +45,64 @@ class ElectionTest {
     member(ONE, past(4, true), 200, 9);
     member(TWO, past(5, true), 150, 5);
     member(THREE, past(5, true), 151, 4);
-    assertThat(Election.of(indexes, pasts, true).leader()).isEqualTo(THREE);
-    assertThat(Election.of(indexes, pasts, false).leader()).as("without epochs").isEqualTo(ONE);
+    assertThat(Election.of(indexes, pasts, true, Revision.CURRENT).leader()).isEqualTo(THREE);
+    assertThat(Election.of(indexes, pasts, false, Revision.CURRENT).leader())
+        .as("without epochs")
+        .isEqualTo(ONE);
+  }
+
+  /** Epoch 4 of a majority of these votes, then a weak epoch of one node from that version. */
+  private static EpochRecord weakAfter(int votes, long number, long start) {
+    Era strong = new Era(4, votes, new RoundId(4, 1, 1, 1), 1, new TreeSet<>());
+    Era weak = new Era(number, 0, new RoundId(5, 1, 1, 1), start, new TreeSet<>(List.of(2)));
+    return new EpochRecord(number, false, List.of(strong, weak));
+  }
+
+  private Member leader(Revision revision) {
+    return Election.of(indexes, pasts, true, revision).leader();
+  }
+
+  @Test
+  void aWeakEpochThatMayLackAnAcknowledgedChangeLoses() {
+    member(ONE, past(4, true), 12, 1);
+    member(TWO, weakAfter(3, 5, 10), 50, 9);
+    assertThat(leader(Revision.CURRENT)).isEqualTo(ONE);
+    assertThat(leader(Revision.OF_0_3_0)).as("beside 0.3.0").isEqualTo(TWO);
+  }
+
+  @Test
+  void aWeakEpochThatLacksNothingKeepsItsChanges() {
+    member(ONE, past(4, true), 12, 9);
+    member(TWO, weakAfter(3, 5, 12), 13, 1);
+    assertThat(leader(Revision.CURRENT)).isEqualTo(TWO);
+  }
+
+  @Test
+  void whatOnlyOneOfTwoNodesHasWasNotAcknowledgedAndLoses() {
+    member(ONE, new EpochRecord(4, false, weakAfter(2, 5, 10).eras().subList(0, 1)), 12, 9);
+    member(TWO, weakAfter(2, 5, 10), 11, 1);
+    assertThat(leader(Revision.CURRENT)).isEqualTo(TWO);
+  }
+
+  @Test
+  void anEmptyWeakEpochLosesAgainstOneWithChanges() {
+    member(ONE, weakAfter(3, 9, 10), 10, 9);
+    member(TWO, weakAfter(3, 5, 10), 11, 1);
+    assertThat(leader(Revision.CURRENT)).isEqualTo(TWO);
   }
 
   @Test
   void aFreshDatabaseLosesAgainstAnyEpoch() {
     member(ONE, EpochRecord.FRESH, 3, 1_800_000_000);
     member(TWO, past(1, true), 2, 5);
-    assertThat(Election.of(indexes, pasts, true).leader()).isEqualTo(TWO);
+    assertThat(Election.of(indexes, pasts, true, Revision.CURRENT).leader()).isEqualTo(TWO);
   }
 
   @Test
   void aTreeThatPmxcfsWroteMakesVersionsDecide() {
     member(ONE, past(9, true), 100, 1);
     member(TWO, EpochRecord.UNKNOWN, 120, 1);
-    Election election = Election.of(indexes, pasts, true);
+    Election election = Election.of(indexes, pasts, true, Revision.CURRENT);
     assertThat(election.leader()).isEqualTo(TWO);
     assertThat(election.past()).as("all know epochs").isPresent();
   }
@@ -68,7 +111,7 @@ class ElectionTest {
   void aMemberThatTellsNoPastMakesItARoundOfPmxcfs() {
     member(ONE, past(9, true), 100, 1);
     member(TWO, 101, 1);
-    Election election = Election.of(indexes, pasts, true);
+    Election election = Election.of(indexes, pasts, true, Revision.CURRENT);
     assertThat(election.leader()).isEqualTo(TWO);
     assertThat(election.past()).isEmpty();
     assertThat(election.foreign()).containsExactly(TWO);
@@ -79,7 +122,7 @@ class ElectionTest {
     member(ONE, EpochRecord.FRESH, 3, 5);
     member(TWO, EpochRecord.FRESH, 3, 6);
     member(THREE, EpochRecord.FRESH, 3, 6);
-    Election election = Election.of(indexes, pasts, true);
+    Election election = Election.of(indexes, pasts, true, Revision.CURRENT);
     assertThat(election.leader()).isEqualTo(TWO);
     assertThat(election.synced()).containsExactlyInAnyOrder(TWO, THREE);
   }

@@ -22,6 +22,7 @@ import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.Index;
 import org.quorate.clusterfs.wire.Index.IndexEntry;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
@@ -64,7 +65,7 @@ class EpochsStage {
       pasts.put(member, new EpochState(theirs, unbroken).encode());
     }
     pasts.put(SELF, epochs.past().orElseThrow());
-    epochs.begin(id, Election.of(indexes, pasts, true), version, NOW);
+    epochs.begin(id, Election.of(indexes, pasts, true, Revision.CURRENT), version, NOW);
     epochs.stored(NOW);
     counted.ifPresent(this::count);
     last = id;

@@ -24,7 +24,9 @@ import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Outcome;
+import org.quorate.clusterfs.wire.Exclusion;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 import org.quorate.model.InvalidInput;
 
@@ -95,6 +97,20 @@ class GroupMachineTableTest {
           Map.entry("VERIFY of other data", stage -> stage.verify(OTHER)),
           Map.entry("message this node cannot apply", stage -> stage.from(PEER, stage.normal(66))),
           Map.entry("malformed message", stage -> stage.bytes(PEER, new byte[5])),
+          Map.entry("exclusion of the only other member", stage -> stage.exclusion(SELF, PEER)),
+          Map.entry("exclusion of this node", stage -> stage.exclusion(PEER, SELF)),
+          Map.entry(
+              "exclusion of one of two other members",
+              stage -> {
+                stage.equalWithThird();
+                stage.exclusion(PEER, STRANGER);
+              }),
+          Map.entry(
+              "exclusion of this node by an excluded one",
+              stage -> {
+                stage.exclusion(SELF, PEER);
+                stage.exclusion(PEER, SELF);
+              }),
           Map.entry("older protocol", stage -> stage.from(PEER, stage.normal(0, 0))),
           Map.entry("newer protocol", stage -> stage.from(PEER, stage.normal(0, 2))),
           Map.entry("connection lost", stage -> stage.machine.lost()),
@@ -205,6 +221,18 @@ class GroupMachineTableTest {
       lastStateEqual();
     }
 
+    void equalWithThird() {
+      memberships(SELF, PEER, STRANGER);
+      from(SELF, syncStart());
+      from(STRANGER, state());
+      lastStateEqual();
+      assertThat(machine.mode()).isEqualTo(Mode.SYNCED);
+    }
+
+    void exclusion(Member sender, Member stalled) {
+      bytes(sender, new Exclusion(1, 1000, stalled).encode());
+    }
+
     void behind() {
       startSync();
       lastStateBehind();
@@ -294,7 +322,11 @@ class GroupMachineTableTest {
 
     @Override
     public Round round(
-        RoundId id, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now) {
+        RoundId id,
+        SortedMap<Member, byte[]> states,
+        Map<Member, byte[]> pasts,
+        Revision revision,
+        Now now) {
       return round;
     }
 

@@ -20,6 +20,7 @@ import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
 import org.quorate.clusterfs.wire.Message;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.RoundId;
 
 /**
@@ -209,7 +210,11 @@ class OrderTest {
 
     @Override
     public Round round(
-        RoundId id, SortedMap<Member, byte[]> states, Map<Member, byte[]> pasts, Now now) {
+        RoundId id,
+        SortedMap<Member, byte[]> states,
+        Map<Member, byte[]> pasts,
+        Revision revision,
+        Now now) {
       return new Round(Set.copyOf(states.keySet()), Optional.of(leader), List.of(), true);
     }
 

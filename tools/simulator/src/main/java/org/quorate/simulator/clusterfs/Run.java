@@ -13,6 +13,7 @@ import org.quorate.simulator.clusterfs.invariant.AnswersWithoutQuorum;
 import org.quorate.simulator.clusterfs.invariant.BoundedQueues;
 import org.quorate.simulator.clusterfs.invariant.Invariant;
 import org.quorate.simulator.clusterfs.invariant.LockExclusion;
+import org.quorate.simulator.clusterfs.invariant.MinorityBlocksNobody;
 import org.quorate.simulator.clusterfs.invariant.NoLostAcknowledgedWrite;
 import org.quorate.simulator.clusterfs.invariant.NoLostWriteOfAMajority;
 import org.quorate.simulator.clusterfs.invariant.PrefixAgreement;
@@ -89,7 +90,8 @@ public final class Run {
               new SameTreeAfterHeal(),
               new LockExclusion(),
               new BoundedQueues(),
-              new AnswersWithoutQuorum()),
+              new AnswersWithoutQuorum(),
+              new MinorityBlocksNobody()),
           null);
     }
 

@@ -46,7 +46,7 @@ class RandomRunsTest {
                 .findFirst()
                 .map(Run.Report::replay))
         .isEmpty();
-    assertThat(checks).as(Seeds.replay(getClass())).hasSize(8);
+    assertThat(checks).as(Seeds.replay(getClass())).hasSize(9);
     assertThat(checks.values())
         .as(Seeds.replay(getClass()))
         .allSatisfy(count -> assertThat(count).isPositive());

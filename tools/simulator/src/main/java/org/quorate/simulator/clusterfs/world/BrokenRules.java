@@ -19,6 +19,16 @@ public interface BrokenRules {
     return true;
   }
 
+  /** Whether the engine does nothing else during a transaction. */
+  default boolean waitsForDisk() {
+    return false;
+  }
+
+  /** Whether the machine is told which of its changes a transaction in the background has. */
+  default boolean marksTransactions() {
+    return true;
+  }
+
   /** Whether a request is answered as soon as its message was sent. */
   default boolean answersWhenSent() {
     return false;

@@ -70,6 +70,10 @@ public final class Disk {
     failing = now;
   }
 
+  public boolean isHealthy() {
+    return slowMs == 0 && !failing;
+  }
+
   boolean isFailing() {
     return failing;
   }

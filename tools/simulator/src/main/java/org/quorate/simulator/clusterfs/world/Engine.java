@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Errno;
@@ -20,12 +21,13 @@ import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.PendingRows;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.machine.ClusterFs;
+import org.quorate.clusterfs.wire.Exclusion;
 import org.quorate.model.NodeName;
 
 /**
  * The process around the machine, modelled on {@code org.quorate.clusterfs.daemon.Engine}. Queued
- * inputs are stepped as one batch, whose changes form one transaction. The batch is stored before
- * the machine is notified and before any request is answered.
+ * inputs are stepped as one batch. One transaction at a time is written in the background, unless
+ * the machine's answers must wait for it.
  */
 public final class Engine {
   private static final int BATCH_MAX = 64;
@@ -80,6 +82,19 @@ public final class Engine {
   private boolean toldStored;
   private boolean failed;
   private boolean tickDue;
+  private boolean storesFirst;
+
+  /** The state of the transaction in the background. */
+  private enum Background {
+    NONE,
+    WRITING,
+    /** The batch cannot end before it. */
+    AWAITED,
+    STORED,
+    FAILED
+  }
+
+  private Background background = Background.NONE;
 
   private boolean alive = true;
   private boolean paused;
@@ -131,7 +146,7 @@ public final class Engine {
 
   /** Nothing is queued or in progress. */
   public boolean isIdle() {
-    return !running && inbox.isEmpty() && waiting.isEmpty();
+    return !running && inbox.isEmpty() && waiting.isEmpty() && background == Background.NONE;
   }
 
   public int inboxSize() {
@@ -140,6 +155,12 @@ public final class Engine {
 
   public int requestsWaiting() {
     return waiting.size();
+  }
+
+  /** For how long the oldest unanswered request has waited; 0 without one. */
+  public long longestWaitMs() {
+    long now = world.schedule.nowMs();
+    return waiting.values().stream().mapToLong(asked -> now - asked.invokedMs).max().orElse(0);
   }
 
   /** It has handled all inputs, but a request is still unanswered. */
@@ -173,8 +194,17 @@ public final class Engine {
     if (input instanceof Input.Delivered said && host.ignores(group, said.message())) {
       return;
     }
+    Input understood =
+        input instanceof Input.Delivered said
+                && !host.knowsBatches
+                && Exclusion.parse(said.message()).isPresent()
+            ? new Input.Delivered(group, said.sender(), new byte[0]) // malformed
+            : input;
     arrive(
-        new Source.Connection(group, connection), input, world.between(0, ARRIVAL_MAX_MS), phase);
+        new Source.Connection(group, connection),
+        understood,
+        world.between(0, ARRIVAL_MAX_MS),
+        phase);
   }
 
   void quorum(Votes.Standing standing) {
@@ -268,7 +298,7 @@ public final class Engine {
   // ---- the thread
 
   private void wake() {
-    if (alive && !running && !paused && (tickDue || !inbox.isEmpty())) {
+    if (alive && !running && !paused && (tickDue || !inbox.isEmpty() || hasEnded())) {
       running = true;
       later(world.between(0, STEP_MAX_MS));
     }
@@ -299,9 +329,29 @@ public final class Engine {
           phase = next.phase();
           step(next.input());
         }
-      } else if (unstored.wanted()) {
-        store();
+      } else if (hasEnded()) {
+        boolean stored = background == Background.STORED;
+        background = Background.NONE;
+        if (stored) {
+          step(new Input.Stored());
+        } else {
+          storeFailed();
+        }
+      } else if (background == Background.WRITING) {
+        if (!storesFirst) {
+          break;
+        }
+        background = Background.AWAITED;
         return;
+      } else if (unstored.wanted() && storesFirst) {
+        store(this::storedFirst);
+        return;
+      } else if (unstored.wanted()) {
+        if (world.brokenRules.marksTransactions()) {
+          step(new Input.Storing());
+        }
+        background = Background.WRITING;
+        store(this::storedInBackground);
       } else if (steps > 0 && !toldStored && !failed) {
         toldStored = true;
         step(new Input.Stored());
@@ -311,6 +361,7 @@ public final class Engine {
     }
     steps = 0;
     toldStored = false;
+    storesFirst = false;
     failed = false;
     running = false;
     List<Command.Complete> ended = List.copyOf(ends);
@@ -341,7 +392,9 @@ public final class Engine {
       configuration = new Configuration(phase, change.members());
     }
     long before = rows.hash();
+    storesFirst |= machine.answersNeedOwnDisk() || world.brokenRules.waitsForDisk();
     List<Command> wanted = machine.step(input, now());
+    storesFirst |= machine.answersNeedOwnDisk();
     world.stepped();
     commands.addAll(wanted);
     for (Command command : wanted) {
@@ -445,13 +498,34 @@ public final class Engine {
     }
   }
 
-  /** The thread waits for the disk: first the transaction is written, then it is synchronized. */
-  private void store() {
+  private boolean hasEnded() {
+    return background == Background.STORED || background == Background.FAILED;
+  }
+
+  private void storedFirst(boolean stored) {
+    if (!stored && alive) {
+      storeFailed();
+    }
+    proceed();
+  }
+
+  private void storedInBackground(boolean stored) {
+    boolean awaited = background == Background.AWAITED;
+    background = stored ? Background.STORED : Background.FAILED;
+    if (awaited) {
+      proceed();
+    } else {
+      wake();
+    }
+  }
+
+  /** First the transaction is written, then it is synchronized. */
+  private void store(Consumer<Boolean> ended) {
     List<RowChange> transaction = unstored.take();
     Disk disk = host.disk();
     int slow = disk.slowMs() == 0 ? 0 : world.between(0, disk.slowMs());
     if (disk.isFailing()) {
-      world.schedule.after(world.between(0, WRITE_MAX_MS) + slow, this::storeFailed);
+      world.schedule.after(world.between(0, WRITE_MAX_MS) + slow, () -> ended.accept(false));
       return;
     }
     world.schedule.after(
@@ -467,20 +541,14 @@ public final class Engine {
           if (host.disk() == disk && world.brokenRules.syncs()) {
             disk.sync();
           }
-          proceed();
+          ended.accept(true);
         });
   }
 
   private void storeFailed() {
-    if (alive) {
-      ends.replaceAll(end -> new Command.Complete(end.id(), new Outcome.Failed(Errno.EIO)));
-      List<Command> before = List.copyOf(commands);
-      commands.clear();
-      failed = true;
-      step(new Input.PersistFailed("input/output error"));
-      commands.addAll(before);
-      proceed();
-    }
+    ends.replaceAll(end -> new Command.Complete(end.id(), new Outcome.Failed(Errno.EIO)));
+    failed = true;
+    step(new Input.PersistFailed("input/output error"));
   }
 
   private void answer(Command.Complete complete) {

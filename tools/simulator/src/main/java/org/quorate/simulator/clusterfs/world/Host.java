@@ -7,6 +7,7 @@ import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.EpochMessage.Kind;
+import org.quorate.clusterfs.wire.Heartbeat;
 
 /** One computer: its disk, its Corosync and its cluster file system's process. */
 public final class Host {
@@ -50,6 +51,20 @@ public final class Host {
 
   public boolean isPowered() {
     return powered;
+  }
+
+  /** Whether its process exists and is not paused. */
+  public boolean runsUnhindered() {
+    return process != null && !paused;
+  }
+
+  public boolean hasEarlierRelease() {
+    return !knowsBatches;
+  }
+
+  /** The ring that its Corosync believes it is in; 0 for none. */
+  public int ring() {
+    return corosync.up ? corosync.ring.number : 0;
   }
 
   // ---- power
@@ -160,6 +175,9 @@ public final class Host {
 
   /** Whether the installed release would neither send nor understand this. */
   boolean ignores(Group group, byte[] message) {
+    if (group == Group.ACK) {
+      return !knowsBatches && Heartbeat.matches(message);
+    }
     return !knowsBatches
         && group == Group.DCDB
         && EpochMessage.parse(message)

@@ -91,6 +91,11 @@ public final class Votes {
     tell(ring);
   }
 
+  /** The configured votes of the hosts and the witness. */
+  public int configured() {
+    return usual;
+  }
+
   /** Whether this host expects fewer than are configured. */
   public boolean areLowered(int host) {
     return expected.getOrDefault(host, usual) < usual;

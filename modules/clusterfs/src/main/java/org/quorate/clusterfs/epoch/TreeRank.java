@@ -1,0 +1,52 @@
+package org.quorate.clusterfs.epoch;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A tree's rank in an election. What a majority may have acknowledged comes first, then what was
+ * changed with lowered expected votes. An epoch without changes only breaks a tie.
+ *
+ * @param strong the last epoch that a majority opened; 0 without one, -1 without any epoch
+ * @param held the last version of that epoch in this tree, or {@link #ALL}
+ * @param changed the last weak epoch after it that has a change; 0 without one
+ * @param last the last epoch of any kind
+ */
+record TreeRank(long strong, long held, long changed, long version, long last)
+    implements Comparable<TreeRank> {
+  /** The tree has every acknowledged change of the epoch, so a longer one has nothing to add. */
+  private static final long ALL = Long.MAX_VALUE;
+
+  private static final Comparator<TreeRank> ORDER =
+      Comparator.comparingLong(TreeRank::strong)
+          .thenComparingLong(TreeRank::held)
+          .thenComparingLong(TreeRank::changed)
+          .thenComparingLong(TreeRank::version)
+          .thenComparingLong(TreeRank::last);
+
+  static TreeRank of(EpochRecord record, long version) {
+    List<Era> eras = record.eras();
+    long changed = 0;
+    long end = version;
+    int successorNodes = 0;
+    for (Era era : eras.reversed()) {
+      if (era.strong()) {
+        // Each majority shares a node with half of the votes, and the next epoch took the best
+        // tree.
+        boolean complete = 2 * successorNodes >= era.majorityOf();
+        return new TreeRank(era.number(), complete ? ALL : end, changed, version, record.last());
+      }
+      if (changed == 0 && end > era.start()) {
+        changed = era.number();
+      }
+      end = era.start();
+      successorNodes = era.nodeids().size();
+    }
+    return new TreeRank(eras.isEmpty() ? -1 : 0, 0, changed, version, record.last());
+  }
+
+  @Override
+  public int compareTo(TreeRank other) {
+    return ORDER.compare(this, other);
+  }
+}

@@ -1,0 +1,33 @@
+package org.quorate.clusterfs.wire;
+
+import java.util.Optional;
+import org.quorate.clusterfs.Member;
+
+/**
+ * Removes a stalled member from a group, as if it had left at this place in the order. The message
+ * has the group's own protocol version on purpose: Quorate 0.3.0 takes it for malformed, so it also
+ * leaves the group when it continues.
+ */
+public record Exclusion(long protocolVersion, long time, Member member) {
+  private static final int TYPE = 0x5110;
+  private static final int BYTES = Header.BYTES + 4 + 4;
+
+  public byte[] encode() {
+    WireWriter out = new WireWriter(BYTES);
+    new Header(TYPE, 0, protocolVersion, time).write(out);
+    return out.u32(member.nodeid()).u32(member.pid()).done();
+  }
+
+  /** Empty for any other message. */
+  public static Optional<Exclusion> parse(byte[] bytes) {
+    if (bytes.length != BYTES) {
+      return Optional.empty();
+    }
+    WireReader in = new WireReader(bytes, "an exclusion");
+    Header header = Header.parse(in);
+    Member member = new Member(in.bits32(), in.bits32());
+    return header.type() == TYPE
+        ? Optional.of(new Exclusion(header.protocolVersion(), header.time(), member))
+        : Optional.empty();
+  }
+}
