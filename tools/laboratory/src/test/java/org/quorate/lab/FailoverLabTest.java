@@ -31,6 +31,7 @@ class FailoverLabTest {
   static final TestLab LAB = new TestLab("failover-state", 3, LIMIT).freshAfterFailure();
 
   private static final Duration LINK_OUTAGE = Duration.ofSeconds(5);
+  private static final Duration LEASE = Duration.ofSeconds(12);
   private static final LabPlan PLAN = LAB.plan;
   private static final NodeShell SHELL = LAB.shell;
   private static final LabFaults FAULTS = new LabFaults(LAB);
@@ -74,6 +75,35 @@ class FailoverLabTest {
     FAULTS.awaitAllMembers();
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
     assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+  }
+
+  /** Of members with equal trees, the one with the lowest ID orders the changes. */
+  @Test
+  @DiscardsLab("the stalled node is reset if it was the HA master")
+  void neitherAStalledLeaderNorAClockThatIsSetBackStopsAGuest() throws IOException {
+    LabNode leader = LAB.node("node1");
+    LabNode host = LAB.node("node2");
+    if (!GUEST.ensureRunning().equals(host)) {
+      LAB.run(host, "ha-manager", "migrate", "vm:100", host.name());
+      GUEST.awaitStartedOn(host);
+    }
+    String guest = GUEST.qemuPid(host);
+    List<Optional<ProcessId>> healthy = LAB.hosts().subList(1, 3);
+    LAB.run(host, "touch", "-m", "-d", "+1 hour", "/etc/pve/priv/lock/ha_agent_node2_lock");
+    FAULTS.whilePaused(
+        leader,
+        "quorate-clusterfs",
+        () -> {
+          LAB.run(host, "mkdir", "/etc/pve/meanwhile");
+          Waiting.pause(LEASE);
+        });
+    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+    LAB.waitFor(
+        "the stalled node to catch up",
+        host,
+        () -> SHELL.on(leader) && SHELL.command(leader, "rmdir", "/etc/pve/meanwhile").run().ok());
+    assertThat(LAB.hosts().subList(1, 3)).as("no healthy host was reset").isEqualTo(healthy);
+    GUEST.assertNoForeignWrites();
   }
 
   @Test

@@ -157,6 +157,17 @@ final class LabFaults {
     awaitReplacement(node, daemon, killed);
   }
 
+  /** Stops a daemon with SIGSTOP while the action runs. */
+  void whilePaused(LabNode node, String daemon, Runnable action) {
+    String paused = pid(node, daemon).orElseThrow();
+    lab.run(node, "kill", "-STOP", paused);
+    try {
+      action.run();
+    } finally {
+      var unlessReset = lab.shell.command(node, "kill", "-CONT", paused).run();
+    }
+  }
+
   /** Restarts a daemon's service, and waits until another process has replaced it. */
   void restart(LabNode node, String daemon) {
     String stopped = pid(node, daemon).orElseThrow();

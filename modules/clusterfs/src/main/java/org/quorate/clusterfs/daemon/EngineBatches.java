@@ -32,7 +32,9 @@ record EngineBatches(Engine engine, Authors authors, Path mountPoint, boolean re
     }
     Caller caller = new Caller(request.user().isEmpty() ? PEER : request.user(), request.program());
     for (BatchStep step : request.steps()) {
-      authors.note(step.path(), caller);
+      if (!(step instanceof BatchStep.Holds)) {
+        authors.note(step.path(), caller);
+      }
       if (step instanceof BatchStep.Move move) {
         authors.note(move.to(), caller);
       }

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.sync.GroupMachine;
 import org.quorate.clusterfs.sync.SentRequest;
+import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.model.batch.BatchFormat;
 import org.quorate.model.batch.BatchStep;
@@ -19,13 +20,13 @@ import org.quorate.model.batch.BatchStep;
 final class Batches {
   /** One request. */
   private static final class Own {
-    final byte[] payload;
+    final List<BatchStep> steps;
 
     /** Whether its message is in flight; cleared if it must be resent. */
     boolean sent;
 
-    Own(byte[] payload) {
-      this.payload = payload;
+    Own(List<BatchStep> steps) {
+      this.steps = steps;
     }
   }
 
@@ -33,7 +34,7 @@ final class Batches {
   private final Map<Long, Own> all = new LinkedHashMap<>();
 
   void add(long id, List<BatchStep> steps) {
-    all.put(id, new Own(BatchFormat.encode(steps)));
+    all.put(id, new Own(steps));
   }
 
   /** Sends the waiting batches. */
@@ -42,7 +43,9 @@ final class Batches {
         (id, own) -> {
           if (!own.sent) {
             own.sent = true;
-            group.batch(new SentRequest(id, TreeMessage.BATCH, own.payload), now);
+            List<BatchStep> known =
+                group.revision() == Revision.OF_0_3_0 ? BatchFormat.asOf030(own.steps) : own.steps;
+            group.batch(new SentRequest(id, TreeMessage.BATCH, BatchFormat.encode(known)), now);
           }
         });
   }

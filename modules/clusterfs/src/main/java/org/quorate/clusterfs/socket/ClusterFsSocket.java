@@ -165,7 +165,7 @@ public final class ClusterFsSocket implements AutoCloseable {
             return;
           }
           case "batches" -> {
-            batches(peer);
+            batches(peer, request);
             return;
           }
           default -> send(peer, requests.answer(request));
@@ -204,8 +204,10 @@ public final class ClusterFsSocket implements AutoCloseable {
   /**
    * Batches get a platform thread, which wakes without a poller and can have real-time priority.
    */
-  private void batches(SocketChannel peer) throws IOException {
-    send(peer, SocketRequests.ok());
+  private void batches(SocketChannel peer, ObjectNode request) throws IOException {
+    // A client of 0.3.0 does not ask for locks, and compares the whole answer.
+    boolean locks = request.path("locks").asBoolean(false);
+    send(peer, locks ? SocketRequests.ok().put("locks", true) : SocketRequests.ok());
     try {
       Thread.ofPlatform()
           .daemon()

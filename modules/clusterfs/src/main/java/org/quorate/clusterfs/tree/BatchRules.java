@@ -23,6 +23,10 @@ public final class BatchRules {
       case BatchStep.Move _ -> refused(Errno.ENOENT);
       case BatchStep.Remove _ when entry != null -> Optional.of(rules.delete(step.path()));
       case BatchStep.Remove _ -> Optional.empty();
+      case BatchStep.Holds _ ->
+          entry != null && TreeRules.isLock(step.path(), entry) && entry.writer() == rules.writer()
+              ? Optional.empty()
+              : refused(Errno.ESTALE);
       case BatchStep.Directories _ when entry != null ->
           entry.isDirectory() ? Optional.empty() : refused(Errno.EEXIST);
       case BatchStep.Directories _ -> Optional.of(rules.mkdir(firstMissing(step, rules.tree())));

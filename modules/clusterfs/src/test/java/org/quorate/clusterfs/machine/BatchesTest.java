@@ -65,6 +65,17 @@ class BatchesTest {
   }
 
   @Test
+  void aBatchThatArrivesAfterItsLockWasTakenChangesNothing() throws FsException {
+    BatchStep holds = new BatchStep.Holds("priv/lock/l");
+    assertThat(answer(new Directories(holds.path()), holds, replace("d/f", "master")))
+        .isEqualTo("done");
+    members.batch(3, "take over", new Remove(holds.path()), new Directories(holds.path()));
+    assertThat(answer(holds, replace("d/f", "deposed"))).isEqualTo("ESTALE after 0");
+    assertThat(answer(new Remove(holds.path()), holds)).isEqualTo("ESTALE after 1");
+    assertThat(members.contents("d/f")).containsOnly("master");
+  }
+
+  @Test
   void aGuestIdStaysUnique() throws FsException {
     String here = "nodes/a/qemu-server/100.conf";
     String there = "nodes/b/qemu-server/100.conf";

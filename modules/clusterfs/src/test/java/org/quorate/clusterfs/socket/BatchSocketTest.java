@@ -39,7 +39,9 @@ import org.quorate.model.batch.BatchResponse;
 import org.quorate.model.batch.BatchResult;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.LockLost;
 import org.quorate.model.tree.Batch;
+import org.quorate.model.tree.LockHolding;
 import org.quorate.model.tree.ReplicatedFiles;
 import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
@@ -124,6 +126,46 @@ class BatchSocketTest {
   }
 
   @Test
+  void everyPartOfABatchDependsOnTheLockThatItsThreadHolds() {
+    Batch batch = new Batch();
+    IntStream.range(0, BatchFormat.STEPS_MAX + 1).forEach(i -> batch.remove("f" + i));
+    daemon =
+        request ->
+            received.size() == 1
+                ? new BatchResponse(request.steps().size(), 0)
+                : new BatchResponse(0, Errno.ESTALE.number());
+    LockHolding.run(
+        "priv/lock/l",
+        () -> {
+          BatchResult result = files.attempt(batch);
+          assertThat(result.done()).isEqualTo(BatchFormat.STEPS_MAX - 1);
+          assertThat(result.unknown()).isZero();
+          assertThat(result.failure()).containsInstanceOf(LockLost.class);
+        });
+    assertThat(received)
+        .hasSize(2)
+        .allMatch(part -> part.steps().getFirst().equals(new BatchStep.Holds("priv/lock/l")));
+  }
+
+  @Test
+  void aDaemonOf030GetsNoCondition() throws Exception {
+    socket.close();
+    try (ServerSocketChannel old = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      old.bind(UnixDomainSocketAddress.of(path));
+      Thread.ofPlatform().start(() -> LockHolding.run("priv/lock/l", () -> files.attempt(THREE)));
+      try (SocketChannel peer = old.accept()) {
+        assertThat(new BufferedReader(Channels.newReader(peer, UTF_8)).readLine()).isNotNull();
+        peer.write(UTF_8.encode("{\"ok\":true}\n"));
+        ByteBuffer request = ByteBuffer.allocate(4096);
+        peer.read(request);
+        assertThat(BatchRequest.parse(request.flip().position(Integer.BYTES)).steps())
+            .hasSize(4)
+            .noneMatch(BatchStep.Holds.class::isInstance);
+      }
+    }
+  }
+
+  @Test
   void aDeclinedBatchStopsAtItsFirstFailureOnPlainFiles() {
     daemon = _ -> BatchResponse.DECLINED;
     Batch batch = new Batch().replace("a", "1").replace("absent/a", "2").move("a", "b");
@@ -150,7 +192,7 @@ class BatchSocketTest {
           Thread.ofPlatform().start(() -> List.of(THREE, THREE).forEach(files::attempt));
       try (SocketChannel peer = old.accept()) {
         assertThat(new BufferedReader(Channels.newReader(peer, UTF_8)).readLine())
-            .isEqualTo("{\"op\":\"batches\"}");
+            .isEqualTo("{\"op\":\"batches\",\"locks\":true}");
         peer.write(UTF_8.encode("{\"ok\":false,\"error\":\"'batches' is not an operation\"}\n"));
         assertThat(writer.join(Patience.LIMIT)).isTrue();
       }

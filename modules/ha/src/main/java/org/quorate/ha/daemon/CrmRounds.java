@@ -44,6 +44,7 @@ import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.WatchdogSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.LockHolding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,7 +125,9 @@ final class CrmRounds implements Rounds.Round {
     commands = CommandBatch.NONE;
     try {
       node.ownLedger().look();
-      round(read());
+      CrmReading reading = read();
+      // A change that is delayed until another node is master must have no effect.
+      LockHolding.run(ClusterLocks.path(LockName.MANAGER), () -> round(reading));
       if (memory.state() == CrmState.MASTER) {
         once.over("round");
         return commands.equals(CommandBatch.NONE) || !node.files().commandsPending()

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import org.quorate.clusterfs.client.ClusterDaemon;
+import org.quorate.model.batch.LockLost;
+import org.quorate.model.tree.LockHolding;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +54,11 @@ public final class EtcPveLocks implements LockStore {
 
   @Override
   public void remove(String path) throws IOException {
-    tree.remove(path);
+    try {
+      LockHolding.run(path, () -> tree.remove(path));
+    } catch (LockLost taken) {
+      LOG.debug("nothing to release: {}", taken.getMessage());
+    }
   }
 
   @Override

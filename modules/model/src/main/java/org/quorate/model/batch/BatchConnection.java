@@ -19,8 +19,9 @@ import java.nio.file.Path;
  * change unknown.
  */
 final class BatchConnection implements AutoCloseable {
-  private static final String OFFER = "{\"op\":\"batches\"}\n";
-  private static final String ACCEPTED = "{\"ok\":true}\n";
+  private static final String OFFER = "{\"op\":\"batches\",\"locks\":true}\n";
+  private static final String ACCEPTED = "{\"ok\":true,\"locks\":true}\n";
+  private static final String ACCEPTED_BY_0_3_0 = "{\"ok\":true}\n";
 
   /** Longer than the refusal of a release without batches. */
   private static final int LINE_MAX = 1024;
@@ -30,6 +31,9 @@ final class BatchConnection implements AutoCloseable {
 
   /** Whether the daemon takes batches on this connection; set by {@link #open}. */
   private boolean accepted;
+
+  /** Whether it also knows {@link BatchStep.Holds}; set by {@link #open}. */
+  private boolean checksLocks;
 
   private BatchConnection(SocketChannel channel, Selector selector) {
     this.channel = channel;
@@ -65,7 +69,13 @@ final class BatchConnection implements AutoCloseable {
       read(line, deadline);
     } while (line.hasRemaining()
         && (line.position() == 0 || line.get(line.position() - 1) != '\n'));
-    accepted = new String(line.array(), 0, line.position(), US_ASCII).equals(ACCEPTED);
+    String answer = new String(line.array(), 0, line.position(), US_ASCII);
+    checksLocks = answer.equals(ACCEPTED);
+    accepted = checksLocks || answer.equals(ACCEPTED_BY_0_3_0);
+  }
+
+  boolean checksLocks() {
+    return checksLocks;
   }
 
   boolean takesBatches() {

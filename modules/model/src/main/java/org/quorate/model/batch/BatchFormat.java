@@ -24,6 +24,7 @@ public final class BatchFormat {
   private static final byte MOVE = 2;
   private static final byte REMOVE = 3;
   private static final byte DIRECTORIES = 4;
+  private static final byte HOLDS = 5;
 
   private BatchFormat() {}
 
@@ -49,8 +50,15 @@ public final class BatchFormat {
     return switch (step) {
       case BatchStep.Replace replace -> replace.content();
       case BatchStep.Move move -> move.to().getBytes(UTF_8);
-      case BatchStep.Remove _, BatchStep.Directories _ -> new byte[0];
+      case BatchStep.Remove _, BatchStep.Directories _, BatchStep.Holds _ -> new byte[0];
     };
+  }
+
+  /** The steps for Quorate 0.3.0, which checks no lock: each check is a step without effect. */
+  public static List<BatchStep> asOf030(List<BatchStep> steps) {
+    return steps.stream()
+        .map(step -> step instanceof BatchStep.Holds ? new BatchStep.Directories("priv") : step)
+        .toList();
   }
 
   public static byte[] encode(List<BatchStep> steps) {
@@ -66,6 +74,7 @@ public final class BatchFormat {
             case BatchStep.Move _ -> MOVE;
             case BatchStep.Remove _ -> REMOVE;
             case BatchStep.Directories _ -> DIRECTORIES;
+            case BatchStep.Holds _ -> HOLDS;
           });
       put(out, step.path().getBytes(UTF_8));
       put(out, argument(step));
@@ -95,6 +104,7 @@ public final class BatchFormat {
             case MOVE -> new BatchStep.Move(path, new String(argument, UTF_8));
             case REMOVE -> new BatchStep.Remove(path);
             case DIRECTORIES -> new BatchStep.Directories(path);
+            case HOLDS -> new BatchStep.Holds(path);
             default -> throw new InvalidInput("a batch has a change of unknown type " + type);
           });
     }

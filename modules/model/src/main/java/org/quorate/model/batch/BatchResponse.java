@@ -27,6 +27,7 @@ public record BatchResponse(int done, int errno) {
   private static final int EEXIST = 17;
   private static final int ENOTEMPTY = 39;
   private static final int ENOTSUP = 95;
+  private static final int ESTALE = 116;
 
   public static final BatchResponse DECLINED = new BatchResponse(0, ENOTSUP);
 
@@ -65,6 +66,7 @@ public record BatchResponse(int done, int errno) {
       case EACCES -> new AccessDeniedException(file, other, null);
       case EEXIST -> new FileAlreadyExistsException(file, other, null);
       case ENOTEMPTY -> new DirectoryNotEmptyException(other == null ? file : other);
+      case ESTALE -> new LockLost(file);
       default ->
           new FileSystemException(file, other, REASONS.getOrDefault(errno, "error " + errno));
     };

@@ -73,7 +73,8 @@ public final class BatchSocket implements AutoCloseable {
       BatchResponse response = BatchResponse.DECLINED;
       if (connection.takesBatches()) {
         String user = ChangeAuthor.currentUser().orElse("");
-        connection.send(new BatchRequest(root.toString(), user, PROGRAM, steps).encode(), deadline);
+        List<BatchStep> known = connection.checksLocks() ? steps : BatchFormat.asOf030(steps);
+        connection.send(new BatchRequest(root.toString(), user, PROGRAM, known).encode(), deadline);
         sent = true;
         response = connection.receive(deadline);
       }

@@ -13,6 +13,9 @@ public sealed interface BatchStep {
   /** Removes a file or an empty directory, if it exists. */
   record Remove(String path) implements BatchStep {}
 
+  /** Changes nothing, and is refused unless the sending node holds this lock. */
+  record Holds(String path) implements BatchStep {}
+
   /** Creates a directory and its parents, unless they exist. */
   record Directories(String path) implements BatchStep {}
 }

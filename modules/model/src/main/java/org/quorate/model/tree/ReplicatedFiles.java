@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.quorate.model.batch.BatchFormat;
 import org.quorate.model.batch.BatchResult;
 import org.quorate.model.batch.BatchSocket;
@@ -73,9 +74,9 @@ public final class ReplicatedFiles {
       } catch (IOException unmet) {
         return BatchResult.refused(unmet).after(done);
       }
-      int fitting = BatchFormat.fitting(steps.subList(done, steps.size()));
+      int fitting = fitting(steps.subList(done, steps.size()));
       List<BatchStep> part = steps.subList(done, done + Math.max(1, fitting));
-      Optional<BatchResult> sent = fitting == 0 ? Optional.empty() : socket.send(root, part, limit);
+      Optional<BatchResult> sent = fitting == 0 ? Optional.empty() : send(part);
       BatchResult result = sent.orElseGet(() -> oneByOne(part, precondition)).after(done);
       if (result.failure().isPresent()) {
         return result;
@@ -83,6 +84,25 @@ public final class ReplicatedFiles {
       done = result.done();
     }
     return BatchResult.allDone(done);
+  }
+
+  private static List<BatchStep> withCondition(String lock, List<BatchStep> steps) {
+    return Stream.concat(Stream.of(new BatchStep.Holds(lock)), steps.stream()).toList();
+  }
+
+  private static int fitting(List<BatchStep> steps) {
+    return LockHolding.current()
+        .map(lock -> BatchFormat.fitting(withCondition(lock, steps)) - 1)
+        .orElseGet(() -> BatchFormat.fitting(steps));
+  }
+
+  private Optional<BatchResult> send(List<BatchStep> part) {
+    Optional<String> lock = LockHolding.current();
+    return lock.isEmpty()
+        ? socket.send(root, part, limit)
+        : socket
+            .send(root, withCondition(lock.get(), part), limit)
+            .map(BatchResult::withoutCondition);
   }
 
   private BatchResult oneByOne(List<BatchStep> steps, Batch.Precondition precondition) {
@@ -112,6 +132,7 @@ public final class ReplicatedFiles {
       case BatchStep.Move _ -> "moving ";
       case BatchStep.Remove _ -> "removing ";
       case BatchStep.Directories _ -> "creating ";
+      case BatchStep.Holds _ -> "checking ";
     };
   }
 
@@ -131,6 +152,8 @@ public final class ReplicatedFiles {
             Mount.confirmAbsent(mountPoint, root);
           }
         }
+        case BatchStep.Holds _ ->
+            throw new IllegalArgumentException("no file shows a lock's holder");
         case BatchStep.Directories _ -> {
           if (!Files.isDirectory(file)) {
             Mount.confirmAbsent(mountPoint, root);

@@ -181,6 +181,10 @@ public final class Tree implements AutoCloseable {
 
   /** Removes a file or an empty directory, if it is there. */
   public void remove(String path) throws IOException {
+    if (LockHolding.current().isPresent()) {
+      apply(new Batch().remove(path));
+      return;
+    }
     limit.call(
         "removing " + path,
         () -> {
