@@ -1,7 +1,6 @@
 package org.quorate.clusterfs.daemon;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -9,14 +8,18 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.quorate.clusterfs.RowChange;
 
 /**
  * Writes one transaction at a time on its own thread, so that the engine goes on while the disk is
  * slow. For use within the engine's passes.
  */
 final class BackgroundStore implements AutoCloseable {
-  private final Store store;
+  /** A transaction, and whatever must be on disk before it. */
+  @FunctionalInterface
+  interface Write {
+    void run() throws IOException;
+  }
+
   private final Runnable ended;
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
@@ -34,13 +37,12 @@ final class BackgroundStore implements AutoCloseable {
   /**
    * @param ended called on the writing thread after each transaction
    */
-  BackgroundStore(Store store, Runnable ended) {
-    this.store = store;
+  BackgroundStore(Runnable ended) {
     this.ended = ended;
     thread.prestartCoreThread(); // in time to get the engine's priority
   }
 
-  void begin(List<RowChange> changes) {
+  void begin(Write changes) {
     Transaction next = new Transaction(changes);
     current = next;
     thread.execute(
@@ -78,10 +80,10 @@ final class BackgroundStore implements AutoCloseable {
 
   private final class Transaction {
     final CompletableFuture<Optional<IOException>> failure = new CompletableFuture<>();
-    private final List<RowChange> changes;
+    private final Write changes;
     private final AtomicBoolean taken = new AtomicBoolean();
 
-    Transaction(List<RowChange> changes) {
+    Transaction(Write changes) {
       this.changes = changes;
     }
 
@@ -91,7 +93,7 @@ final class BackgroundStore implements AutoCloseable {
         return;
       }
       try {
-        store.apply(changes);
+        changes.run();
         failure.complete(Optional.empty());
       } catch (IOException failed) {
         failure.complete(Optional.of(failed));

@@ -89,12 +89,15 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   /** Accessed only within a pass of the loop. */
   private final PendingRows unstored = new PendingRows();
 
+  /** What must be written before those rows, in order; taken together with them. */
+  private final List<BackgroundStore.Write> beforeRows = new ArrayList<>();
+
   private volatile View view;
 
   Engine(Machine machine, Store store) {
     this.machine = machine;
     this.store = store;
-    this.background = new BackgroundStore(store, this::transactionEnded);
+    this.background = new BackgroundStore(this::transactionEnded);
     this.view = machine.view();
   }
 
@@ -282,14 +285,25 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   /** Flushes deferred changes on a clean shutdown; losing them after a failure is harmless. */
   private void storePostponed() {
-    List<RowChange> postponed = unstored.take();
-    if (background.finish().isEmpty() && !postponed.isEmpty()) {
+    if (background.finish().isEmpty() && unstored.size() > 0) {
       try {
-        store.apply(postponed);
+        takeTransaction().run();
       } catch (IOException failed) {
         LOG.debug("cannot store the lock timestamps: {}", failed.getMessage());
       }
     }
+  }
+
+  private BackgroundStore.Write takeTransaction() {
+    List<BackgroundStore.Write> before = List.copyOf(beforeRows);
+    beforeRows.clear();
+    List<RowChange> rows = unstored.take();
+    return () -> {
+      for (BackgroundStore.Write write : before) {
+        write.run();
+      }
+      store.apply(rows);
+    };
   }
 
   private static long millis() {
@@ -366,10 +380,14 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
         }
         case Command.ReadVotes read -> cluster.readVotes(read.asked());
         case Command.KeepCopy copy -> {
-          store();
-          listener.keepCopy();
+          if (unstored.wanted()) {
+            List<RowChange> rows = unstored.take();
+            beforeRows.add(() -> store.apply(rows));
+          }
+          beforeRows.add(listener::keepCopy);
         }
-        case Command.Discarded discarded -> listener.discarded(discarded.files());
+        case Command.Discarded discarded ->
+            beforeRows.add(() -> listener.discarded(discarded.files()));
         case Command.InfoChanged changed -> infoChanged = true;
         case Command.LogLine line -> log(line);
         case Command.Fatal fatal -> afterPublishing.add(() -> listener.fatal(fatal.reason()));
@@ -389,7 +407,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
         return true;
       }
       try {
-        store.apply(unstored.take());
+        takeTransaction().run();
         return true;
       } catch (IOException failed) {
         storeFailed(failed);
@@ -418,7 +436,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       }
       if (unstored.wanted()) {
         step(new Input.Storing());
-        background.begin(unstored.take());
+        background.begin(takeTransaction());
       }
     }
 

@@ -8,7 +8,7 @@ import org.quorate.clusterfs.View;
 
 /**
  * A listener that the engine calls after each batch, in one thread at a time. It must not block,
- * except to write data that must be on disk before a sync overwrites the database.
+ * except in {@link #keepCopy} and {@link #discarded}, which the thread of the transaction calls.
  */
 interface EngineListener {
   /**

@@ -2,6 +2,7 @@ package org.quorate.clusterfs.epoch;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A tree's rank in an election. What a majority may have acknowledged comes first, then what was
@@ -28,21 +29,28 @@ record TreeRank(long strong, long held, long changed, long version, long last)
     List<Era> eras = record.eras();
     long changed = 0;
     long end = version;
-    int successorNodes = 0;
+    Set<Integer> successors = Set.of();
     for (Era era : eras.reversed()) {
       if (era.strong()) {
-        // Each majority shares a node with half of the votes, and the next epoch took the best
-        // tree.
-        boolean complete = 2 * successorNodes >= era.majorityOf();
+        boolean complete = hasAllOf(era, successors);
         return new TreeRank(era.number(), complete ? ALL : end, changed, version, record.last());
       }
       if (changed == 0 && end > era.start()) {
         changed = era.number();
       }
       end = era.start();
-      successorNodes = era.nodeids().size();
+      successors = era.nodeids();
     }
     return new TreeRank(eras.isEmpty() ? -1 : 0, 0, changed, version, record.last());
+  }
+
+  /**
+   * Whether every acknowledgement of an era needed one of the nodes of the next, which took the
+   * best of their trees. An era does not record each node's votes, so each counts as one.
+   */
+  private static boolean hasAllOf(Era era, Set<Integer> successors) {
+    long others = era.nodeids().stream().filter(node -> !successors.contains(node)).count();
+    return others < era.nodeids().size() && 2 * others <= era.majorityOf();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package org.quorate.clusterfs.sync;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.wire.Exclusion;
 
 /**
  * The stalled members that a group works without. An exclusion lasts until CPG reports the next
@@ -13,6 +15,9 @@ final class Exclusions {
 
   /** Those for which this process has sent an exclusion, unless that failed. */
   private final Set<Member> proposed = new HashSet<>();
+
+  /** Identifies CPG's last report. */
+  private int membership;
 
   /** Returns false if this process has already proposed it. */
   boolean propose(Member member) {
@@ -31,7 +36,13 @@ final class Exclusions {
     return excluded.contains(member);
   }
 
-  void forget() {
+  int membership() {
+    return membership;
+  }
+
+  /** Begins with the members that CPG has reported. */
+  void reset(List<Member> members) {
+    membership = Exclusion.membershipOf(members);
     excluded.clear();
     proposed.clear();
   }

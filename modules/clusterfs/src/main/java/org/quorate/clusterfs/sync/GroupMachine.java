@@ -60,6 +60,7 @@ import org.quorate.model.InvalidInput;
  * | SYNCED     | exclusion of one of two other members       | START_SYNC    |
  * | SYNCED     | exclusion of this node                      | LEAVE         |
  * | SYNCED     | exclusion of this node by an excluded one   | SYNCED        |
+ * | SYNCED     | exclusion of this node among other members  | SYNCED        |
  * | SYNCED     | older protocol                              | SYNCED        |
  * | SYNCED     | newer protocol                              | VERSION_ERROR |
  * | SYNCED     | connection lost                             | START         |
@@ -166,15 +167,15 @@ public final class GroupMachine implements Participant {
     return members.all();
   }
 
-  /** Whether the round waits for this member's state. */
+  /** Whether the round waits for this member's state, or for its SYNC_START. */
   public boolean awaitsStateOf(Member member) {
-    return mode == Mode.START_SYNC && !members.hasTold(member);
+    return mode == Mode.START_SYNC && members.owes(member);
   }
 
   /** Asks all members to continue without a stalled one. */
   public void exclude(Member member, Now now) {
     if (canSend() && exclusions.propose(member)) {
-      outgoing.exclude(member, now);
+      outgoing.exclude(member, exclusions.membership(), now);
     }
   }
 
@@ -325,7 +326,7 @@ public final class GroupMachine implements Participant {
       return;
     }
     rejoining.disconnected(false);
-    exclusions.forget();
+    exclusions.reset(memberList);
     regroup(memberList, joined, now);
   }
 
@@ -412,7 +413,8 @@ public final class GroupMachine implements Participant {
         Optional<Exclusion> exclusion = Exclusion.parse(bytes);
         if (exclusion.isEmpty()) {
           receive(sender, Message.parse(bytes), bytes, now);
-        } else if (members.include(sender)) {
+        } else if (members.include(sender)
+            && exclusion.get().membership() == exclusions.membership()) {
           excluded(exclusion.get().member(), now);
         }
       } else {
@@ -675,7 +677,7 @@ public final class GroupMachine implements Participant {
   private void detach() {
     attached = false;
     members.become(List.of());
-    exclusions.forget();
+    exclusions.reset(List.of());
     deferred.forget();
     turns.forget();
     changes.forget();

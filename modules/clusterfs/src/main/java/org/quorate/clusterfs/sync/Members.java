@@ -26,6 +26,9 @@ final class Members {
    */
   private Set<Member> synced = new HashSet<>();
 
+  /** Whether this round's SYNC_START has arrived. */
+  private boolean asked;
+
   /** The STATEs of this round, until all have arrived and are consumed. */
   private TreeMap<Member, byte[]> states = new TreeMap<>();
 
@@ -45,6 +48,7 @@ final class Members {
   /** Sets the new membership and begins a round. */
   void become(List<Member> now) {
     present = new TreeSet<>(now);
+    asked = false;
     synced = new HashSet<>();
     states = new TreeMap<>();
     pasts = new HashMap<>();
@@ -81,6 +85,7 @@ final class Members {
 
   /** Restarts the exchange: every member sends its state again. */
   void ask() {
+    asked = true;
     states.clear();
     pasts.clear();
   }
@@ -105,8 +110,8 @@ final class Members {
         .orElse(state);
   }
 
-  boolean hasTold(Member member) {
-    return states.containsKey(member);
+  boolean owes(Member member) {
+    return asked ? !states.containsKey(member) : hasLowestNode(member);
   }
 
   boolean haveAllTold() {

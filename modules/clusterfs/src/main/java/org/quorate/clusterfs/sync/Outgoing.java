@@ -55,8 +55,8 @@ final class Outgoing {
     say(new EpochMessage(Kind.BATCHES, now.wallSeconds(), round, Revision.CURRENT.encode()));
   }
 
-  void exclude(Member member, Now now) {
-    again(new Exclusion(group.protocolVersion(), now.wallSeconds(), member).encode());
+  void exclude(Member member, int membership, Now now) {
+    again(new Exclusion(group.protocolVersion(), now.wallSeconds(), member, membership).encode());
   }
 
   /** Resends the same bytes. */

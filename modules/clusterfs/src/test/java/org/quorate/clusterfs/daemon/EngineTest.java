@@ -301,6 +301,7 @@ class EngineTest {
         inputs.add(input);
         return input instanceof Input.LocalRequest(long id, Operation _)
             ? List.of(
+                id == 3 ? new Command.KeepCopy() : new Command.ReadVotes(id),
                 new Command.Persist(List.of(new RowChange.Remove(id))),
                 new Command.Multicast(Group.DCDB, new byte[1]),
                 new Command.Complete(id, new Outcome.Done(0)))
@@ -332,8 +333,8 @@ class EngineTest {
         .isNotEmpty()
         .doesNotContain(new Input.Stored());
     storing.countDown();
-    await().until(() -> happened.size() == 5 && inputs.getLast() instanceof Input.Stored);
-    assertThat(happened).endsWith("store 1", "store 2");
+    await().until(() -> happened.size() == 7 && inputs.getLast() instanceof Input.Stored);
+    assertThat(happened).endsWith("store 1", "store 1", "keep a copy", "store 1");
   }
 
   @Test

@@ -51,9 +51,10 @@ class ElectionTest {
         .isEqualTo(ONE);
   }
 
-  /** Epoch 4 of a majority of these votes, then a weak epoch of one node from that version. */
-  private static EpochRecord weakAfter(int votes, long number, long start) {
-    Era strong = new Era(4, votes, new RoundId(4, 1, 1, 1), 1, new TreeSet<>());
+  /** Epoch 4 of a majority of three votes with these nodes, then a weak epoch of node 2. */
+  private static EpochRecord weakAfter(int nodes, long number, long start) {
+    TreeSet<Integer> ids = new TreeSet<>(List.of(1, 2, 3).subList(0, nodes));
+    Era strong = new Era(4, 3, new RoundId(4, 1, 1, 1), 1, ids);
     Era weak = new Era(number, 0, new RoundId(5, 1, 1, 1), start, new TreeSet<>(List.of(2)));
     return new EpochRecord(number, false, List.of(strong, weak));
   }
@@ -78,7 +79,7 @@ class ElectionTest {
   }
 
   @Test
-  void whatOnlyOneOfTwoNodesHasWasNotAcknowledgedAndLoses() {
+  void whatOnlyOneOfTwoNodesWithAQDeviceHasWasNotAcknowledgedAndLoses() {
     member(ONE, new EpochRecord(4, false, weakAfter(2, 5, 10).eras().subList(0, 1)), 12, 9);
     member(TWO, weakAfter(2, 5, 10), 11, 1);
     assertThat(leader(Revision.CURRENT)).isEqualTo(TWO);

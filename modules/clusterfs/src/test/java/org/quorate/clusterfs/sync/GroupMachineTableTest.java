@@ -111,6 +111,12 @@ class GroupMachineTableTest {
                 stage.exclusion(SELF, PEER);
                 stage.exclusion(PEER, SELF);
               }),
+          Map.entry(
+              "exclusion of this node among other members",
+              stage -> {
+                stage.membership = Exclusion.membershipOf(List.of(SELF, PEER, STRANGER));
+                stage.exclusion(PEER, SELF);
+              }),
           Map.entry("older protocol", stage -> stage.from(PEER, stage.normal(0, 0))),
           Map.entry("newer protocol", stage -> stage.from(PEER, stage.normal(0, 2))),
           Map.entry("connection lost", stage -> stage.machine.lost()),
@@ -189,6 +195,7 @@ class GroupMachineTableTest {
     final GroupMachine machine =
         new GroupMachine(Group.DCDB, SELF, application, new NoAnswers(), commands::add);
     Now now = new Now(1000, 1_000_000);
+    int membership;
     RoundId round = new RoundId(1, 1000, 1, 10);
 
     Stage() {
@@ -208,6 +215,7 @@ class GroupMachineTableTest {
     }
 
     void memberships(Member... members) {
+      membership = Exclusion.membershipOf(List.of(members));
       machine.change(List.of(members), List.of(), now);
     }
 
@@ -230,7 +238,7 @@ class GroupMachineTableTest {
     }
 
     void exclusion(Member sender, Member stalled) {
-      bytes(sender, new Exclusion(1, 1000, stalled).encode());
+      bytes(sender, new Exclusion(1, 1000, stalled, membership).encode());
     }
 
     void behind() {
