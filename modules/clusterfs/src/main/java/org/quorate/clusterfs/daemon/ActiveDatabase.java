@@ -126,6 +126,7 @@ final class ActiveDatabase implements AutoCloseable {
     History history = opened(History.open(settings.history(), HistoryLimits.USUAL));
     DatabaseCopies copies =
         opened(new DatabaseCopies(settings.copies(), store::snapshot, InstantSource.system()));
+    opened(engine); // closed before the copies, which its last transaction may need
     DiscardedChanges discarded =
         new DiscardedChanges(
             settings.discarded(), InstantSource.system(), this::name, this::warnCluster);

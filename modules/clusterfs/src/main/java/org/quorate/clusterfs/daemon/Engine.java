@@ -64,6 +64,9 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
    */
   private static final int UNSTORED_MAX = 500_000;
 
+  /** The same bound for the writes of syncs, each of which has up to three. */
+  private static final int BEFORE_ROWS_MAX = 30;
+
   /** Only starts a pass, which takes the result of a transaction. */
   private static final Arrival TRANSACTION_ENDED = new Arrival(new Input.Stored(), null, 0);
 
@@ -283,9 +286,12 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     }
   }
 
-  /** Flushes deferred changes on a clean shutdown; losing them after a failure is harmless. */
+  /**
+   * Flushes the remaining changes on a clean shutdown. This node has acknowledged none of them, so
+   * losing them is harmless. A sync is left to the next start, which can make its backups.
+   */
   private void storePostponed() {
-    if (background.finish().isEmpty() && unstored.size() > 0) {
+    if (background.finish().isEmpty() && beforeRows.isEmpty() && unstored.size() > 0) {
       try {
         takeTransaction().run();
       } catch (IOException failed) {
@@ -444,7 +450,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       if (steps == 0 && !background.hasEnded()) {
         return;
       }
-      if (!storesFirst && unstored.size() <= UNSTORED_MAX) {
+      if (!storesFirst && unstored.size() <= UNSTORED_MAX && beforeRows.size() <= BEFORE_ROWS_MAX) {
         storeInBackground();
       } else if (store()) {
         step(new Input.Stored());

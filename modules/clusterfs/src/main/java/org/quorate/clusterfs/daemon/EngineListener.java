@@ -8,7 +8,8 @@ import org.quorate.clusterfs.View;
 
 /**
  * A listener that the engine calls after each batch, in one thread at a time. It must not block,
- * except in {@link #keepCopy} and {@link #discarded}, which the thread of the transaction calls.
+ * except in {@link #keepCopy} and {@link #discarded}, which the thread of the transaction calls
+ * meanwhile.
  */
 interface EngineListener {
   /**

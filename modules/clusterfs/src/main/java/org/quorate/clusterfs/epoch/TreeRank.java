@@ -46,11 +46,13 @@ record TreeRank(long strong, long held, long changed, long version, long last)
 
   /**
    * Whether every acknowledgement of an era needed one of the nodes of the next, which took the
-   * best of their trees. An era does not record each node's votes, so each counts as one.
+   * best of their trees. An era does not record each node's votes. Each has at least one, and no
+   * single node is taken for a majority.
    */
   private static boolean hasAllOf(Era era, Set<Integer> successors) {
     long others = era.nodeids().stream().filter(node -> !successors.contains(node)).count();
-    return others < era.nodeids().size() && 2 * others <= era.majorityOf();
+    long shared = era.nodeids().size() - others;
+    return shared > 0 && (others <= 1 || 2 * shared >= era.majorityOf());
   }
 
   @Override

@@ -51,15 +51,15 @@ final class Batches {
   }
 
   /** The requests that wait to be sent. */
-  List<Long> unsent() {
-    List<Long> ids = new ArrayList<>();
+  Map<Long, List<BatchStep>> unsent() {
+    Map<Long, List<BatchStep>> waiting = new LinkedHashMap<>();
     all.forEach(
         (id, own) -> {
           if (!own.sent) {
-            ids.add(id);
+            waiting.put(id, own.steps);
           }
         });
-    return ids;
+    return waiting;
   }
 
   void ended(long id) {

@@ -338,7 +338,7 @@ public final class ClusterFs implements Machine {
 
   private void batch(long id, List<BatchStep> steps) {
     if (refusal().isPresent() || !LocalRules.admits(steps, tree.tree(), reserved)) {
-      decline(id);
+      decline(id, steps);
     } else if (identity.clustered()) {
       reserved.reserve(id, Reservations.room(steps));
       tree.batches().add(id, steps);
@@ -358,8 +358,11 @@ public final class ClusterFs implements Machine {
     }
   }
 
-  private void decline(long id) {
-    emit(new Command.Complete(id, new Outcome.Failed(Errno.ENOTSUP)));
+  /** A client would retry through the mount, which may be writable by then and checks no lock. */
+  private void decline(long id, List<BatchStep> steps) {
+    boolean conditional = steps.stream().anyMatch(BatchStep.Holds.class::isInstance);
+    Errno why = refusal().filter(_ -> conditional).orElse(Errno.ENOTSUP);
+    emit(new Command.Complete(id, new Outcome.Failed(why)));
   }
 
   /** Advances the appends that wait for their turn. */

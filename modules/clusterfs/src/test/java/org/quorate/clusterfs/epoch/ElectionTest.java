@@ -72,6 +72,15 @@ class ElectionTest {
   }
 
   @Test
+  void nodesWithSeveralVotesMayHaveAcknowledgedWithoutTheWeakEpochsNode() {
+    Era strong = new Era(4, 5, new RoundId(4, 1, 1, 1), 1, new TreeSet<>(List.of(1, 2, 3)));
+    Era weak = weakAfter(3, 5, 10).eras().getLast();
+    member(ONE, new EpochRecord(4, false, List.of(strong)), 12, 1);
+    member(TWO, new EpochRecord(5, false, List.of(strong, weak)), 10, 9);
+    assertThat(leader(Revision.CURRENT)).isEqualTo(ONE);
+  }
+
+  @Test
   void aWeakEpochThatLacksNothingKeepsItsChanges() {
     member(ONE, past(4, true), 12, 9);
     member(TWO, weakAfter(3, 5, 12), 13, 1);

@@ -76,6 +76,15 @@ class BatchesTest {
   }
 
   @Test
+  void withoutQuorumABatchThatDependsOnALockIsNotSentThroughTheMount() {
+    members.lose(1);
+    members.lose(3);
+    members.finish();
+    assertThat(answer(replace("d/f", "x"))).isEqualTo("ENOTSUP");
+    assertThat(answer(new BatchStep.Holds("priv/lock/l"), replace("d/f", "x"))).isEqualTo("EACCES");
+  }
+
+  @Test
   void aGuestIdStaysUnique() throws FsException {
     String here = "nodes/a/qemu-server/100.conf";
     String there = "nodes/b/qemu-server/100.conf";

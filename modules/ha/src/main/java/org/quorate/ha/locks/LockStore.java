@@ -28,7 +28,7 @@ public interface LockStore {
   /** Drops the lock if it has expired; does nothing otherwise. */
   void dropIfOutlived(String path) throws IOException;
 
-  /** Releases this node's own lock; one that another node has taken meanwhile stays. */
+  /** Releases this node's own lock; among members of 0.4.0, only if it still holds it. */
   void remove(String path) throws IOException;
 
   /** Breaks the lock cluster-wide at once, if it still matches the digest. */

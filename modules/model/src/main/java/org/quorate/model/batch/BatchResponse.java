@@ -52,7 +52,9 @@ public record BatchResponse(int done, int errno) {
       return BatchResult.unknown(
           steps.size(), new IOException("invalid response from quorate-clusterfs: " + this));
     }
-    IOException failure = failure(root, steps.get(done));
+    IOException failure =
+        failure(
+            root, done == 0 && errno != ESTALE ? BatchStep.firstChange(steps) : steps.get(done));
     return errno == EIO
         ? BatchResult.unknown(steps.size(), failure)
         : BatchResult.refused(failure).after(done);

@@ -86,7 +86,7 @@ public final class BatchSocket implements AutoCloseable {
       IOException why =
           new IOException(
               "changing "
-                  + steps.getFirst().path()
+                  + BatchStep.firstChange(steps).path()
                   + ": timed out after "
                   + limit.toMillis()
                   + " ms",
@@ -94,7 +94,7 @@ public final class BatchSocket implements AutoCloseable {
       return Optional.of(sent ? BatchResult.unknown(steps.size(), why) : BatchResult.refused(why));
     } catch (IOException gone) {
       return sent
-          ? Optional.of(BatchResult.unknown(steps.size(), lost(steps.getFirst(), gone)))
+          ? Optional.of(BatchResult.unknown(steps.size(), lost(BatchStep.firstChange(steps), gone)))
           : Optional.empty();
     } finally {
       if (connection != null && !(reusable && idle.offer(connection))) {

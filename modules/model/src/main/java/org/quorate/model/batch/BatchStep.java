@@ -1,8 +1,18 @@
 package org.quorate.model.batch;
 
+import java.util.List;
+
 /** One change of a batch. Paths are relative to {@code /etc/pve}. */
 public sealed interface BatchStep {
   String path();
+
+  /** The first step that changes something, by which a message names the whole batch. */
+  static BatchStep firstChange(List<BatchStep> steps) {
+    return steps.stream()
+        .filter(step -> !(step instanceof Holds))
+        .findFirst()
+        .orElse(steps.getFirst());
+  }
 
   /** Creates or atomically replaces a file. The array is not copied. */
   record Replace(String path, byte[] content) implements BatchStep {}
