@@ -25,7 +25,7 @@ public final class LockRefresh {
   }
 
   /** While the clock is behind, the mtime still changes, so that readers see the refresh. */
-  static long mtime(long lastSeconds, long nowSeconds) {
+  public static long mtime(long lastSeconds, long nowSeconds) {
     return Math.clamp(nowSeconds < lastSeconds ? lastSeconds + 1 : nowSeconds, 1, SECONDS_MAX);
   }
 }
