@@ -18,6 +18,7 @@ import org.quorate.simulator.clusterfs.fault.Partition;
 import org.quorate.simulator.clusterfs.fault.PausedProcess;
 import org.quorate.simulator.clusterfs.fault.PowerCut;
 import org.quorate.simulator.clusterfs.fault.ProcessCrash;
+import org.quorate.simulator.clusterfs.fault.ReplacedHost;
 import org.quorate.simulator.clusterfs.fault.SlowDisk;
 import org.quorate.simulator.clusterfs.fault.WitnessMoves;
 import org.quorate.simulator.clusterfs.world.World;
@@ -40,6 +41,7 @@ public record Plan(
   private static final int LOWERED_PERCENT = 6;
   private static final int RESTORED_PERCENT = 6;
   private static final int EARLIER_RELEASE_PERCENT = 15;
+  private static final int REPLACED_PERCENT = 15;
   private static final int FAULTS_MAX = 8;
   private static final int KINDS = 12;
   private static final int PATIENT_PERCENT = 85;
@@ -113,6 +115,11 @@ public record Plan(
       int at = random.nextInt(troubleMs / 2);
       Fault fault = new EarlierRelease(random.nextInt(1, hosts + 1));
       troubles.add(new Trouble(at, at + troubleMs / 2, fault));
+    }
+    if (hosts > 2 && !witness && random.nextInt(100) < REPLACED_PERCENT) {
+      int at = random.nextInt(troubleMs / 2);
+      Fault fault = new ReplacedHost(random.nextInt(1, hosts + 1));
+      troubles.add(new Trouble(at, at + random.nextInt(50, troubleMs / 2), fault));
     }
     return new Plan(new World.Shape(hosts, witness), troubles, troubleMs, quiet, patient);
   }

@@ -50,7 +50,7 @@ class RandomRunsTest {
     assertThat(checks.values())
         .as(Seeds.replay(getClass()))
         .allSatisfy(count -> assertThat(count).isPositive());
-    assertThat(faults).as(Seeds.replay(getClass())).hasSize(14);
+    assertThat(faults).as(Seeds.replay(getClass())).hasSize(15);
   }
 
   /**

@@ -15,6 +15,7 @@ public final class Disk {
 
   private int slowMs;
   private boolean failing;
+  private boolean hung;
 
   /** A new database. */
   static Disk of(List<RowChange> first) {
@@ -43,6 +44,7 @@ public final class Disk {
     Disk disk = new Disk(synced);
     disk.slowMs = slowMs;
     disk.failing = failing;
+    disk.hung = hung;
     return disk;
   }
 
@@ -70,11 +72,20 @@ public final class Disk {
     failing = now;
   }
 
-  public boolean isHealthy() {
-    return slowMs == 0 && !failing;
+  /** No transaction ends. */
+  public void setHung(boolean now) {
+    hung = now;
   }
 
-  boolean isFailing() {
+  boolean isHung() {
+    return hung;
+  }
+
+  public boolean isHealthy() {
+    return slowMs == 0 && !failing && !hung;
+  }
+
+  public boolean isFailing() {
     return failing;
   }
 }

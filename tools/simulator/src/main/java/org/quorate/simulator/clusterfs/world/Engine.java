@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.quorate.clusterfs.ClusterNode;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Errno;
+import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.Input;
@@ -36,6 +36,7 @@ public final class Engine {
   private static final int STEP_MAX_MS = 1;
   private static final int WRITE_MAX_MS = 1;
   private static final int SYNC_MAX_MS = 5;
+  private static final int HUNG_POLL_MS = 250;
   private static final int BULK_WINDOW = 8;
   private static final int BULK_MAX_MS = 6;
 
@@ -116,7 +117,7 @@ public final class Engine {
     Rows stored = host.disk().rows();
     this.machine =
         new ClusterFs(identity, stored.all(), stored.epoch(), world.brokenRules.rules(), now());
-    arrive(Source.Local.QUORUM, new Input.NodeList("c", 1, world.nodes()), 0);
+    nodesChanged();
     tick();
   }
 
@@ -205,6 +206,11 @@ public final class Engine {
         understood,
         world.between(0, ARRIVAL_MAX_MS),
         phase);
+  }
+
+  void nodesChanged() {
+    NodeList.Version list = host.nodeList();
+    arrive(Source.Local.QUORUM, new Input.NodeList("c", list.number(), list.nodes()), 0);
   }
 
   void quorum(Votes.Standing standing) {
@@ -366,6 +372,7 @@ public final class Engine {
     running = false;
     List<Command.Complete> ended = List.copyOf(ends);
     ends.clear();
+    world.published(host);
     ended.forEach(this::answer);
     wake();
   }
@@ -447,11 +454,9 @@ public final class Engine {
         world.trace(() -> "host " + host.id + ": FATAL " + fatal.reason());
       }
       case Command.LogLine line -> world.trace(() -> "host " + host.id + ": " + line.text());
-      case Command.WriteCorosyncConf _,
-          Command.Changed _,
-          Command.KeepCopy _,
-          Command.Discarded _,
-          Command.InfoChanged _ -> {}
+      case Command.WriteCorosyncConf conf -> host.reload(NodeList.Version.parse(conf.text()));
+      case Command.Changed(FileChange change) -> world.applied(this, change);
+      case Command.KeepCopy _, Command.Discarded _, Command.InfoChanged _ -> {}
     }
   }
 
@@ -521,8 +526,16 @@ public final class Engine {
 
   /** First the transaction is written, then it is synchronized. */
   private void store(Consumer<Boolean> ended) {
-    List<RowChange> transaction = unstored.take();
-    Disk disk = host.disk();
+    store(unstored.take(), host.disk(), ended);
+  }
+
+  private void store(List<RowChange> transaction, Disk disk, Consumer<Boolean> ended) {
+    if (disk.isHung()) {
+      if (alive) {
+        world.schedule.after(HUNG_POLL_MS, () -> store(transaction, disk, ended));
+      }
+      return;
+    }
     int slow = disk.slowMs() == 0 ? 0 : world.between(0, disk.slowMs());
     if (disk.isFailing()) {
       world.schedule.after(world.between(0, WRITE_MAX_MS) + slow, () -> ended.accept(false));
@@ -563,14 +576,5 @@ public final class Engine {
   @Override
   public String toString() {
     return "host " + host.id + " (" + rows + ")";
-  }
-
-  /** The nodes as corosync.conf lists them. */
-  static List<ClusterNode> nodes(int count) {
-    List<ClusterNode> nodes = new ArrayList<>();
-    for (int id = 1; id <= count; id++) {
-      nodes.add(new ClusterNode("n" + id, id));
-    }
-    return List.copyOf(nodes);
   }
 }

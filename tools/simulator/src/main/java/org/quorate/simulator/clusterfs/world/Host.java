@@ -2,6 +2,7 @@ package org.quorate.simulator.clusterfs.world;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.tree.TreeLoader;
@@ -18,11 +19,20 @@ public final class Host {
   public final int id;
   private final World world;
   final Corosync corosync;
-  final long wallOffsetSeconds;
+  private LongSupplier wallSeconds;
   private Disk disk;
   private @Nullable Engine process;
   private boolean powered;
   private boolean paused;
+
+  /** Whether an operator has stopped the process; it stays stopped across a reboot. */
+  private boolean stopped;
+
+  /** Whether an operator has taken the host away; it cannot be powered on until it joins again. */
+  private boolean retired;
+
+  /** Its local corosync.conf; replaced when the tree has a later one. */
+  private NodeList.Version nodeList;
 
   /** Whether the installed release knows batches. */
   boolean knowsBatches = true;
@@ -32,12 +42,23 @@ public final class Host {
   private Optional<Disk> backup = Optional.empty();
   private Votes.Standing standing = NONE;
 
-  Host(World world, int id) {
+  Host(World world, int id, NodeList.Version nodeList) {
+    this.nodeList = nodeList;
     this.world = world;
     this.id = id;
     this.corosync = new Corosync(world, id);
-    this.wallOffsetSeconds = world.between(-7200, 7200);
-    this.disk = Disk.of(TreeLoader.firstStart(null, world.wallSeconds(this)));
+    long offsetSeconds = world.between(-7200, 7200);
+    this.wallSeconds = () -> World.BIRTH_SECONDS + world.schedule.nowMs() / 1000 + offsetSeconds;
+    this.disk = Disk.of(TreeLoader.firstStart(null, wallSeconds.getAsLong()));
+  }
+
+  long wallSeconds() {
+    return wallSeconds.getAsLong();
+  }
+
+  /** Replaces the host's wall clock, which shows seconds since 1970. */
+  public void useWallClock(LongSupplier seconds) {
+    wallSeconds = seconds;
   }
 
   public Disk disk() {
@@ -70,7 +91,7 @@ public final class Host {
   // ---- power
 
   public void powerOn() {
-    if (!powered) {
+    if (!powered && !retired) {
       powered = true;
       startCorosync(world.between(0, COROSYNC_START_MAX_MS));
       startProcess(world.between(0, PROCESS_START_MAX_MS));
@@ -107,6 +128,36 @@ public final class Host {
     powerCut();
     backup.ifPresent(copy -> disk = copy.afterPowerCut());
     powerOn();
+  }
+
+  // ---- the list of nodes
+
+  NodeList.Version nodeList() {
+    return nodeList;
+  }
+
+  /** Corosync reads a later corosync.conf. */
+  void reload(NodeList.Version next) {
+    if (next.number() > nodeList.number()) {
+      nodeList = next;
+      world.trace(() -> "host " + id + ": corosync.conf lists " + next.hosts());
+      process().ifPresent(Engine::nodesChanged);
+      world.votes.reloaded(id);
+    }
+  }
+
+  void retire() {
+    powerCut();
+    retired = true;
+  }
+
+  /** The host is installed anew: its database has nothing but this corosync.conf. */
+  void reinstall(NodeList.Version list) {
+    retired = false;
+    nodeList = list;
+    backup = Optional.empty();
+    disk = Disk.of(TreeLoader.firstStart(list.text(), wallSeconds()));
+    world.votes.reloaded(id);
   }
 
   // ---- Corosync
@@ -167,6 +218,16 @@ public final class Host {
     }
   }
 
+  /** Stops the process while Corosync runs, or starts it again. */
+  public void stopProcess(boolean now) {
+    stopped = now;
+    if (now) {
+      end();
+    } else {
+      startProcess(world.between(100, PROCESS_START_MAX_MS));
+    }
+  }
+
   /** Installs another release, and restarts the process. */
   public void install(boolean withBatches) {
     knowsBatches = withBatches;
@@ -190,6 +251,7 @@ public final class Host {
       Engine ended = process;
       process = null;
       ended.die();
+      world.published(this);
     }
   }
 
@@ -198,7 +260,7 @@ public final class Host {
     world.schedule.after(
         afterMs,
         () -> {
-          if (powered && start == starts && process == null) {
+          if (powered && start == starts && process == null && !stopped) {
             Engine started = new Engine(world, this);
             process = started;
             started.pause(paused);

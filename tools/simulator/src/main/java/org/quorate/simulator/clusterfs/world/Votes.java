@@ -68,8 +68,7 @@ public final class Votes {
   }
 
   void formed(Ring ring) {
-    int most =
-        ring.hosts.stream().mapToInt(host -> expected.getOrDefault(host, usual)).max().orElse(0);
+    int most = expected(ring);
     int present = ring.hosts.size();
     ring.hosts.forEach(host -> expected.put(host, Math.max(most, present)));
     if (owner != null && isOver(owner)) {
@@ -91,14 +90,40 @@ public final class Votes {
     tell(ring);
   }
 
-  /** The configured votes of the hosts and the witness. */
+  /** The votes of all hosts and the witness. */
   public int configured() {
     return usual;
   }
 
+  /** The votes in this host's corosync.conf. */
+  private int configured(int host) {
+    return world.host(host).nodeList().hosts().size() + device;
+  }
+
+  private int expected(int host) {
+    return expected.getOrDefault(host, configured(host));
+  }
+
+  /** The highest that one of its hosts expects. */
+  private int expected(Ring ring) {
+    return ring.hosts.stream().mapToInt(this::expected).max().orElse(0);
+  }
+
+  /** The host has another corosync.conf, so its ring counts the expected votes again. */
+  void reloaded(int host) {
+    Ring ring = world.corosync(host).ring;
+    expected.remove(host);
+    if (world.corosync(host).up) {
+      ring.hosts.stream()
+          .filter(other -> world.corosync(other).ring == ring)
+          .forEach(expected::remove);
+      tell(ring);
+    }
+  }
+
   /** Whether this host expects fewer than are configured. */
   public boolean areLowered(int host) {
-    return expected.getOrDefault(host, usual) < usual;
+    return expected(host) < configured(host);
   }
 
   /** Restores the configured expected votes. */
@@ -189,7 +214,7 @@ public final class Votes {
   }
 
   boolean quorate(Ring ring) {
-    int all = expected.getOrDefault(ring.hosts.first(), usual);
+    int all = expected(ring);
     int here = ring.hosts.size() + castFor(ring);
     return here >= all / 2 + 1;
   }
@@ -220,17 +245,13 @@ public final class Votes {
     }
     for (int host : ring.hosts) {
       if (world.corosync(host).ring == ring) {
-        world.host(host).quorum(standing(ring));
+        world.host(host).quorum(standing(ring, host));
       }
     }
   }
 
-  Standing standing(Ring ring) {
+  private Standing standing(Ring ring, int host) {
     return new Standing(
-        quorate(ring),
-        new TreeSet<>(ring.hosts),
-        expected.getOrDefault(ring.hosts.first(), usual),
-        usual,
-        castFor(ring));
+        quorate(ring), new TreeSet<>(ring.hosts), expected(ring), configured(host), castFor(ring));
   }
 }

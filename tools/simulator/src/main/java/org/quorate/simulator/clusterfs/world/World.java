@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.quorate.clusterfs.ClusterNode;
+import org.quorate.clusterfs.Digest;
+import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Operation;
 import org.quorate.model.batch.BatchStep;
@@ -23,17 +24,18 @@ public final class World {
   /** The largest cluster that a seed draws by itself. */
   public static final int DRAWN_HOSTS_MAX = 7;
 
-  private static final long BIRTH_SECONDS = 1_800_000_000;
+  static final long BIRTH_SECONDS = 1_800_000_000;
 
-  public final Schedule schedule = new Schedule();
+  public final Schedule schedule;
   public final Totem totem;
   public final Votes votes;
+  public final NodeList nodeList = new NodeList(this);
   final BrokenRules brokenRules;
   private final Random random;
   private final Witnesses witnesses;
   private final @Nullable Consumer<String> tracer;
   private final List<Host> hosts = new ArrayList<>();
-  private final List<ClusterNode> nodes;
+
   private int pids = 1000;
   private long requests;
   private long ordered;
@@ -47,23 +49,36 @@ public final class World {
    */
   public record Shape(int hosts, boolean witness) {}
 
+  /** A world of its own, whose hosts are powered on. */
   public World(
       Shape shape,
       long seed,
       BrokenRules brokenRules,
       Witnesses witnesses,
       @Nullable Consumer<String> tracer) {
+    this(new Schedule(), shape, seed, brokenRules, witnesses, tracer);
+    hosts.forEach(Host::powerOn);
+  }
+
+  /** A part of the world that has this schedule; its hosts are off. */
+  public World(
+      Schedule schedule,
+      Shape shape,
+      long seed,
+      BrokenRules brokenRules,
+      Witnesses witnesses,
+      @Nullable Consumer<String> tracer) {
+    this.schedule = schedule;
     this.random = new Random(seed);
     this.brokenRules = brokenRules;
     this.witnesses = witnesses;
     this.tracer = tracer;
     this.totem = new Totem(this);
     this.votes = new Votes(this, shape.hosts(), shape.witness());
-    this.nodes = Engine.nodes(shape.hosts());
+
     for (int id = 1; id <= shape.hosts(); id++) {
-      hosts.add(new Host(this, id));
+      hosts.add(new Host(this, id, NodeList.Version.first(shape.hosts())));
     }
-    hosts.forEach(Host::powerOn);
   }
 
   // ---- state
@@ -79,10 +94,6 @@ public final class World {
 
   Corosync corosync(int host) {
     return host(host).corosync;
-  }
-
-  List<ClusterNode> nodes() {
-    return nodes;
   }
 
   /** The distinct rings that are intact or not yet known to be broken. */
@@ -120,7 +131,7 @@ public final class World {
 
   /** A host's wall clock; each has its own error. */
   long wallSeconds(Host host) {
-    return BIRTH_SECONDS + schedule.nowMs() / 1000 + host.wallOffsetSeconds;
+    return host.wallSeconds();
   }
 
   // ---- randomness
@@ -156,6 +167,12 @@ public final class World {
     return submit(host, new Input.LocalBatch(++requests, steps), then);
   }
 
+  /** Removes a lock that still has this digest; the response comes with 1 if it did. */
+  public Request breakLock(
+      int host, String path, Digest digest, ObjIntConsumer<Request.Answer> then) {
+    return submit(host, new Input.LockBreak(++requests, path, digest), then);
+  }
+
   private Request submit(int host, Input input, ObjIntConsumer<Request.Answer> then) {
     Request request = new Request(requests, host, input, schedule.nowMs(), then);
     host(host)
@@ -178,6 +195,14 @@ public final class World {
 
   void changed(Engine process, Input cause) {
     witnesses.changed(process, cause);
+  }
+
+  void applied(Engine process, FileChange change) {
+    witnesses.applied(process, change);
+  }
+
+  void published(Host host) {
+    witnesses.published(host);
   }
 
   void answered(Engine process, Request request, Request.Answer answer) {
