@@ -24,6 +24,16 @@ public record Durability(
   /** For a standalone node: an acknowledged change is on its disk. */
   public static final Durability STANDALONE = new Durability(true, true, 0, new TreeSet<>(), "");
 
+  /** For a node that has left the others until its disk completes a write. */
+  public static final Durability DISK_HANGS =
+      new Durability(
+          false,
+          false,
+          0,
+          new TreeSet<>(),
+          "the disk of /var/lib/pve-cluster has not completed a write for seconds: check that disk"
+              + " and its load; the node rejoins when it responds");
+
   /** For a node that failed to write a change to its disk. */
   public static Durability unwritable(String reason) {
     return new Durability(

@@ -6,8 +6,12 @@ import org.quorate.model.batch.BatchStep;
 
 /** An input event of the state machine. The machine takes ownership of the byte arrays. */
 public sealed interface Input {
-  /** CPG reported a new membership of a group this node joined (or is leaving). */
-  record GroupChange(Group group, List<Member> members, List<Member> joined, List<Member> left)
+  /**
+   * CPG reported a new membership of a group this node joined (or is leaving).
+   *
+   * @param departed those that left the group or died, while their node stayed in the ring
+   */
+  record GroupChange(Group group, List<Member> members, List<Member> joined, List<Member> departed)
       implements Input {}
 
   /** CPG delivered a message, in the group's total order. */

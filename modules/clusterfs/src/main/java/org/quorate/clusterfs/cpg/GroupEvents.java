@@ -23,8 +23,15 @@ public interface GroupEvents {
    */
   void drained(Group group);
 
+  /**
+   * @param departed those that left the group or died, while their node stayed in the ring
+   */
   void membership(
-      Group group, long connection, List<Member> members, List<Member> joined, List<Member> left);
+      Group group,
+      long connection,
+      List<Member> members,
+      List<Member> joined,
+      List<Member> departed);
 
   void lost(Group group, long connection, String why);
 

@@ -170,7 +170,7 @@ final class GroupLink implements AutoCloseable {
             number,
             members.stream().map(GroupLink::member).toList(),
             joined.stream().map(c -> member(c.member())).toList(),
-            left.stream().map(c -> member(c.member())).toList());
+            left.stream().filter(CpgChange::isDeparture).map(c -> member(c.member())).toList());
       }
 
       @Override

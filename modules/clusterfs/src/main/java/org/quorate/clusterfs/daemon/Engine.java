@@ -146,8 +146,12 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   @Override
   public void membership(
-      Group group, long connection, List<Member> members, List<Member> joined, List<Member> left) {
-    put(new Arrival(new Input.GroupChange(group, members, joined, left), group, connection));
+      Group group,
+      long connection,
+      List<Member> members,
+      List<Member> joined,
+      List<Member> departed) {
+    put(new Arrival(new Input.GroupChange(group, members, joined, departed), group, connection));
   }
 
   @Override

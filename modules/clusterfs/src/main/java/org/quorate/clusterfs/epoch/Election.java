@@ -21,13 +21,15 @@ import org.quorate.clusterfs.wire.Revision;
  * @param synced the members that already have the same tree
  * @param foreign the members that sent no epoch history
  * @param past each member's epoch history, if all sent one; the round then uses epochs
+ * @param revision the rules that all members know
  */
 public record Election(
     Member leader,
     Index index,
     Set<Member> synced,
     Set<Member> foreign,
-    Optional<SortedMap<Member, EpochState>> past) {
+    Optional<SortedMap<Member, EpochState>> past,
+    Revision revision) {
 
   /** Latest version, then latest mtime; the first wins a tie (section 6). */
   private static final Comparator<Index> BY_VERSION =
@@ -79,7 +81,8 @@ public record Election(
         index(indexes, best),
         synced,
         foreign,
-        pure ? Optional.of(new TreeMap<>(told)) : Optional.empty());
+        pure ? Optional.of(new TreeMap<>(told)) : Optional.empty(),
+        revision);
   }
 
   private static Index index(Map<Member, Index> indexes, Member member) {

@@ -28,7 +28,7 @@ final class EpochLeader {
   }
 
   /**
-   * @param counted the votes were counted after the round began
+   * @param counted the votes were counted after the round began, and for its members
    * @param entered the epoch was opened before, by these members
    * @param lostQuorum this node lost quorum since the round began, or may not have noticed a loss
    */
@@ -39,9 +39,7 @@ final class EpochLeader {
         entered
             ? votes.suffice(Round.nodeids(round.members()))
             : round.mayAct(votes, counted, lostQuorum);
-    boolean mayYetBeCounted =
-        !(counted && round.isCountedBy(votes))
-            && now.monotonicMillis() - beganMillis < COUNTING_MILLIS;
+    boolean mayYetBeCounted = !counted && now.monotonicMillis() - beganMillis < COUNTING_MILLIS;
     if (may && !saidOpen && round.safeWith(acks.promisers(round), votes)) {
       open(round.majorityOf(votes), now);
     } else if (!may && !mayYetBeCounted) {

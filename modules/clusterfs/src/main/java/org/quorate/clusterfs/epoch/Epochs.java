@@ -99,8 +99,8 @@ public final class Epochs implements RequestOutcomes {
   private boolean lostQuorum;
 
   /**
-   * Whether this process has had quorum continuously since its last epoch opened; sent with the
-   * history.
+   * Whether this process has had quorum continuously since its last epoch opened, and has neither
+   * left the group nor been silent in it; sent with the history.
    */
   private boolean unbroken;
 
@@ -110,6 +110,11 @@ public final class Epochs implements RequestOutcomes {
    * and continue its own last one.
    */
   private boolean joining;
+
+  /** Whether this node {@link #discontinue}d since it sent its history; reset by {@link #past}. */
+  private boolean discontinued;
+
+  private final Absentees absentees = new Absentees();
 
   /** Tells whether a loss of the quorum device's vote could have gone unnoticed. */
   private final DeviceGuard device = new DeviceGuard();
@@ -161,6 +166,10 @@ public final class Epochs implements RequestOutcomes {
     return device;
   }
 
+  public Absentees absentees() {
+    return absentees;
+  }
+
   public Rules rules() {
     return rules;
   }
@@ -188,6 +197,7 @@ public final class Epochs implements RequestOutcomes {
   /** The epoch history to send before this node's STATE; empty if this node does not use epochs. */
   public Optional<byte[]> past() {
     lostQuorum = false;
+    discontinued = false;
     device.roundBegins();
     return rules.speaks()
         ? Optional.of(new EpochState(record, unbroken).encode())
@@ -218,9 +228,34 @@ public final class Epochs implements RequestOutcomes {
    */
   public void left() {
     progress = RoundProgress.NONE;
+    absentees.forget();
+    discontinue();
     giveUp(
         "this node left the cluster file system's group before a majority of nodes had"
             + " stored the change");
+  }
+
+  /**
+   * Gives up the right to continue the last epoch with the quorum device's vote, because the other
+   * nodes may have done so. Only the epoch of a later round restores it.
+   */
+  public void discontinue() {
+    unbroken = false;
+    joining = false;
+    discontinued = true;
+  }
+
+  /**
+   * Whether the other members need this node's disk for every change, and could instead continue
+   * with the quorum device's vote.
+   */
+  public boolean othersWaitNeedlessly() {
+    if (progress.round().isEmpty() || votes.isEmpty()) {
+      return false;
+    }
+    Round current = progress.round().get();
+    boolean stored = current.safeWith(acks.holders(current, 0), votes.get());
+    return current.waitsNeedlesslyFor(self, votes.get(), stored);
   }
 
   /** Some members are not Quorate's: changes belong to no epoch. */
@@ -252,6 +287,7 @@ public final class Epochs implements RequestOutcomes {
         RoundProgress.of(
             next, leads ? Optional.of(new EpochLeader(next, now, out)) : Optional.empty());
     acks.retain(next.members());
+    absentees.roundBegins(next.members(), election.revision());
     counted = false;
     out.accept(new Command.ReadVotes(++asked));
     record = record.promising(next.number());
@@ -298,7 +334,8 @@ public final class Epochs implements RequestOutcomes {
     }
     progress = progress.opened();
     owed = true;
-    joining = quorate;
+    joining = quorate && !discontinued;
+    absentees.epochOpened();
     return unordered.decide(
         round,
         id ->
@@ -477,8 +514,10 @@ public final class Epochs implements RequestOutcomes {
     } else if (!quorate) {
       leader.close(now);
     } else if (votes.isPresent()) {
-      boolean mayHaveLost = lostQuorum || !device.isSteady();
-      leader.proceed(votes.get(), counted, acks, progress.entered(), mayHaveLost, now);
+      boolean mayHaveLost = lostQuorum || discontinued || !device.isSteady();
+      boolean ofRound =
+          counted && progress.round().orElseThrow().isCountedBy(votes.get(), absentees);
+      leader.proceed(votes.get(), ofRound, acks, progress.entered(), mayHaveLost, now);
     }
   }
 }

@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.epoch;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,6 +22,7 @@ import org.quorate.clusterfs.wire.RoundId;
  * @param unbroken the leader took part in that epoch and has had quorum ever since. Another
  *     member's claim does not count, since it may learn of a quorum loss only after it has sent its
  *     history
+ * @param continuing the members that made such a claim
  */
 record Round(
     RoundId id,
@@ -29,7 +32,8 @@ record Round(
     EpochRecord past,
     long start,
     boolean inherits,
-    boolean unbroken) {
+    boolean unbroken,
+    Set<Member> continuing) {
 
   static Round of(RoundId id, Election election, SortedMap<Member, EpochState> told, long start) {
     SortedSet<Member> members = new TreeSet<>(told.keySet());
@@ -38,6 +42,9 @@ record Round(
     long number =
         1 + told.values().stream().mapToLong(state -> state.record().promised()).max().orElse(0);
     boolean first = past.eras().isEmpty();
+    Set<Member> continuing = new HashSet<>(members);
+    continuing.removeIf(
+        member -> first || !requireNonNull(told.get(member)).continues(past.eras().getLast()));
     return new Round(
         id,
         members,
@@ -46,7 +53,8 @@ record Round(
         past,
         start,
         !first && nodeids(members).containsAll(past.eras().getLast().nodeids()),
-        !first && leader != null && leader.continues(past.eras().getLast()));
+        continuing.contains(election.leader()),
+        continuing);
   }
 
   static Set<Integer> nodeids(Set<Member> members) {
@@ -107,23 +115,43 @@ record Round(
    * than votes are reported, and an intermediate ring may have moved the vote. The same applies to
    * expected votes lowered by an operator, which may have reverted to the configured value.
    *
-   * @param counted the votes were counted after the round began
+   * @param counted the votes were counted after the round began, and {@link #isCountedBy} holds
    * @param lost this node lost quorum since the round began, or may not have noticed a loss
    */
   boolean mayAct(Votes votes, boolean counted, boolean lost) {
     Set<Integer> nodeids = nodeids(members);
-    boolean ofThisRound = counted && isCountedBy(votes);
     boolean complete = inherits || (unbroken && !lost);
     return votes.suffice(nodeids)
         && (votes.isMajorityOfConfigured(nodeids)
-            || (ofThisRound && (votes.isMajority(nodeids) || complete)));
+            || (counted && (votes.isMajority(nodeids) || complete)));
   }
 
   /**
-   * Whether Corosync counted exactly these nodes. The groups learn of a lost node before the vote
-   * count does, and until then the quorum device may already have voted for another partition.
+   * Whether Corosync counted these nodes, and besides them only nodes that cannot act. The groups
+   * learn of a lost node before the vote count does, and until then the quorum device may already
+   * have voted for another partition.
    */
-  boolean isCountedBy(Votes votes) {
-    return votes.nodes().keySet().equals(nodeids(members));
+  boolean isCountedBy(Votes votes, Absentees absentees) {
+    Set<Integer> here = nodeids(members);
+    Set<Integer> counted = votes.nodes().keySet();
+    return counted.containsAll(here)
+        && counted.stream()
+            .allMatch(node -> here.contains(node) || absentees.isHarmless(node, lastNodeids()));
+  }
+
+  /**
+   * Whether this member's disk holds up every change, although the others could go on without it.
+   *
+   * @param stored a majority has stored this epoch
+   */
+  boolean waitsNeedlesslyFor(Member member, Votes votes, boolean stored) {
+    Set<Member> others = new HashSet<>(members);
+    others.remove(member);
+    Set<Integer> rest = nodeids(others);
+    boolean complete =
+        stored
+            || others.stream().anyMatch(continuing::contains)
+            || (!lastNodeids().isEmpty() && rest.containsAll(lastNodeids()));
+    return complete && !rest.isEmpty() && votes.suffice(rest) && !votes.isMajority(rest);
   }
 }

@@ -20,7 +20,7 @@ final class AckGroup implements Participant {
 
   private final Member self;
   private final Epochs epochs;
-  private final StalledMembers stalled;
+  private final Stalls stalls;
   private final Consumer<Command> out;
 
   /** This process has joined, or is joining; a lost connection clears it. */
@@ -32,12 +32,12 @@ final class AckGroup implements Participant {
   /** When this process last joined, on the monotonic clock; never reset. */
   private long lastAttemptMillis = Long.MIN_VALUE;
 
-  /** Whether this process is a member, and has no heartbeat in flight. */
-  private boolean mayBeat;
+  /** Whether CPG has reported this process as a member. */
+  private boolean member;
 
-  AckGroup(Member self, Epochs epochs, StalledMembers stalled, Consumer<Command> out) {
+  AckGroup(Member self, Epochs epochs, Stalls stalls, Consumer<Command> out) {
     this.self = self;
-    this.stalled = stalled;
+    this.stalls = stalls;
     this.epochs = epochs;
     this.out = out;
   }
@@ -45,9 +45,12 @@ final class AckGroup implements Participant {
   /** A member that joined may have missed this node's acknowledgement. */
   @Override
   public void change(List<Member> members, List<Member> joined, Now now) {
-    mayBeat = members.contains(self);
-    stalled.ackMembers(members);
+    member = members.contains(self);
+    stalls.ackMembers(members);
     epochs.sayAgain();
+    if (joined.contains(self)) {
+      beat(now);
+    }
   }
 
   @Override
@@ -58,8 +61,7 @@ final class AckGroup implements Participant {
   @Override
   public void deliver(Member sender, byte[] message, Now now) {
     if (Heartbeat.matches(message)) {
-      mayBeat |= sender.equals(self);
-      stalled.heartbeat(sender);
+      stalls.heartbeat(sender, now);
     } else {
       epochs.acknowledged(sender, message, now);
     }
@@ -68,14 +70,15 @@ final class AckGroup implements Participant {
   @Override
   public void lost() {
     attached = false;
-    mayBeat = false;
-    stalled.ackMembers(List.of());
+    member = false;
+    stalls.own().connectionLost();
+    stalls.ackMembers(List.of());
   }
 
   @Override
   public void multicastFailed(byte[] message) {
     if (Heartbeat.matches(message)) {
-      mayBeat = attached;
+      stalls.own().ended();
     } else {
       toldAll = false;
     }
@@ -95,8 +98,11 @@ final class AckGroup implements Participant {
       toldAll = true;
       epochs.sayAgain();
     }
-    if (mayBeat && epochs.rules().speaks()) {
-      mayBeat = false;
+    beat(now);
+  }
+
+  private void beat(Now now) {
+    if (member && epochs.rules().speaks() && stalls.own().send(now)) {
       out.accept(new Command.Multicast(Group.ACK, Heartbeat.encode()));
     }
   }

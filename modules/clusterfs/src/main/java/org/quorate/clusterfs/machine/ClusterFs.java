@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
@@ -24,6 +23,7 @@ import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.Row;
 import org.quorate.clusterfs.View;
+import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.epoch.DeviceGuard;
 import org.quorate.clusterfs.epoch.EpochRecord;
 import org.quorate.clusterfs.epoch.FormingTime;
@@ -36,7 +36,6 @@ import org.quorate.clusterfs.tree.Entry;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.tree.TreeRules;
-import org.quorate.clusterfs.wire.Heartbeat;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.model.batch.BatchStep;
 
@@ -59,7 +58,7 @@ public final class ClusterFs implements Machine {
   private final GroupMachine dcdb;
   private final GroupMachine kvstore;
   private final AckGroup acks;
-  private final StalledMembers stalled;
+  private final Stalls stalls;
   private final FormingTime forming = new FormingTime();
 
   /** The space reserved for requests in flight; released when they complete. */
@@ -129,8 +128,9 @@ public final class ClusterFs implements Machine {
     this.dcdb = new GroupMachine(Group.DCDB, identity.member(), tree, tree.epochs(), this::emit);
     this.kvstore =
         new GroupMachine(Group.KVSTORE, identity.member(), status, tree.epochs(), this::emit);
-    this.stalled = new StalledMembers(identity.member());
-    this.acks = new AckGroup(identity.member(), tree.epochs(), stalled, this::emit);
+    this.stalls =
+        new Stalls(identity.member(), tree.epochs(), dcdb, kvstore, this::countedVotes, now);
+    this.acks = new AckGroup(identity.member(), tree.epochs(), stalls, this::emit);
     tree.quorate(cluster.quorate());
     this.parts =
         new InfoParts(
@@ -164,20 +164,21 @@ public final class ClusterFs implements Machine {
   public List<Command> step(Input input, Now time) {
     now = time;
     commands = new ArrayList<>();
+    stalls.stepBegins(now);
     switch (input) {
       case Input.GroupChange change -> {
         if (change.group() == Group.DCDB) {
           forming.groupChanged(cluster.quorate(), now);
         }
         in(change.group()).change(change.members(), change.joined(), now);
-        stalled.roundBegins(change.members(), change.joined());
-        excludeStalled();
+        stalls.groupChanged(change, now);
       }
       case Input.Delivered(Group group, Member sender, byte[] message) -> {
-        stalled.spoke(sender);
+        int members = dcdb.size();
+        stalls.spoke(sender);
         in(group).deliver(sender, message, now);
-        if (group == Group.ACK && sender.equals(identity.member()) && Heartbeat.matches(message)) {
-          excludeStalled();
+        if (dcdb.size() != members) {
+          forming.groupChanged(cluster.quorate(), now); // an exclusion
         }
       }
       case Input.GroupLost lost -> in(lost.group()).lost();
@@ -207,15 +208,21 @@ public final class ClusterFs implements Machine {
       case Input.VotesTold told -> {
         votes = Optional.of(told);
         offerVotes();
-        excludeStalled();
+        stalls.exclude(now);
       }
       case Input.NodeList list -> {
         cluster = cluster.with(list);
         offerVotes();
       }
       case Input.Tick tick -> tick();
-      case Input.Storing storing -> tree.epochs().storing();
-      case Input.Stored stored -> tree.epochs().stored(now);
+      case Input.Storing storing -> {
+        stalls.storing(now);
+        tree.epochs().storing();
+      }
+      case Input.Stored stored -> {
+        stalls.stored();
+        tree.epochs().stored(now);
+      }
       case Input.PersistFailed failed -> {
         unwritable = Optional.of(failed.reason());
         dcdb.fail("the database failed: " + failed.reason());
@@ -238,18 +245,8 @@ public final class ClusterFs implements Machine {
             });
   }
 
-  private void excludeStalled() {
-    if (votes.isEmpty()) {
-      return;
-    }
-    for (GroupMachine group : List.of(dcdb, kvstore)) {
-      // pmxcfs is never excluded: it would go on acknowledging changes by itself.
-      Predicate<Member> overdue =
-          member -> group.awaitsStateOf(member) && tree.epochs().record().lists(member.nodeid());
-      stalled
-          .among(group.members(), overdue, votes.get().votes())
-          .forEach(member -> group.exclude(member, now));
-    }
+  private Optional<Votes> countedVotes() {
+    return votes.map(Input.VotesTold::votes);
   }
 
   @Override
@@ -304,7 +301,9 @@ public final class ClusterFs implements Machine {
     status.tick(now);
     if (identity.clustered()) {
       acks.tick(now);
-      dcdb.tick(now);
+      if (!stalls.isWithdrawn()) {
+        dcdb.tick(now);
+      }
       tree.epochs().tick(now);
       kvstore.tick(now);
     }
@@ -479,6 +478,7 @@ public final class ClusterFs implements Machine {
   private Durability durability() {
     return unwritable
         .map(Durability::unwritable)
+        .or(() -> stalls.isWithdrawn() ? Optional.of(Durability.DISK_HANGS) : Optional.empty())
         .orElseGet(
             () ->
                 identity.clustered()

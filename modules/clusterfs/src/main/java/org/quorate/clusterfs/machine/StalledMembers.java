@@ -18,6 +18,13 @@ final class StalledMembers {
   /** A pause of 2 s is tolerated, and one of 4 s is not: half of what a lock refresh may take. */
   static final int SILENT_BEATS = 4;
 
+  /**
+   * From the second of these heartbeats to the last but one, the ring has worked for 6 s. The
+   * member then finds its own silence ({@link OwnHeartbeats#LAPSE_MILLIS}), even if no exclusion
+   * reaches it.
+   */
+  static final int LAPSED_BEATS = 9;
+
   private final Member self;
 
   /** The number of this process's heartbeats that were delivered; never reset. */
@@ -58,21 +65,39 @@ final class StalledMembers {
         .forEach(this::spoke);
   }
 
+  /** The members that will not continue their epoch when they wake up. */
+  List<Member> lapsed() {
+    return seenAt.keySet().stream().filter(this::hasLapsed).toList();
+  }
+
+  private boolean hasLapsed(Member member) {
+    return silentBeats(member) >= LAPSED_BEATS;
+  }
+
+  private long silentBeats(Member member) {
+    return beats - seenAt.getOrDefault(member, beats);
+  }
+
   /**
-   * The members to exclude from a group. None unless all others understand that, and are a majority
-   * without the quorum device, which votes for Corosync's partition and not for a part of it.
+   * The members to exclude from a group. None unless all others understand that, and have quorum.
+   * If they need the quorum device's vote, which the stalled members have too, these must have
+   * lapsed.
    *
    * @param overdue whether a member without heartbeats runs Quorate, and holds up the round
    */
   List<Member> among(List<Member> members, Predicate<Member> overdue, Votes votes) {
     List<Member> stalled =
         members.stream()
-            .filter(member -> beats - seenAt.getOrDefault(member, beats) >= SILENT_BEATS)
+            .filter(member -> silentBeats(member) >= SILENT_BEATS)
             .filter(member -> beating.contains(member) || overdue.test(member))
             .toList();
     List<Member> rest = members.stream().filter(member -> !stalled.contains(member)).toList();
-    boolean continues =
-        beating.containsAll(rest) && votes.isMajority(rest.stream().map(Member::nodeid).toList());
-    return continues ? stalled : List.of();
+    List<Integer> nodeids = rest.stream().map(Member::nodeid).toList();
+    boolean quorate =
+        votes.isMajority(nodeids)
+            || (votes.witness() > 0
+                && votes.suffice(nodeids)
+                && stalled.stream().allMatch(this::hasLapsed));
+    return quorate && beating.containsAll(rest) ? stalled : List.of();
   }
 }

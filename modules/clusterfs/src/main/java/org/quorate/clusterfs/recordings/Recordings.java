@@ -196,7 +196,7 @@ public final class Recordings {
                   group,
                   members(json.path("members")),
                   members(json.path("joined")),
-                  members(json.path("left")));
+                  List.of()); // a recording does not tell why a member left
       case "rx" -> input = new Input.Delivered(group, member(json), message(json));
       default -> {
         return Optional.empty();

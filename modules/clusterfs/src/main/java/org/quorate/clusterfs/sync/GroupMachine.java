@@ -64,6 +64,7 @@ import org.quorate.model.InvalidInput;
  * | SYNCED     | older protocol                              | SYNCED        |
  * | SYNCED     | newer protocol                              | VERSION_ERROR |
  * | SYNCED     | connection lost                             | START         |
+ * | SYNCED     | withdrawn                                   | LEAVE         |
  * | SYNCED     | storage failed                              | ERROR         |
  * | LEAVE      | any message                                 | LEAVE         |
  * | LEAVE      | 5 s after the last attempt                  | START         |
@@ -165,6 +166,11 @@ public final class GroupMachine implements Participant {
   /** The members, without excluded ones; none while this process is not in the group. */
   public List<Member> members() {
     return members.all();
+  }
+
+  /** The number of {@link #members}. */
+  public int size() {
+    return members.size();
   }
 
   /** Whether the round waits for this member's state, or for its SYNC_START. */
@@ -290,6 +296,11 @@ public final class GroupMachine implements Participant {
   /** Resumes applying changes once {@link Application#mayApply} is true again. */
   public void resume(Now now) {
     changes.apply(now);
+  }
+
+  /** Leaves the group for the others' sake; {@link #tick} joins again. */
+  public void withdraw(String reason) {
+    leave(Mode.LEAVE, reason);
   }
 
   /** This node's data can no longer be trusted. */

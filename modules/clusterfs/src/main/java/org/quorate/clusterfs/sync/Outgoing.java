@@ -52,7 +52,7 @@ final class Outgoing {
   }
 
   void announceBatches(RoundId round, Now now) {
-    say(new EpochMessage(Kind.BATCHES, now.wallSeconds(), round, Revision.CURRENT.encode()));
+    say(new EpochMessage(Kind.BATCHES, now.wallSeconds(), round, Revision.announcement()));
   }
 
   void exclude(Member member, int membership, Now now) {

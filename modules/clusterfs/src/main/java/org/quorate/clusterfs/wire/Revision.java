@@ -7,13 +7,17 @@ package org.quorate.clusterfs.wire;
 public enum Revision {
   /** Also that of a member that sends no such message. */
   OF_0_3_0,
-  /** Ranks weak epochs by what they hold, and applies batches that depend on a lock. */
+  /**
+   * Ranks weak epochs by what they hold, applies batches that depend on a lock, and does not
+   * continue an epoch after it has left the group or was silent in it.
+   */
   OF_0_4_0;
 
   public static final Revision CURRENT = OF_0_4_0;
 
-  public byte[] encode() {
-    return this == OF_0_3_0 ? Message.NOTHING : new byte[] {1};
+  /** The announcement of {@link #CURRENT}. */
+  public static byte[] announcement() {
+    return new byte[] {1};
   }
 
   /** A later release also knows the rules of this one. */

@@ -29,6 +29,7 @@ import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.epoch.EpochRecord;
 import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.tree.TreeLoader;
+import org.quorate.clusterfs.wire.Heartbeat;
 import org.quorate.model.NodeName;
 import org.quorate.model.batch.BatchStep;
 
@@ -211,7 +212,7 @@ final class Conversation {
     Input input =
         switch (next) {
           case Delivery.Said said -> {
-            if (said.group() != Group.KVSTORE) {
+            if (said.group() != Group.KVSTORE && !Heartbeat.matches(said.message())) {
               told.append(said.sender().nodeid()).append(": ");
               told.append(Words.of(said.group(), said.message())).append('\n');
             }

@@ -73,10 +73,16 @@ class StalledMembersTest {
   }
 
   @Test
-  void theQuorumDevicesVoteExcludesNobody() {
-    seconds(1, SELF, TWO);
-    seconds(9, SELF);
+  void theQuorumDevicesVoteExcludesOnlyAMemberThatHasLapsed() {
+    List<Member> both = List.of(SELF, TWO);
     Votes votes = new Votes(3, 2, 1, 3, new TreeMap<>(Map.of(1, 1, 2, 1)));
-    assertThat(stalled.among(List.of(SELF, TWO), _ -> true, votes)).isEmpty();
+    seconds(1, SELF, TWO);
+    seconds(8, SELF);
+    assertThat(stalled.among(both, _ -> true, votes)).isEmpty();
+    seconds(1, SELF);
+    assertThat(stalled.among(both, _ -> true, votes)).containsExactly(TWO);
+    assertThat(stalled.among(both, _ -> true, new Votes(3, 2, 0, 3, votes.nodes())))
+        .as("while the device casts no vote")
+        .isEmpty();
   }
 }

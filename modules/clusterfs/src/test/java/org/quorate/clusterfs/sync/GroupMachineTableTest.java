@@ -120,6 +120,7 @@ class GroupMachineTableTest {
           Map.entry("older protocol", stage -> stage.from(PEER, stage.normal(0, 0))),
           Map.entry("newer protocol", stage -> stage.from(PEER, stage.normal(0, 2))),
           Map.entry("connection lost", stage -> stage.machine.lost()),
+          Map.entry("withdrawn", stage -> stage.machine.withdraw("the disk hangs")),
           Map.entry("storage failed", stage -> stage.machine.fail("disk full")),
           Map.entry("any message", stage -> stage.from(PEER, stage.normal(1))),
           Map.entry("5 s after the last attempt", Stage::later));

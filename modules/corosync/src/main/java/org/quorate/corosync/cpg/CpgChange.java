@@ -2,6 +2,10 @@ package org.quorate.corosync.cpg;
 
 /** One process that joined or left a group, and why. */
 public record CpgChange(CpgMember member, Reason reason) {
+  /** Whether the process left or died. After a change of the ring it may well run on. */
+  public boolean isDeparture() {
+    return reason == Reason.LEAVE || reason == Reason.PROCESS_DOWN;
+  }
 
   /** {@code cpg_reason_t}. */
   public enum Reason {

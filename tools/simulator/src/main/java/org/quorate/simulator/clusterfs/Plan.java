@@ -20,6 +20,7 @@ import org.quorate.simulator.clusterfs.fault.PowerCut;
 import org.quorate.simulator.clusterfs.fault.ProcessCrash;
 import org.quorate.simulator.clusterfs.fault.ReplacedHost;
 import org.quorate.simulator.clusterfs.fault.SlowDisk;
+import org.quorate.simulator.clusterfs.fault.StoppedProcess;
 import org.quorate.simulator.clusterfs.fault.WitnessMoves;
 import org.quorate.simulator.clusterfs.world.World;
 
@@ -42,6 +43,8 @@ public record Plan(
   private static final int RESTORED_PERCENT = 6;
   private static final int EARLIER_RELEASE_PERCENT = 15;
   private static final int REPLACED_PERCENT = 15;
+  private static final int SICK_MEMBER_PERCENT = 30;
+  private static final int SICK_MEMBER_MS = 36_000;
   private static final int FAULTS_MAX = 8;
   private static final int KINDS = 12;
   private static final int PATIENT_PERCENT = 85;
@@ -121,7 +124,31 @@ public record Plan(
       Fault fault = new ReplacedHost(random.nextInt(1, hosts + 1));
       troubles.add(new Trouble(at, at + random.nextInt(50, troubleMs / 2), fault));
     }
+    if (witness && !longRun && random.nextInt(100) < SICK_MEMBER_PERCENT) {
+      troubles = withSickMember(troubles, random, hosts);
+      troubleMs = SICK_MEMBER_MS;
+      quiet = Math.max(quiet, 80);
+    }
     return new Plan(new World.Shape(hosts, witness), troubles, troubleMs, quiet, patient);
+  }
+
+  /** One host fails in a whole cluster and stays in the ring; the other faults begin later. */
+  private static List<Trouble> withSickMember(
+      List<Trouble> others, SplittableRandom random, int hosts) {
+    int host = random.nextInt(1, hosts + 1);
+    Fault sickness =
+        switch (random.nextInt(4)) {
+          case 0 -> new StoppedProcess(host);
+          case 1 -> new PausedProcess(host);
+          case 2 -> new FailingDisk(host);
+          default -> new SlowDisk(host, random.nextInt(2_000, 30_000));
+        };
+    int at = SICK_MEMBER_MS / 6;
+    int delay = at + random.nextInt(SICK_MEMBER_MS / 2);
+    List<Trouble> all = new ArrayList<>();
+    all.add(new Trouble(at, random.nextInt(at + 1, SICK_MEMBER_MS), sickness));
+    others.forEach(one -> all.add(new Trouble(one.atMs + delay, one.untilMs + delay, one.fault)));
+    return all;
   }
 
   private static Fault fault(int kind, SplittableRandom random, int hosts) {

@@ -19,6 +19,7 @@ import org.quorate.simulator.clusterfs.invariant.NoLostWriteOfAMajority;
 import org.quorate.simulator.clusterfs.invariant.PrefixAgreement;
 import org.quorate.simulator.clusterfs.invariant.ReadOnlyWithoutQuorum;
 import org.quorate.simulator.clusterfs.invariant.SameTreeAfterHeal;
+import org.quorate.simulator.clusterfs.invariant.WitnessCarriesTheHealthy;
 import org.quorate.simulator.clusterfs.workload.Workload;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
 import org.quorate.simulator.clusterfs.world.Engine;
@@ -91,7 +92,8 @@ public final class Run {
               new LockExclusion(),
               new BoundedQueues(),
               new AnswersWithoutQuorum(),
-              new MinorityBlocksNobody()),
+              new MinorityBlocksNobody(),
+              new WitnessCarriesTheHealthy()),
           null);
     }
 

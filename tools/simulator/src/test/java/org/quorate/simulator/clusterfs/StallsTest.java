@@ -1,19 +1,26 @@
 package org.quorate.simulator.clusterfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.clusterfs.Group;
 import org.quorate.clusterfs.wire.EpochMessage;
 import org.quorate.clusterfs.wire.Heartbeat;
 import org.quorate.simulator.clusterfs.Plan.Trouble;
+import org.quorate.simulator.clusterfs.fault.FailingDisk;
+import org.quorate.simulator.clusterfs.fault.Fault;
 import org.quorate.simulator.clusterfs.fault.LowerExpectedVotes;
 import org.quorate.simulator.clusterfs.fault.PausedProcess;
 import org.quorate.simulator.clusterfs.fault.PowerCut;
 import org.quorate.simulator.clusterfs.fault.SlowDisk;
+import org.quorate.simulator.clusterfs.fault.StoppedProcess;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
 import org.quorate.simulator.clusterfs.world.World;
 import org.quorate.testing.Seeds;
@@ -97,6 +104,35 @@ class StallsTest {
           }
         },
         "NoLost");
+  }
+
+  static Stream<Arguments> sickMembers() {
+    return Stream.of(1, 2)
+        .flatMap(
+            host ->
+                Stream.of(
+                    new StoppedProcess(host),
+                    new PausedProcess(host),
+                    new FailingDisk(host),
+                    new SlowDisk(host, 60_000)))
+        .flatMap(fault -> Stream.of(arguments(2, fault), arguments(3, fault)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("sickMembers")
+  void theHealthyHostsContinueWithTheWitness(int hosts, Fault fault) {
+    Plan plan =
+        new Plan(
+            new World.Shape(hosts, true),
+            List.of(new Trouble(8_000, 30_000, fault)),
+            32_000,
+            90,
+            true);
+    for (long seed = 1; seed <= Seeds.repetitions(1, 20); seed++) {
+      Run.Report report = Run.of(seed, plan, Run.Terms.usual());
+      assertThat(report.violation()).as("seed %d", seed).isEmpty();
+      assertThat(report.checks().get("WitnessCarriesTheHealthy")).as("seed %d", seed).isPositive();
+    }
   }
 
   /** The paused host boots first after a power failure, and an operator lowers its votes. */

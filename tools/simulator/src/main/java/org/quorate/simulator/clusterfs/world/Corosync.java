@@ -148,7 +148,7 @@ final class Corosync {
     List<Member> left = members.stream().filter(m -> !hosts.contains(m.nodeid())).toList();
     if (!left.isEmpty()) {
       left.forEach(members::remove);
-      changed(group, List.of(), left);
+      changed(group, List.of(), List.of());
     }
   }
 
@@ -197,9 +197,9 @@ final class Corosync {
     return client != null && client.joined();
   }
 
-  private void changed(Group group, List<Member> joined, List<Member> left) {
+  private void changed(Group group, List<Member> joined, List<Member> departed) {
     if (isMember(group)) {
-      tell(group, new Input.GroupChange(group, List.copyOf(members(group)), joined, left));
+      tell(group, new Input.GroupChange(group, List.copyOf(members(group)), joined, departed));
     }
   }
 }

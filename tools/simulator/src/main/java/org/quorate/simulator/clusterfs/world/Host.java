@@ -278,10 +278,10 @@ public final class Host {
   }
 
   /** SIGSTOP and SIGCONT. */
-  public void pauseProcess(boolean stopped) {
-    paused = stopped;
+  public void pauseProcess(boolean pause) {
+    paused = pause;
     if (process != null) {
-      process.pause(stopped);
+      process.pause(pause);
     }
   }
 }

@@ -128,6 +128,11 @@ public final class Totem {
     }
   }
 
+  /** Whether the host's ring has lost its token. */
+  public boolean isBroken(int host) {
+    return world.corosync(host).ring.broken;
+  }
+
   /** How often the host's Corosync has resumed. */
   int thaws(int host) {
     return thaws.getOrDefault(host, 0);

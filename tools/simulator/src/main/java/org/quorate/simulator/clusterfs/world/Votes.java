@@ -121,6 +121,12 @@ public final class Votes {
     }
   }
 
+  /** The votes that the witness casts for this host's ring; 0 if a host of it has lost it. */
+  public int witnessOf(int host) {
+    Ring ring = world.corosync(host).ring;
+    return reaching(ring) == ring.hosts.size() ? castFor(ring) : 0;
+  }
+
   /** Whether this host expects fewer than are configured. */
   public boolean areLowered(int host) {
     return expected(host) < configured(host);

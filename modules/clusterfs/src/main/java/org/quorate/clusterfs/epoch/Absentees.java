@@ -1,0 +1,86 @@
+package org.quorate.clusterfs.epoch;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.wire.Revision;
+
+/**
+ * What this process knows about nodes outside its round. The quorum device votes for all nodes of a
+ * ring, so a part of the ring may use that vote only if no other part can
+ * (docs/internals/design/0006).
+ */
+public final class Absentees {
+  /** CPG's last report; empty while this process is not in the group. */
+  private Set<Member> group = Set.of();
+
+  /** Members of a round of 0.4.0. One of 0.3.0 may still continue its epoch after it has left. */
+  private final Set<Member> known = new HashSet<>();
+
+  /** Nodes that cannot continue an epoch; each until it joins, or leaves the ring. */
+  private final Set<Integer> discontinued = new HashSet<>();
+
+  /** Nodes that left the ring since the last epoch opened; a vote count with them is outdated. */
+  private final Set<Integer> dropped = new HashSet<>();
+
+  /**
+   * Handles CPG's report.
+   *
+   * @param departed those that left the group or died, while their node stayed in the ring
+   */
+  public void groupChanged(List<Member> members, List<Member> departed) {
+    for (Member gone : group.stream().filter(member -> !members.contains(member)).toList()) {
+      if (departed.contains(gone)) {
+        cannotContinue(gone);
+      } else {
+        discontinued.remove(gone.nodeid());
+        dropped.add(gone.nodeid());
+      }
+    }
+    members.stream().filter(member -> !group.contains(member)).forEach(this::present);
+    group = Set.copyOf(members);
+    known.retainAll(group);
+  }
+
+  /** Records that the member has left, or was silent for so long that it must notice. */
+  public void cannotContinue(Member member) {
+    if (known.contains(member)) {
+      discontinued.add(member.nodeid());
+    }
+  }
+
+  void roundBegins(Collection<Member> members, Revision revision) {
+    members.forEach(this::present);
+    if (revision != Revision.OF_0_3_0) {
+      known.addAll(members);
+    }
+  }
+
+  private void present(Member member) {
+    discontinued.remove(member.nodeid());
+    dropped.remove(member.nodeid());
+  }
+
+  void epochOpened() {
+    dropped.clear();
+  }
+
+  /** This process has left the group, and no longer learns who joins. */
+  void forget() {
+    group = Set.of();
+    known.clear();
+    discontinued.clear();
+  }
+
+  /**
+   * Whether a node that Corosync counts, and that is not in the round, cannot act by itself.
+   *
+   * @param lastEpoch the nodes of the leader's last epoch
+   */
+  boolean isHarmless(int nodeid, Set<Integer> lastEpoch) {
+    return !dropped.contains(nodeid)
+        && (discontinued.contains(nodeid) || (!lastEpoch.isEmpty() && !lastEpoch.contains(nodeid)));
+  }
+}

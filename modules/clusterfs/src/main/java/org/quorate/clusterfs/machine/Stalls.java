@@ -1,0 +1,134 @@
+package org.quorate.clusterfs.machine;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.quorate.clusterfs.Group;
+import org.quorate.clusterfs.Input;
+import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.Now;
+import org.quorate.clusterfs.Votes;
+import org.quorate.clusterfs.epoch.Epochs;
+import org.quorate.clusterfs.sync.GroupMachine;
+
+/**
+ * Keeps one stalled member from blocking the others: excludes another member that is silent, and
+ * withdraws this one if the others depend on its disk (docs/internals/design/0006).
+ */
+final class Stalls {
+  /** A change can wait for two transactions and an epoch for three, within a lease of 19 s. */
+  static final long TRANSACTION_MAX_MILLIS = 3_000;
+
+  private final Member self;
+  private final Epochs epochs;
+  private final GroupMachine dcdb;
+  private final GroupMachine kvstore;
+  private final Supplier<Optional<Votes>> votes;
+  private final StalledMembers stalled;
+  private final OwnHeartbeats own;
+
+  /** When the transaction in progress began. */
+  private OptionalLong storingSinceMillis = OptionalLong.empty();
+
+  /** Whether this process has left the group until that transaction ends. */
+  private boolean withdrawn;
+
+  Stalls(
+      Member self,
+      Epochs epochs,
+      GroupMachine dcdb,
+      GroupMachine kvstore,
+      Supplier<Optional<Votes>> votes,
+      Now now) {
+    this.self = self;
+    this.epochs = epochs;
+    this.dcdb = dcdb;
+    this.kvstore = kvstore;
+    this.votes = votes;
+    this.stalled = new StalledMembers(self);
+    this.own = new OwnHeartbeats(now);
+  }
+
+  OwnHeartbeats own() {
+    return own;
+  }
+
+  boolean isWithdrawn() {
+    return withdrawn;
+  }
+
+  /** To be called before anything else in each step, since the process may have been paused. */
+  void stepBegins(Now now) {
+    if (own.lapsed(now)) {
+      epochs.discontinue();
+      if (epochs.device().hasDevice() && epochs.awaitsAcks() && dcdb.size() > 1) {
+        dcdb.withdraw("its daemon stalled, and the other nodes may have continued without it");
+      }
+    }
+  }
+
+  void groupChanged(Input.GroupChange change, Now now) {
+    stalled.roundBegins(change.members(), change.joined());
+    if (change.group() == Group.DCDB && dcdb.size() > 0) {
+      epochs.absentees().groupChanged(change.members(), change.departed());
+    }
+    exclude(now);
+  }
+
+  void ackMembers(List<Member> members) {
+    stalled.ackMembers(members);
+  }
+
+  void spoke(Member sender) {
+    stalled.spoke(sender);
+  }
+
+  void heartbeat(Member sender, Now now) {
+    if (!sender.equals(self)) {
+      stalled.heartbeat(sender);
+      withdrawIfDiskHangs(now); // only now, since a member that has just failed cannot take over
+    } else if (own.cameBack()) {
+      stalled.heartbeat(sender);
+      exclude(now);
+    }
+  }
+
+  /** Proposes the exclusions that are due. */
+  void exclude(Now now) {
+    stalled.lapsed().forEach(epochs.absentees()::cannotContinue);
+    Optional<Votes> counted = votes.get();
+    if (counted.isEmpty()) {
+      return;
+    }
+    for (GroupMachine group : List.of(dcdb, kvstore)) {
+      // pmxcfs is never excluded: it would go on acknowledging changes by itself.
+      Predicate<Member> overdue =
+          member -> group.awaitsStateOf(member) && epochs.record().lists(member.nodeid());
+      stalled
+          .among(group.members(), overdue, counted.get())
+          .forEach(member -> group.exclude(member, now));
+    }
+  }
+
+  void storing(Now now) {
+    storingSinceMillis = OptionalLong.of(now.monotonicMillis());
+  }
+
+  void stored() {
+    storingSinceMillis = OptionalLong.empty();
+    withdrawn = false;
+  }
+
+  private void withdrawIfDiskHangs(Now now) {
+    long tookMillis = now.monotonicMillis() - storingSinceMillis.orElse(now.monotonicMillis());
+    if (tookMillis >= TRANSACTION_MAX_MILLIS && epochs.othersWaitNeedlessly()) {
+      withdrawn = true;
+      dcdb.withdraw(
+          "its disk has not stored a change within "
+              + tookMillis / 1000
+              + " s. The other nodes continue without it until the disk responds");
+    }
+  }
+}
