@@ -2,7 +2,7 @@ package org.quorate.clusterfs;
 
 import java.util.List;
 import java.util.Set;
-import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 
 /** An input event of the state machine. The machine takes ownership of the byte arrays. */
 public sealed interface Input {
@@ -28,9 +28,9 @@ public sealed interface Input {
 
   /**
    * A local client requests several changes, in order; answered by {@link Command.Complete}. With
-   * ENOTSUP nothing was done, and the client must make them one by one.
+   * ENOTSUP nothing was done, and the client must make them one by one, or without their lock.
    */
-  record LocalBatch(long id, List<BatchStep> steps) implements Input {}
+  record LocalBatch(long id, Steps steps) implements Input {}
 
   /** Set or (empty value) delete a status value; answered by {@link Command.Complete}. */
   record StatusSet(long id, String key, byte[] value) implements Input {}

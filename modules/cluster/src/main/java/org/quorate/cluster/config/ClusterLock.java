@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import org.quorate.model.tree.LockRelease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,7 @@ public final class ClusterLock implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      Files.deleteIfExists(directory);
+      LockRelease.of(directory);
     } catch (AccessDeniedException noQuorum) {
       Thread.ofPlatform().daemon().name("release-lock").start(this::releaseLater);
     }
@@ -76,7 +77,14 @@ public final class ClusterLock implements AutoCloseable {
   /** Only a refused removal is repeated: after any other failure the lock may be another node's. */
   private void releaseLater() {
     try {
-      var unused = ReloadRetry.run(() -> true, "no quorum", () -> Files.deleteIfExists(directory));
+      var unused =
+          ReloadRetry.run(
+              () -> true,
+              "no quorum",
+              () -> {
+                LockRelease.of(directory);
+                return directory;
+              });
     } catch (IOException | InterruptedException failed) {
       LOG.warn(
           "cannot release lock {}; it expires in two minutes: {}", directory, failed.getMessage());

@@ -29,6 +29,7 @@ import org.quorate.clusterfs.history.store.HistoryLimits;
 import org.quorate.model.NodeName;
 import org.quorate.model.batch.BatchRequest;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 import org.quorate.model.training.ClassPreloader;
 
 /**
@@ -155,7 +156,7 @@ public final class AotTraining implements AutoCloseable {
             new BatchStep.Remove(name));
     int changes = 0;
     for (int round = 0; round < rounds; round++) {
-      BatchRequest request = new BatchRequest("", "", "training", steps);
+      BatchRequest request = new BatchRequest("", "", "training", Steps.of(steps));
       changes += socket.apply(BatchRequest.parse(request.encode().position(Integer.BYTES))).done();
     }
     return changes;

@@ -28,13 +28,11 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.Outcome;
-import org.quorate.clusterfs.PendingRows;
-import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.cpg.GroupEvents;
 import org.quorate.clusterfs.socket.NodeRequests;
-import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,23 +56,13 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   private static final long TICK_MILLIS = 1000;
 
-  /**
-   * Bounds the memory for a disk that hangs for days. With more unstored rows the engine waits for
-   * the disk, and the other members exclude it.
-   */
-  private static final int UNSTORED_MAX = 500_000;
-
-  /** The same bound for the writes of syncs, each of which has up to three. */
-  private static final int BEFORE_ROWS_MAX = 30;
-
   /** Only starts a pass, which takes the result of a transaction. */
-  private static final Arrival TRANSACTION_ENDED = new Arrival(new Input.Stored(), null, 0);
+  private static final Arrival TRANSACTION_ENDED = new Arrival(null, null, 0);
 
   /** An input, and which connection of which group it came from. */
-  private record Arrival(Input input, @Nullable Group group, long connection) {}
+  private record Arrival(@Nullable Input input, @Nullable Group group, long connection) {}
 
   private final Machine machine;
-  private final Store store;
   private final BackgroundStore background;
   private final SharedLoop<Arrival> loop = new SharedLoop<>(QUEUE_MAX, TICK_MILLIS);
   private final AckPacing acks = new AckPacing(this::needsAcks, AckPacing.REST);
@@ -89,18 +77,11 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   private final Map<Group, Long> connections = new EnumMap<>(Group.class);
 
-  /** Accessed only within a pass of the loop. */
-  private final PendingRows unstored = new PendingRows();
-
-  /** What must be written before those rows, in order; taken together with them. */
-  private final List<BackgroundStore.Write> beforeRows = new ArrayList<>();
-
   private volatile View view;
 
   Engine(Machine machine, Store store) {
     this.machine = machine;
-    this.store = store;
-    this.background = new BackgroundStore(this::transactionEnded);
+    this.background = new BackgroundStore(store, this::transactionEnded);
     this.view = machine.view();
   }
 
@@ -202,7 +183,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     return value(path, change(id -> new Input.LockBreak(id, path, digest), loop::wake)) == 1;
   }
 
-  Outcome batch(List<BatchStep> steps) {
+  Outcome batch(Steps steps) {
     return change(id -> new Input.LocalBatch(id, steps), loop::visit);
   }
 
@@ -266,8 +247,9 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
         batch.step(new Input.Tick());
       }
       for (Arrival next = queue.get(); next != null; next = queue.get()) {
-        if (!(next.input() instanceof Input.Stored) && isOfNow(next)) {
-          batch.step(next.input());
+        Input input = next.input();
+        if (input != null && isOfNow(next)) {
+          batch.step(input);
         }
         if (batch.steps >= BATCH_MAX) {
           break;
@@ -285,35 +267,13 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
     @Override
     public void ended() {
-      storePostponed();
-      failAll();
-    }
-  }
-
-  /**
-   * Flushes the remaining changes on a clean shutdown. This node has acknowledged none of them, so
-   * losing them is harmless. A sync is left to the next start, which can make its backups.
-   */
-  private void storePostponed() {
-    if (background.finish().isEmpty() && beforeRows.isEmpty() && unstored.size() > 0) {
       try {
-        takeTransaction().run();
+        background.storeRest();
       } catch (IOException failed) {
         LOG.debug("cannot store the lock timestamps: {}", failed.getMessage());
       }
+      failAll();
     }
-  }
-
-  private BackgroundStore.Write takeTransaction() {
-    List<BackgroundStore.Write> before = List.copyOf(beforeRows);
-    beforeRows.clear();
-    List<RowChange> rows = unstored.take();
-    return () -> {
-      for (BackgroundStore.Write write : before) {
-        write.run();
-      }
-      store.apply(rows);
-    };
   }
 
   private static long millis() {
@@ -379,8 +339,8 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
         case Command.Multicast multicast ->
             cluster.multicast(multicast.group(), multicast.message());
         case Command.MulticastBulk bulk -> cluster.multicastBulk(bulk.group(), bulk.messages());
-        case Command.Persist persist -> unstored.now(persist.changes());
-        case Command.PersistLater later -> unstored.later(later.changes());
+        case Command.Persist persist -> background.unstored().now(persist.changes());
+        case Command.PersistLater later -> background.unstored().later(later.changes());
         case Command.Complete complete -> ends.add(complete);
         case Command.WriteCorosyncConf write ->
             afterPublishing.add(() -> listener.corosyncConf(write));
@@ -389,15 +349,9 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
           afterPublishing.add(() -> listener.changed(changed.change()));
         }
         case Command.ReadVotes read -> cluster.readVotes(read.asked());
-        case Command.KeepCopy copy -> {
-          if (unstored.wanted()) {
-            List<RowChange> rows = unstored.take();
-            beforeRows.add(() -> store.apply(rows));
-          }
-          beforeRows.add(listener::keepCopy);
-        }
+        case Command.KeepCopy copy -> background.betweenRows(listener::keepCopy);
         case Command.Discarded discarded ->
-            beforeRows.add(() -> listener.discarded(discarded.files()));
+            background.beforeRows(() -> listener.discarded(discarded.files()));
         case Command.InfoChanged changed -> infoChanged = true;
         case Command.LogLine line -> log(line);
         case Command.Fatal fatal -> afterPublishing.add(() -> listener.fatal(fatal.reason()));
@@ -413,11 +367,11 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       if (background.isBusy() && !finishTransaction()) {
         return false;
       }
-      if (!unstored.wanted()) {
+      if (!background.unstored().wanted()) {
         return true;
       }
       try {
-        takeTransaction().run();
+        background.storeNow();
         return true;
       } catch (IOException failed) {
         storeFailed(failed);
@@ -441,12 +395,12 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       if ((background.hasEnded() && !finishTransaction()) || background.isBusy()) {
         return;
       }
-      if (!unstored.wanted()) {
+      if (!background.unstored().wanted()) {
         step(new Input.Stored());
       }
-      if (unstored.wanted()) {
+      if (background.unstored().wanted()) {
         step(new Input.Storing());
-        background.begin(takeTransaction());
+        background.begin();
       }
     }
 
@@ -454,7 +408,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
       if (steps == 0 && !background.hasEnded()) {
         return;
       }
-      if (!storesFirst && unstored.size() <= UNSTORED_MAX && beforeRows.size() <= BEFORE_ROWS_MAX) {
+      if (!storesFirst && !background.isFull()) {
         storeInBackground();
       } else if (store()) {
         step(new Input.Stored());

@@ -31,10 +31,8 @@ record EngineBatches(Engine engine, Authors authors, Path mountPoint, boolean re
       return BatchResponse.DECLINED;
     }
     Caller caller = new Caller(request.user().isEmpty() ? PEER : request.user(), request.program());
-    for (BatchStep step : request.steps()) {
-      if (!(step instanceof BatchStep.Holds)) {
-        authors.note(step.path(), caller);
-      }
+    for (BatchStep step : request.steps().list()) {
+      authors.note(step.path(), caller);
       if (step instanceof BatchStep.Move move) {
         authors.note(move.to(), caller);
       }

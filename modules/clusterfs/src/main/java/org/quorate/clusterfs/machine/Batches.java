@@ -10,7 +10,7 @@ import org.quorate.clusterfs.sync.SentRequest;
 import org.quorate.clusterfs.wire.Revision;
 import org.quorate.clusterfs.wire.TreeMessage;
 import org.quorate.model.batch.BatchFormat;
-import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 
 /**
  * This node's pending batches. A batch is one message, which is valid only in the round in which it
@@ -20,39 +20,39 @@ import org.quorate.model.batch.BatchStep;
 final class Batches {
   /** One request. */
   private static final class Own {
-    final List<BatchStep> steps;
+    final Steps steps;
+    final byte[] encoded;
 
     /** Whether its message is in flight; cleared if it must be resent. */
     boolean sent;
 
-    Own(List<BatchStep> steps) {
+    Own(Steps steps) {
       this.steps = steps;
+      this.encoded = BatchFormat.encode(steps);
     }
   }
 
   /** By request, oldest first; an entry is removed when its request completes. */
   private final Map<Long, Own> all = new LinkedHashMap<>();
 
-  void add(long id, List<BatchStep> steps) {
+  void add(long id, Steps steps) {
     all.put(id, new Own(steps));
   }
 
-  /** Sends the waiting batches. */
+  /** Sends the waiting batches, except those whose lock a member of 0.3.0 would not check. */
   void send(GroupMachine group, Now now) {
     all.forEach(
         (id, own) -> {
-          if (!own.sent) {
+          if (!own.sent && (own.steps.lock().isEmpty() || group.revision() != Revision.OF_0_3_0)) {
             own.sent = true;
-            List<BatchStep> known =
-                group.revision() == Revision.OF_0_3_0 ? BatchFormat.asOf030(own.steps) : own.steps;
-            group.batch(new SentRequest(id, TreeMessage.BATCH, BatchFormat.encode(known)), now);
+            group.batch(new SentRequest(id, TreeMessage.BATCH, own.encoded), now);
           }
         });
   }
 
   /** The requests that wait to be sent. */
-  Map<Long, List<BatchStep>> unsent() {
-    Map<Long, List<BatchStep>> waiting = new LinkedHashMap<>();
+  Map<Long, Steps> unsent() {
+    Map<Long, Steps> waiting = new LinkedHashMap<>();
     all.forEach(
         (id, own) -> {
           if (!own.sent) {

@@ -37,7 +37,7 @@ import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.tree.TreeRules;
 import org.quorate.clusterfs.wire.TreeMessage;
-import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 
 /**
  * The cluster file system of one node: two groups ({@link GroupMachine} has the table of states),
@@ -335,11 +335,11 @@ public final class ClusterFs implements Machine {
     }
   }
 
-  private void batch(long id, List<BatchStep> steps) {
-    if (refusal().isPresent() || !LocalRules.admits(steps, tree.tree(), reserved)) {
+  private void batch(long id, Steps steps) {
+    if (refusal().isPresent() || !LocalRules.admits(steps.list(), tree.tree(), reserved)) {
       decline(id, steps);
     } else if (identity.clustered()) {
-      reserved.reserve(id, Reservations.room(steps));
+      reserved.reserve(id, Reservations.room(steps.list()));
       tree.batches().add(id, steps);
     } else {
       emit(new Command.Complete(id, tree.apply(steps, 0, now.wallSeconds(), true, now)));
@@ -350,7 +350,10 @@ public final class ClusterFs implements Machine {
   private void sendBatches() {
     if (!tree.batches().isEmpty()) {
       switch (refusal().isPresent() ? BatchSupport.State.UNAVAILABLE : dcdb.batchSupport()) {
-        case AVAILABLE -> tree.batches().send(dcdb, now);
+        case AVAILABLE -> {
+          tree.batches().send(dcdb, now);
+          tree.batches().unsent().forEach(this::decline);
+        }
         case UNAVAILABLE -> tree.batches().unsent().forEach(this::decline);
         case UNDECIDED -> {}
       }
@@ -358,9 +361,8 @@ public final class ClusterFs implements Machine {
   }
 
   /** A client would retry through the mount, which may be writable by then and checks no lock. */
-  private void decline(long id, List<BatchStep> steps) {
-    boolean conditional = steps.stream().anyMatch(BatchStep.Holds.class::isInstance);
-    Errno why = refusal().filter(_ -> conditional).orElse(Errno.ENOTSUP);
+  private void decline(long id, Steps steps) {
+    Errno why = refusal().filter(_ -> steps.lock().isPresent()).orElse(Errno.ENOTSUP);
     emit(new Command.Complete(id, new Outcome.Failed(why)));
   }
 

@@ -60,7 +60,7 @@ final class Reservations {
           entries++;
         }
         case BatchStep.Directories _ -> entries += step.path().split("/", -1).length;
-        case BatchStep.Move _, BatchStep.Remove _, BatchStep.Holds _ -> {}
+        case BatchStep.Move _, BatchStep.Remove _ -> {}
       }
     }
     return new Room(bytes, entries);

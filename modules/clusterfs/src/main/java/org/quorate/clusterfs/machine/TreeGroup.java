@@ -44,6 +44,7 @@ import org.quorate.clusterfs.wire.UpdateEntry;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.batch.BatchFormat;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 
 /** The configuration files: applies the messages of the dcdb group to this node's tree. */
 final class TreeGroup implements Application {
@@ -283,7 +284,7 @@ final class TreeGroup implements Application {
               "a change to /etc/pve arrived while this node had no quorum: synchronizing again"));
     }
     if (message.subtype() == TreeMessage.BATCH) {
-      List<BatchStep> steps = BatchFormat.parse(message.payload());
+      Steps steps = BatchFormat.parse(message.payload());
       return Delivery.of(apply(steps, sender.nodeid(), message.time(), sender.equals(self), now));
     }
     TreeMessage change = TreeMessage.parse(message.subtype(), message.payload());
@@ -339,7 +340,11 @@ final class TreeGroup implements Application {
   }
 
   /** Applies an ordered batch up to the first step that is refused; the same on every node. */
-  Outcome apply(List<BatchStep> steps, int writer, long mtime, boolean local, Now now) {
+  Outcome apply(Steps batch, int writer, long mtime, boolean local, Now now) {
+    if (batch.lock().filter(lock -> !BatchRules.isHeldBy(lock, writer, tree)).isPresent()) {
+      return new Outcome.Partial(0, Errno.ESTALE);
+    }
+    List<BatchStep> steps = batch.list();
     for (int i = 0; i < steps.size(); i++) {
       BatchStep step = steps.get(i);
       Optional<Change> change;

@@ -23,14 +23,16 @@ public final class BatchRules {
       case BatchStep.Move _ -> refused(Errno.ENOENT);
       case BatchStep.Remove _ when entry != null -> Optional.of(rules.delete(step.path()));
       case BatchStep.Remove _ -> Optional.empty();
-      case BatchStep.Holds _ ->
-          entry != null && TreeRules.isLock(step.path(), entry) && entry.writer() == rules.writer()
-              ? Optional.empty()
-              : refused(Errno.ESTALE);
       case BatchStep.Directories _ when entry != null ->
           entry.isDirectory() ? Optional.empty() : refused(Errno.EEXIST);
       case BatchStep.Directories _ -> Optional.of(rules.mkdir(firstMissing(step, rules.tree())));
     };
+  }
+
+  /** Whether the node of that id holds the lock. */
+  public static boolean isHeldBy(String lock, int writer, Tree tree) {
+    Entry entry = tree.find(lock);
+    return entry != null && TreeRules.isLock(lock, entry) && entry.writer() == writer;
   }
 
   private static Optional<Change> move(Entry source, BatchStep.Move move, TreeRules rules) {

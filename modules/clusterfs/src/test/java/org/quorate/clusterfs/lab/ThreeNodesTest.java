@@ -34,6 +34,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.batch.BatchResult;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 import org.quorate.testing.Suite;
 
 /** Three daemons on a real Corosync. Each test has a new cluster. */
@@ -113,9 +114,9 @@ class ThreeNodesTest {
     try (BatchSocket socket = new BatchSocket(mount, cluster.socket(2));
         BatchSocket other = new BatchSocket(Path.of("/other"), cluster.socket(2));
         InputStream open = Files.newInputStream(at(2, "file"))) {
-      assertThat(other.send(Path.of("/other"), steps, BatchSocket.PATIENCE)).isEmpty();
+      assertThat(other.send(Path.of("/other"), Steps.of(steps), BatchSocket.PATIENCE)).isEmpty();
       assertThat(Files.size(at(2, "file"))).as("now cached by the kernel").isEqualTo(3);
-      BatchResult result = socket.send(mount, steps, BatchSocket.PATIENCE).orElseThrow();
+      BatchResult result = socket.send(mount, Steps.of(steps), BatchSocket.PATIENCE).orElseThrow();
       assertThat(result.done()).isEqualTo(2);
       assertThat(result.unknown()).isZero();
       assertThat(Files.size(at(2, "file"))).isEqualTo(6);

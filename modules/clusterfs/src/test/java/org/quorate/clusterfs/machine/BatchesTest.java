@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.FsException;
@@ -11,9 +12,12 @@ import org.quorate.model.batch.BatchStep;
 import org.quorate.model.batch.BatchStep.Directories;
 import org.quorate.model.batch.BatchStep.Move;
 import org.quorate.model.batch.BatchStep.Remove;
+import org.quorate.model.batch.Steps;
 
 /** Several changes in one message, among three members. */
 class BatchesTest {
+  private static final String LOCK = "priv/lock/l";
+
   private final Conversation members = new Conversation(3);
 
   @BeforeEach
@@ -32,6 +36,14 @@ class BatchesTest {
   }
 
   private String answer(BatchStep... steps) {
+    return answer(Steps.of(List.of(steps)));
+  }
+
+  private String holdingTheLock(BatchStep... steps) {
+    return answer(new Steps(Optional.of(LOCK), List.of(steps)));
+  }
+
+  private String answer(Steps steps) {
     members.forget();
     members.batch(2, "it", steps);
     members.finish();
@@ -66,12 +78,13 @@ class BatchesTest {
 
   @Test
   void aBatchThatArrivesAfterItsLockWasTakenChangesNothing() throws FsException {
-    BatchStep holds = new BatchStep.Holds("priv/lock/l");
-    assertThat(answer(new Directories(holds.path()), holds, replace("d/f", "master")))
-        .isEqualTo("done");
-    members.batch(3, "take over", new Remove(holds.path()), new Directories(holds.path()));
-    assertThat(answer(holds, replace("d/f", "deposed"))).isEqualTo("ESTALE after 0");
-    assertThat(answer(new Remove(holds.path()), holds)).isEqualTo("ESTALE after 1");
+    assertThat(holdingTheLock(replace("d/f", "nobody"))).isEqualTo("ESTALE after 0");
+    answer(new Directories(LOCK));
+    assertThat(holdingTheLock(replace("d/f", "master"))).isEqualTo("done");
+    members.batch(3, "take over", new Remove(LOCK), new Directories(LOCK));
+    assertThat(holdingTheLock(replace("d/f", "deposed"))).isEqualTo("ESTALE after 0");
+    assertThat(holdingTheLock(new Remove(LOCK))).isEqualTo("ESTALE after 0");
+    assertThat(members.names("priv/lock")).containsOnly(List.of("l"));
     assertThat(members.contents("d/f")).containsOnly("master");
   }
 
@@ -81,7 +94,7 @@ class BatchesTest {
     members.lose(3);
     members.finish();
     assertThat(answer(replace("d/f", "x"))).isEqualTo("ENOTSUP");
-    assertThat(answer(new BatchStep.Holds("priv/lock/l"), replace("d/f", "x"))).isEqualTo("EACCES");
+    assertThat(holdingTheLock(replace("d/f", "x"))).isEqualTo("EACCES");
   }
 
   @Test

@@ -32,6 +32,7 @@ import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.clusterfs.wire.Heartbeat;
 import org.quorate.model.NodeName;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 
 /**
  * Runs the members of one cluster in one thread. Messages reach all members in the same order, as
@@ -184,9 +185,13 @@ final class Conversation {
 
   /** A client on a node requests several changes. */
   void batch(int node, String what, BatchStep... steps) {
+    batch(node, what, Steps.of(List.of(steps)));
+  }
+
+  void batch(int node, String what, Steps steps) {
     long id = asked.size() + 1;
     asked.put(id, what);
-    give(node, new Input.LocalBatch(id, List.of(steps)));
+    give(node, new Input.LocalBatch(id, steps));
   }
 
   /** The names in a directory on each running node. */

@@ -22,6 +22,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
@@ -40,8 +41,10 @@ import org.quorate.model.batch.BatchResult;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.batch.BatchStep;
 import org.quorate.model.batch.LockLost;
+import org.quorate.model.batch.Steps;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.LockHolding;
+import org.quorate.model.tree.LockRelease;
 import org.quorate.model.tree.ReplicatedFiles;
 import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
@@ -50,10 +53,27 @@ import org.quorate.testing.property.Property;
 /** A client's batches reach the daemon's socket, or else plain files. */
 class BatchSocketTest {
   private static final Batch THREE = new Batch().replace("a", "1").move("a", "b").remove("c");
+  private static final String LOCK = "priv/lock/l";
 
   @TempDir Path dir;
+  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final LockHolding holding =
+      new LockHolding(
+          LOCK,
+          new LockHolding.Holder() {
+            @Override
+            public void checked() {
+              told.add("checked");
+            }
+
+            @Override
+            public void beforeUnchecked() {
+              told.add("unchecked");
+            }
+          });
   private final List<BatchRequest> received = new CopyOnWriteArrayList<>();
-  private volatile NodeBatches daemon = request -> new BatchResponse(request.steps().size(), 0);
+  private volatile NodeBatches daemon =
+      request -> new BatchResponse(request.steps().list().size(), 0);
   private Path root;
   private Path path;
   private ClusterFsSocket socket;
@@ -100,7 +120,9 @@ class BatchSocketTest {
             UserId.parse("ann@pve"), () -> assertThat(files.attempt(THREE).failure()).isEmpty());
     assertThat(received).hasSize(1);
     assertThat(received.getFirst().user()).isEqualTo("ann@pve");
-    assertThat(received.getFirst().steps()).hasSize(3).contains(new BatchStep.Move("a", "b"));
+    assertThat(received.getFirst().steps().list())
+        .hasSize(3)
+        .contains(new BatchStep.Move("a", "b"));
     assertThat(root).isEmptyDirectory();
   }
 
@@ -121,7 +143,7 @@ class BatchSocketTest {
     IntStream.range(0, BatchFormat.STEPS_MAX + 1)
         .forEach(i -> batch.replace("f" + i, new byte[999]));
     files.apply(batch.replace("large", new byte[1 << 20]).remove("last"));
-    assertThat(received).extracting(one -> one.steps().size()).containsExactly(256, 1, 1);
+    assertThat(received).extracting(one -> one.steps().list().size()).containsExactly(256, 1, 1);
     assertThat(root.resolve("large")).hasSize(1 << 20);
   }
 
@@ -132,19 +154,59 @@ class BatchSocketTest {
     daemon =
         request ->
             received.size() == 1
-                ? new BatchResponse(request.steps().size(), 0)
+                ? new BatchResponse(request.steps().list().size(), 0)
                 : new BatchResponse(0, Errno.ESTALE.number());
-    LockHolding.run(
-        "priv/lock/l",
+    holding.run(
         () -> {
           BatchResult result = files.attempt(batch);
-          assertThat(result.done()).isEqualTo(BatchFormat.STEPS_MAX - 1);
+          assertThat(result.done()).isEqualTo(BatchFormat.STEPS_MAX);
           assertThat(result.unknown()).isZero();
           assertThat(result.failure()).containsInstanceOf(LockLost.class);
         });
+    assertThat(received).hasSize(2).allMatch(part -> part.steps().lock().equals(Optional.of(LOCK)));
+    assertThat(told).containsExactly("checked");
+  }
+
+  @Test
+  void theHolderLearnsFirstThatItsLockIsNotChecked() throws IOException {
+    daemon =
+        request -> {
+          told.add(request.steps().lock().isPresent() ? "declined" : "applied");
+          return request.steps().lock().isPresent()
+              ? BatchResponse.DECLINED
+              : new BatchResponse(request.steps().list().size(), 0);
+        };
+    holding.run(() -> files.apply(THREE));
+    assertThat(told).containsExactly("declined", "unchecked", "applied");
+    told.clear();
+    holding.run(() -> files.apply(new Batch().replace("large", new byte[1 << 20])));
+    assertThat(told).containsExactly("unchecked");
+  }
+
+  @Test
+  void aHolderCanPreventAChangeWithoutTheCheck() {
+    daemon = _ -> BatchResponse.DECLINED;
+    LockHolding.Holder unarmed =
+        new LockHolding.Holder() {
+          @Override
+          public void beforeUnchecked() throws IOException {
+            throw new IOException("no watchdog");
+          }
+        };
+    new LockHolding(LOCK, unarmed)
+        .run(() -> assertThat(outcomes(files.attempt(THREE))).containsOnly(NOT_DONE));
+    assertThat(root).isEmptyDirectory();
+  }
+
+  @Test
+  void aLateReleaseLeavesTheNextHoldersLock() throws IOException {
+    Files.createDirectories(root.resolve(LOCK));
+    daemon = _ -> new BatchResponse(0, Errno.ESTALE.number());
+    LockRelease.of(LOCK, files::apply);
     assertThat(received)
-        .hasSize(2)
-        .allMatch(part -> part.steps().getFirst().equals(new BatchStep.Holds("priv/lock/l")));
+        .extracting(BatchRequest::steps)
+        .containsExactly(new Steps(Optional.of(LOCK), List.of(new BatchStep.Remove(LOCK))));
+    assertThat(root.resolve(LOCK)).exists();
   }
 
   @Test
@@ -152,15 +214,15 @@ class BatchSocketTest {
     socket.close();
     try (ServerSocketChannel old = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       old.bind(UnixDomainSocketAddress.of(path));
-      Thread.ofPlatform().start(() -> LockHolding.run("priv/lock/l", () -> files.attempt(THREE)));
+      Thread.ofPlatform().start(() -> holding.run(() -> files.attempt(THREE)));
       try (SocketChannel peer = old.accept()) {
         assertThat(new BufferedReader(Channels.newReader(peer, UTF_8)).readLine()).isNotNull();
         peer.write(UTF_8.encode("{\"ok\":true}\n"));
         ByteBuffer request = ByteBuffer.allocate(4096);
         peer.read(request);
         assertThat(BatchRequest.parse(request.flip().position(Integer.BYTES)).steps())
-            .hasSize(4)
-            .noneMatch(BatchStep.Holds.class::isInstance);
+            .matches(steps -> steps.lock().isEmpty() && steps.list().size() == 3);
+        assertThat(told).containsExactly("unchecked");
       }
     }
   }
@@ -213,7 +275,7 @@ class BatchSocketTest {
           return new BatchResponse(1, 0);
         };
     List<BatchStep> one = List.of(new BatchStep.Remove("a"));
-    BatchResult late = client.send(root, one, Duration.ofMillis(100)).orElseThrow();
+    BatchResult late = client.send(root, Steps.of(one), Duration.ofMillis(100)).orElseThrow();
     assertThat(late.outcome(0)).isEqualTo(UNKNOWN);
     await().until(hung::hasQueuedThreads);
     hung.release();
@@ -226,7 +288,7 @@ class BatchSocketTest {
           } catch (IOException failed) {
             throw new AssertionError(failed);
           }
-          return new BatchResponse(request.steps().size(), 0);
+          return new BatchResponse(request.steps().list().size(), 0);
         };
     assertThat(outcomes(files.attempt(THREE))).containsOnly(UNKNOWN);
     assertThat(root).isEmptyDirectory();
@@ -241,15 +303,15 @@ class BatchSocketTest {
     daemon =
         request -> {
           hung.acquireUninterruptibly();
-          return new BatchResponse(request.steps().size(), 0);
+          return new BatchResponse(request.steps().list().size(), 0);
         };
     List<BatchStep> one = List.of(new BatchStep.Remove("a"));
     for (int i = 0; i < BatchStream.WAITING_MAX; i++) {
-      Thread.ofVirtual().start(() -> client.send(root, one, Patience.LIMIT));
+      Thread.ofVirtual().start(() -> client.send(root, Steps.of(one), Patience.LIMIT));
       int count = i + 1;
       await().pollInterval(Duration.ofMillis(1)).until(() -> received.size() == count);
     }
-    assertThat(client.send(root, one, Patience.LIMIT)).isEmpty();
+    assertThat(client.send(root, Steps.of(one), Patience.LIMIT)).isEmpty();
     hung.release(BatchStream.WAITING_MAX);
   }
 
@@ -266,7 +328,8 @@ class BatchSocketTest {
 
   @Test
   void aTruncatedOrOversizedRequestHasNoEffect() throws IOException {
-    ByteBuffer whole = new BatchRequest("", "", "", List.of(new BatchStep.Remove("a"))).encode();
+    ByteBuffer whole =
+        new BatchRequest("", "", "", Steps.of(List.of(new BatchStep.Remove("a")))).encode();
     ByteBuffer huge = ByteBuffer.wrap(new byte[] {0, 0, 0, 64});
     for (ByteBuffer request : List.of(whole.limit(whole.limit() - 1), huge)) {
       try (SocketChannel peer = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
@@ -285,10 +348,12 @@ class BatchSocketTest {
   void damagedBytesAreParsedOrRejected(@ForAll int position, @ForAll int value) {
     byte[] bytes =
         BatchFormat.encode(
-            List.of(new BatchStep.Replace("a", new byte[3]), new BatchStep.Move("a", "b")));
+            new Steps(
+                Optional.of(LOCK),
+                List.of(new BatchStep.Replace("a", new byte[3]), new BatchStep.Move("a", "b"))));
     bytes[Math.floorMod(position, bytes.length)] = (byte) value;
     try {
-      assertThat(BatchFormat.parse(bytes)).hasSizeBetween(1, 3);
+      assertThat(BatchFormat.parse(bytes).list()).hasSizeBetween(1, 3);
     } catch (InvalidInput rejected) {
       assertThat(rejected).hasMessageContaining("batch");
     }

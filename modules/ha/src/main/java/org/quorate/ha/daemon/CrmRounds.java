@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.Answers;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.HaEvent;
@@ -67,6 +66,7 @@ final class CrmRounds implements Rounds.Round {
   private final PlacementInput placementInput;
   private final WatchedNodes watched;
   private final CrmLocks locks;
+  private final MasterWatchdog watchdog;
 
   /** Commands taken from the queue in this round; discarded from the queue when the round ends. */
   private CommandBatch commands = CommandBatch.NONE;
@@ -87,6 +87,7 @@ final class CrmRounds implements Rounds.Round {
     this.node = node;
     this.settings = settings;
     this.locks = new CrmLocks(node.self());
+    this.watchdog = new MasterWatchdog(node);
     this.placementFiles = new PlacementFiles(node.files());
     this.placementInput = new PlacementInput(node, placementFiles, once);
     this.watched = new WatchedNodes(node, leasesCount, wake);
@@ -107,6 +108,11 @@ final class CrmRounds implements Rounds.Round {
     return unwanted;
   }
 
+  /** Whether the manager lock is to be refreshed between rounds. */
+  boolean isInOffice() {
+    return watchdog.isOpen();
+  }
+
   void shutDown() {
     shutdown = true;
   }
@@ -122,12 +128,13 @@ final class CrmRounds implements Rounds.Round {
       return settings.period();
     }
     locks.begin();
+    watchdog.roundBegins();
     commands = CommandBatch.NONE;
     try {
       node.ownLedger().look();
       CrmReading reading = read();
       // A change that is delayed until another node is master must have no effect.
-      LockHolding.run(ClusterLocks.path(LockName.MANAGER), () -> round(reading));
+      new LockHolding(ClusterLocks.path(LockName.MANAGER), watchdog).run(() -> round(reading));
       if (memory.state() == CrmState.MASTER) {
         once.over("round");
         return commands.equals(CommandBatch.NONE) || !node.files().commandsPending()
@@ -141,6 +148,7 @@ final class CrmRounds implements Rounds.Round {
       once.warn(
           "round", "the CRM aborted its current work cycle and will retry: " + failed.getMessage());
       if (locks.failed(memory.state(), node.monotonicMs().getAsLong())) {
+        watchdog.close();
         node.locks().release(LockName.MANAGER, node.id());
       }
       return REPEAT;
@@ -246,9 +254,8 @@ final class CrmRounds implements Rounds.Round {
         case CrmCommand.WriteManagerStatus(ManagerStatus status) -> write(moves, status);
         case CrmCommand.ReleaseManagerLock ignored ->
             node.locks().release(LockName.MANAGER, node.id());
-        case CrmCommand.OpenWatchdog ignored -> node.renewed(Holder.CRM, LockName.MANAGER);
-        case CrmCommand.FeedWatchdog ignored -> node.renewed(Holder.CRM, LockName.MANAGER);
-        case CrmCommand.CloseWatchdog ignored -> node.watchdog().release(Holder.CRM);
+        case CrmCommand.OpenWatchdog _, CrmCommand.FeedWatchdog _ -> watchdog.renew();
+        case CrmCommand.CloseWatchdog ignored -> watchdog.close();
         case CrmCommand.MoveConfig move -> moves.move(move.service(), move.from(), move.to());
         case CrmCommand.RequestState request ->
             node.edits()
@@ -332,6 +339,7 @@ final class CrmRounds implements Rounds.Round {
   /** After a complete round: releases the locks taken from other nodes. */
   private void finish() throws IOException {
     node.files().forgetCommands(commands);
+    watchdog.roundCompleted();
     if (memory.state() != CrmState.MASTER) {
       rewriting.writing();
     }

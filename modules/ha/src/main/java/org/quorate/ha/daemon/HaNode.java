@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
@@ -147,8 +148,15 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 remedies,
                 this::wakeLrm));
     this.startRounds = lrm.starts().rounds();
-    this.agentLease = lease("lrm-lease", Holder.LRM, LockName.agent(self), this::wakeLrm);
-    this.managerLease = lease("crm-lease", Holder.CRM, LockName.MANAGER, this::wakeCrm);
+    this.agentLease =
+        lease(
+            "lrm-lease",
+            Holder.LRM,
+            LockName.agent(self),
+            () -> watchdog.armedBy(Holder.LRM),
+            this::wakeLrm);
+    this.managerLease =
+        lease("crm-lease", Holder.CRM, LockName.MANAGER, crm::isInOffice, this::wakeCrm);
     this.fencer = new FencerRounds(node, crm, lrm::leasesCount, this::wakeFencer);
     this.crmRounds = new Rounds("crm", settings.period(), crm);
     this.lrmRounds = new Rounds("lrm", settings.period(), lrm);
@@ -193,8 +201,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             new PowerOnRounds(devices, fencer::states, cluster::log));
   }
 
-  private Rounds lease(String name, Holder holder, LockName lock, Runnable wakeHolder) {
-    return new Rounds(name, settings.period(), new LeaseRounds(node, holder, lock, wakeHolder));
+  private Rounds lease(
+      String name, Holder holder, LockName lock, BooleanSupplier inUse, Runnable wakeHolder) {
+    return new Rounds(
+        name, settings.period(), new LeaseRounds(node, holder, lock, inUse, wakeHolder));
   }
 
   static WatchdogKeeper keeper(HaSettings settings, WatchdogKeeper.Drivers drivers) {

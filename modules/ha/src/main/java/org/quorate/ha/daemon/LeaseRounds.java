@@ -2,6 +2,7 @@ package org.quorate.ha.daemon;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.LockName;
 import org.quorate.ha.watch.Rounds;
@@ -23,12 +24,15 @@ final class LeaseRounds implements Rounds.Round {
   private final Node node;
   private final Holder holder;
   private final LockName lock;
+  private final BooleanSupplier inUse;
   private final Runnable wakeHolder;
 
   /**
+   * @param inUse whether the holder relies on the lock
    * @param wakeHolder makes the holder check its lock, which it may have lost
    */
-  LeaseRounds(Node node, Holder holder, LockName lock, Runnable wakeHolder) {
+  LeaseRounds(Node node, Holder holder, LockName lock, BooleanSupplier inUse, Runnable wakeHolder) {
+    this.inUse = inUse;
     this.node = node;
     this.holder = holder;
     this.lock = lock;
@@ -37,7 +41,7 @@ final class LeaseRounds implements Rounds.Round {
 
   @Override
   public Duration run() {
-    if (!node.watchdog().armedBy(holder)) {
+    if (!inUse.getAsBoolean()) {
       return LOOK;
     }
     if (node.quorate() && !refresh()) {

@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import org.quorate.clusterfs.client.ClusterDaemon;
-import org.quorate.model.batch.LockLost;
-import org.quorate.model.tree.LockHolding;
+import org.quorate.model.tree.LockRelease;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,11 +53,7 @@ public final class EtcPveLocks implements LockStore {
 
   @Override
   public void remove(String path) throws IOException {
-    try {
-      LockHolding.run(path, () -> tree.remove(path));
-    } catch (LockLost taken) {
-      LOG.debug("nothing to release: {}", taken.getMessage());
-    }
+    LockRelease.of(path, tree::apply);
   }
 
   @Override

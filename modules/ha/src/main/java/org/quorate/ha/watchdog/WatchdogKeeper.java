@@ -514,7 +514,11 @@ public final class WatchdogKeeper implements AutoCloseable {
     }
     use = rest;
     write();
-    LOG.warn("no HA guest is running here any more: the watchdog is closed and the host stays up");
+    LOG.warn(
+        "no HA guest is running here any more: {}",
+        use.armedBy(Holder.CRM)
+            ? "the watchdog stays armed for the HA master"
+            : "the watchdog is closed and the host stays up");
     closeUnlessNeeded();
     return true;
   }

@@ -32,7 +32,7 @@ final class BatchConnection implements AutoCloseable {
   /** Whether the daemon takes batches on this connection; set by {@link #open}. */
   private boolean accepted;
 
-  /** Whether it also knows {@link BatchStep.Holds}; set by {@link #open}. */
+  /** Whether it also checks {@link Steps#lock}; set by {@link #open}. */
   private boolean checksLocks;
 
   private BatchConnection(SocketChannel channel, Selector selector) {

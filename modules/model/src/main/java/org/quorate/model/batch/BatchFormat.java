@@ -7,11 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.model.InvalidInput;
 
 /**
  * The bytes of a batch, on the socket and between nodes. Each step is a type byte, its path and its
- * argument (content, target or nothing). Both fields begin with a little-endian 32-bit length.
+ * argument (content, target or nothing). Both fields begin with a little-endian 32-bit length. The
+ * lock on which the batch depends precedes the steps, in the same form.
  */
 public final class BatchFormat {
   /** Bounds the time for which one batch occupies every member's main loop. */
@@ -24,14 +26,15 @@ public final class BatchFormat {
   private static final byte MOVE = 2;
   private static final byte REMOVE = 3;
   private static final byte DIRECTORIES = 4;
-  private static final byte HOLDS = 5;
+  private static final byte LOCK = 5;
 
   private BatchFormat() {}
 
   /** The number of leading steps that fit into one batch; 0 if the first is too large. */
-  public static int fitting(List<BatchStep> steps) {
+  public static int fitting(Steps batch) {
+    List<BatchStep> steps = batch.list();
     int count = 0;
-    long bytes = 0;
+    long bytes = lockSize(batch);
     while (count < Math.min(steps.size(), STEPS_MAX)) {
       bytes += size(steps.get(count));
       if (bytes > BYTES_MAX) {
@@ -42,6 +45,10 @@ public final class BatchFormat {
     return count;
   }
 
+  private static int lockSize(Steps batch) {
+    return batch.lock().map(lock -> 1 + 2 * Integer.BYTES + lock.getBytes(UTF_8).length).orElse(0);
+  }
+
   private static int size(BatchStep step) {
     return 1 + 2 * Integer.BYTES + step.path().getBytes(UTF_8).length + argument(step).length;
   }
@@ -50,31 +57,27 @@ public final class BatchFormat {
     return switch (step) {
       case BatchStep.Replace replace -> replace.content();
       case BatchStep.Move move -> move.to().getBytes(UTF_8);
-      case BatchStep.Remove _, BatchStep.Directories _, BatchStep.Holds _ -> new byte[0];
+      case BatchStep.Remove _, BatchStep.Directories _ -> new byte[0];
     };
   }
 
-  /** The steps for Quorate 0.3.0, which checks no lock: each check is a step without effect. */
-  public static List<BatchStep> asOf030(List<BatchStep> steps) {
-    return steps.stream()
-        .map(step -> step instanceof BatchStep.Holds ? new BatchStep.Directories("priv") : step)
-        .toList();
-  }
-
-  public static byte[] encode(List<BatchStep> steps) {
-    int size = 0;
-    for (BatchStep step : steps) {
+  public static byte[] encode(Steps batch) {
+    int size = lockSize(batch);
+    for (BatchStep step : batch.list()) {
       size += size(step);
     }
     ByteBuffer out = buffer(size);
-    for (BatchStep step : steps) {
+    if (batch.lock().isPresent()) {
+      put(out.put(LOCK), batch.lock().get().getBytes(UTF_8));
+      put(out, new byte[0]);
+    }
+    for (BatchStep step : batch.list()) {
       out.put(
           switch (step) {
             case BatchStep.Replace _ -> REPLACE;
             case BatchStep.Move _ -> MOVE;
             case BatchStep.Remove _ -> REMOVE;
             case BatchStep.Directories _ -> DIRECTORIES;
-            case BatchStep.Holds _ -> HOLDS;
           });
       put(out, step.path().getBytes(UTF_8));
       put(out, argument(step));
@@ -85,11 +88,16 @@ public final class BatchFormat {
   /**
    * @throws InvalidInput if the bytes are malformed or exceed a limit
    */
-  public static List<BatchStep> parse(byte[] bytes) {
+  public static Steps parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw new InvalidInput("a batch of changes exceeds the limit of " + BYTES_MAX + " bytes");
     }
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    Optional<String> lock = Optional.empty();
+    if (in.hasRemaining() && bytes[0] == LOCK) {
+      lock = Optional.of(new String(field(in.position(1)), UTF_8));
+      field(in);
+    }
     List<BatchStep> steps = new ArrayList<>();
     while (in.hasRemaining()) {
       if (steps.size() == STEPS_MAX) {
@@ -104,11 +112,10 @@ public final class BatchFormat {
             case MOVE -> new BatchStep.Move(path, new String(argument, UTF_8));
             case REMOVE -> new BatchStep.Remove(path);
             case DIRECTORIES -> new BatchStep.Directories(path);
-            case HOLDS -> new BatchStep.Holds(path);
             default -> throw new InvalidInput("a batch has a change of unknown type " + type);
           });
     }
-    return steps;
+    return new Steps(lock, steps);
   }
 
   static ByteBuffer buffer(int size) {

@@ -15,7 +15,7 @@ import org.quorate.model.InvalidInput;
  * @param user for the configuration history; empty for the user of the process
  * @param program for the configuration history
  */
-public record BatchRequest(String mountPoint, String user, String program, List<BatchStep> steps) {
+public record BatchRequest(String mountPoint, String user, String program, Steps steps) {
   /** The steps, and ample room for the other fields. */
   public static final int BYTES_MAX = BatchFormat.BYTES_MAX + (8 << 10);
 

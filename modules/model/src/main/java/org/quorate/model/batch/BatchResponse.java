@@ -17,6 +17,7 @@ import java.util.Map;
  * @param done the number of leading steps that are on the disks of a majority
  * @param errno Linux's number for the failure of the next step; 0 if all are done. With EIO the
  *     outcome of all steps is unknown. With ENOTSUP none was tried: the client uses plain files.
+ *     With ESTALE the batch's lock is lost.
  */
 public record BatchResponse(int done, int errno) {
   static final int BYTES = 2 * Integer.BYTES;
@@ -44,7 +45,11 @@ public record BatchResponse(int done, int errno) {
     return BatchFormat.buffer(BYTES).putInt(done).putInt(errno).flip();
   }
 
-  BatchResult result(Path root, List<BatchStep> steps) {
+  BatchResult result(Path root, Steps batch) {
+    List<BatchStep> steps = batch.list();
+    if (errno == ESTALE && done == 0 && batch.lock().isPresent()) {
+      return BatchResult.refused(new LockLost(root.resolve(batch.lock().get()).toString()));
+    }
     if (errno == 0 && done == steps.size()) {
       return BatchResult.allDone(done);
     }
@@ -52,9 +57,7 @@ public record BatchResponse(int done, int errno) {
       return BatchResult.unknown(
           steps.size(), new IOException("invalid response from quorate-clusterfs: " + this));
     }
-    IOException failure =
-        failure(
-            root, done == 0 && errno != ESTALE ? BatchStep.firstChange(steps) : steps.get(done));
+    IOException failure = failure(root, steps.get(done));
     return errno == EIO
         ? BatchResult.unknown(steps.size(), failure)
         : BatchResult.refused(failure).after(done);
@@ -68,7 +71,6 @@ public record BatchResponse(int done, int errno) {
       case EACCES -> new AccessDeniedException(file, other, null);
       case EEXIST -> new FileAlreadyExistsException(file, other, null);
       case ENOTEMPTY -> new DirectoryNotEmptyException(other == null ? file : other);
-      case ESTALE -> new LockLost(file);
       default ->
           new FileSystemException(file, other, REASONS.getOrDefault(errno, "error " + errno));
     };

@@ -38,13 +38,6 @@ public record BatchResult(int done, int unknown, Optional<IOException> failure) 
     return new BatchResult(earlier + done, unknown, failure);
   }
 
-  /** This result without the first step, which was a condition and no change. */
-  public BatchResult withoutCondition() {
-    return done > 0
-        ? new BatchResult(done - 1, unknown, failure)
-        : new BatchResult(0, Math.max(0, unknown - 1), failure);
-  }
-
   /** The outcome of the change with this index, from 0. */
   public Outcome outcome(int change) {
     if (change < done) {

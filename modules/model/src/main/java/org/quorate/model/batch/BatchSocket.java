@@ -44,7 +44,7 @@ public final class BatchSocket implements AutoCloseable {
       return false;
     }
     BatchStep step = new BatchStep.Replace(mountPoint.relativize(file).toString(), content);
-    List<BatchStep> steps = List.of(step);
+    Steps steps = Steps.of(List.of(step));
     Optional<BatchResult> result =
         BatchFormat.fitting(steps) == 0 ? Optional.empty() : send(mountPoint, steps, PATIENCE);
     if (result.isPresent()) {
@@ -58,9 +58,10 @@ public final class BatchSocket implements AutoCloseable {
    *
    * @param root the directory to which their paths are relative
    * @return empty if nothing was done and the caller must use plain files: the directory is not the
-   *     mount, or the daemon is absent, is that of 0.2.0, or has declined
+   *     mount, or the daemon is absent, is that of 0.2.0, cannot check their lock, or has declined
    */
-  public Optional<BatchResult> send(Path root, List<BatchStep> steps, Duration limit) {
+  public Optional<BatchResult> send(Path root, Steps batch, Duration limit) {
+    List<BatchStep> steps = batch.list();
     if (!root.equals(mountPoint)) {
       return Optional.empty();
     }
@@ -71,22 +72,21 @@ public final class BatchSocket implements AutoCloseable {
     try {
       connection = connection(deadline);
       BatchResponse response = BatchResponse.DECLINED;
-      if (connection.takesBatches()) {
+      if (batch.lock().isPresent() ? connection.checksLocks() : connection.takesBatches()) {
         String user = ChangeAuthor.currentUser().orElse("");
-        List<BatchStep> known = connection.checksLocks() ? steps : BatchFormat.asOf030(steps);
-        connection.send(new BatchRequest(root.toString(), user, PROGRAM, known).encode(), deadline);
+        connection.send(new BatchRequest(root.toString(), user, PROGRAM, batch).encode(), deadline);
         sent = true;
         response = connection.receive(deadline);
       }
       reusable = true;
       return response.done() == 0 && response.errno() == BatchResponse.DECLINED.errno()
           ? Optional.empty()
-          : Optional.of(response.result(root, steps));
+          : Optional.of(response.result(root, batch));
     } catch (SocketTimeoutException late) {
       IOException why =
           new IOException(
               "changing "
-                  + BatchStep.firstChange(steps).path()
+                  + steps.getFirst().path()
                   + ": timed out after "
                   + limit.toMillis()
                   + " ms",
@@ -94,7 +94,7 @@ public final class BatchSocket implements AutoCloseable {
       return Optional.of(sent ? BatchResult.unknown(steps.size(), why) : BatchResult.refused(why));
     } catch (IOException gone) {
       return sent
-          ? Optional.of(BatchResult.unknown(steps.size(), lost(BatchStep.firstChange(steps), gone)))
+          ? Optional.of(BatchResult.unknown(steps.size(), lost(steps.getFirst(), gone)))
           : Optional.empty();
     } finally {
       if (connection != null && !(reusable && idle.offer(connection))) {

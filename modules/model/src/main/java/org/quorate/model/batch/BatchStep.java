@@ -1,18 +1,8 @@
 package org.quorate.model.batch;
 
-import java.util.List;
-
 /** One change of a batch. Paths are relative to {@code /etc/pve}. */
 public sealed interface BatchStep {
   String path();
-
-  /** The first step that changes something, by which a message names the whole batch. */
-  static BatchStep firstChange(List<BatchStep> steps) {
-    return steps.stream()
-        .filter(step -> !(step instanceof Holds))
-        .findFirst()
-        .orElse(steps.getFirst());
-  }
 
   /** Creates or atomically replaces a file. The array is not copied. */
   record Replace(String path, byte[] content) implements BatchStep {}
@@ -22,9 +12,6 @@ public sealed interface BatchStep {
 
   /** Removes a file or an empty directory, if it exists. */
   record Remove(String path) implements BatchStep {}
-
-  /** Changes nothing, and is refused unless the sending node holds this lock. */
-  record Holds(String path) implements BatchStep {}
 
   /** Creates a directory and its parents, unless they exist. */
   record Directories(String path) implements BatchStep {}

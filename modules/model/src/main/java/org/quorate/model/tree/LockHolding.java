@@ -1,5 +1,6 @@
 package org.quorate.model.tree;
 
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -8,12 +9,25 @@ import java.util.Optional;
  * of the next holder: it fails with {@link org.quorate.model.batch.LockLost}.
  *
  * <p>This covers what {@link Tree} writes, moves and removes. Nothing is checked beside pmxcfs or
- * Quorate 0.3.0, nor when a batch is made change by change (docs/internals/design/0006).
+ * Quorate 0.3.0, nor when a batch is made change by change (docs/internals/design/0006); the {@link
+ * Holder} learns of that first.
+ *
+ * @param lock such as {@code priv/lock/ha_manager_lock}
  */
-public final class LockHolding {
-  private static final ScopedValue<String> LOCK = ScopedValue.newInstance();
+public record LockHolding(String lock, Holder holder) {
+  private static final ScopedValue<LockHolding> CURRENT = ScopedValue.newInstance();
 
-  private LockHolding() {}
+  /** Is told on the changing thread whether the lock is checked. */
+  public interface Holder {
+    /** For changes that are made in any case. */
+    Holder INDIFFERENT = new Holder() {};
+
+    /** Changes were made, and the lock was checked for them. */
+    default void checked() {}
+
+    /** Changes are about to be made without the check; throws if they must not be. */
+    default void beforeUnchecked() throws IOException {}
+  }
 
   /** Work that changes files. */
   @FunctionalInterface
@@ -21,13 +35,9 @@ public final class LockHolding {
     void run() throws X;
   }
 
-  /**
-   * Runs work whose changes depend on this lock, instead of any outer one.
-   *
-   * @param lock such as {@code priv/lock/ha_manager_lock}
-   */
-  public static <X extends Exception> void run(String lock, Work<X> work) throws X {
-    ScopedValue.where(LOCK, lock)
+  /** Runs work whose changes depend on this lock, instead of any outer one. */
+  public <X extends Exception> void run(Work<X> work) throws X {
+    ScopedValue.where(CURRENT, this)
         .<String, X>call(
             () -> {
               work.run();
@@ -35,7 +45,7 @@ public final class LockHolding {
             });
   }
 
-  static Optional<String> current() {
-    return LOCK.isBound() ? Optional.of(LOCK.get()) : Optional.empty();
+  static Optional<LockHolding> current() {
+    return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
   }
 }

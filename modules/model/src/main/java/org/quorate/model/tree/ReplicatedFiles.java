@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.quorate.model.batch.BatchFormat;
 import org.quorate.model.batch.BatchResult;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 import org.quorate.model.io.DurableFile;
 
 /**
@@ -74,10 +74,7 @@ public final class ReplicatedFiles {
       } catch (IOException unmet) {
         return BatchResult.refused(unmet).after(done);
       }
-      int fitting = fitting(steps.subList(done, steps.size()));
-      List<BatchStep> part = steps.subList(done, done + Math.max(1, fitting));
-      Optional<BatchResult> sent = fitting == 0 ? Optional.empty() : send(part);
-      BatchResult result = sent.orElseGet(() -> oneByOne(part, precondition)).after(done);
+      BatchResult result = nextPart(steps.subList(done, steps.size()), precondition).after(done);
       if (result.failure().isPresent()) {
         return result;
       }
@@ -86,23 +83,35 @@ public final class ReplicatedFiles {
     return BatchResult.allDone(done);
   }
 
-  private static List<BatchStep> withCondition(String lock, List<BatchStep> steps) {
-    return Stream.concat(Stream.of(new BatchStep.Holds(lock)), steps.stream()).toList();
+  /** Makes as many of the first changes as fit into one message. */
+  private BatchResult nextPart(List<BatchStep> steps, Batch.Precondition precondition) {
+    Optional<LockHolding> holding = LockHolding.current();
+    if (holding.isPresent()) {
+      Optional<BatchResult> checked = send(holding.map(LockHolding::lock), steps);
+      if (checked.isPresent()) {
+        if (checked.get().done() > 0) {
+          holding.get().holder().checked();
+        }
+        return checked.get();
+      }
+      try {
+        holding.get().holder().beforeUnchecked();
+        precondition.require();
+      } catch (IOException unmet) {
+        return BatchResult.refused(unmet);
+      }
+    }
+    return send(Optional.empty(), steps)
+        .orElseGet(() -> oneByOne(leading(Optional.empty(), steps, 1), precondition));
   }
 
-  private static int fitting(List<BatchStep> steps) {
-    return LockHolding.current()
-        .map(lock -> BatchFormat.fitting(withCondition(lock, steps)) - 1)
-        .orElseGet(() -> BatchFormat.fitting(steps));
+  private Optional<BatchResult> send(Optional<String> lock, List<BatchStep> steps) {
+    List<BatchStep> part = leading(lock, steps, 0);
+    return part.isEmpty() ? Optional.empty() : socket.send(root, new Steps(lock, part), limit);
   }
 
-  private Optional<BatchResult> send(List<BatchStep> part) {
-    Optional<String> lock = LockHolding.current();
-    return lock.isEmpty()
-        ? socket.send(root, part, limit)
-        : socket
-            .send(root, withCondition(lock.get(), part), limit)
-            .map(BatchResult::withoutCondition);
+  private static List<BatchStep> leading(Optional<String> lock, List<BatchStep> steps, int least) {
+    return steps.subList(0, Math.max(least, BatchFormat.fitting(new Steps(lock, steps))));
   }
 
   private BatchResult oneByOne(List<BatchStep> steps, Batch.Precondition precondition) {
@@ -132,7 +141,6 @@ public final class ReplicatedFiles {
       case BatchStep.Move _ -> "moving ";
       case BatchStep.Remove _ -> "removing ";
       case BatchStep.Directories _ -> "creating ";
-      case BatchStep.Holds _ -> "checking ";
     };
   }
 
@@ -152,8 +160,6 @@ public final class ReplicatedFiles {
             Mount.confirmAbsent(mountPoint, root);
           }
         }
-        case BatchStep.Holds _ ->
-            throw new IllegalArgumentException("no file shows a lock's holder");
         case BatchStep.Directories _ -> {
           if (!Files.isDirectory(file)) {
             Mount.confirmAbsent(mountPoint, root);

@@ -181,19 +181,8 @@ public final class Tree implements AutoCloseable {
 
   /** Removes a file or an empty directory, if it is there. */
   public void remove(String path) throws IOException {
-    if (LockHolding.current().isPresent()) {
-      apply(new Batch().remove(path));
-      return;
-    }
-    limit.call(
-        "removing " + path,
-        () -> {
-          boolean removed = Files.deleteIfExists(root.resolve(path));
-          if (!removed) {
-            Mount.confirmAbsent(mountPoint, root);
-          }
-          return removed;
-        });
+    limit.requireOpen("removing " + path);
+    apply(new Batch().remove(path));
   }
 
   /** See {@link LockRefresh}. */

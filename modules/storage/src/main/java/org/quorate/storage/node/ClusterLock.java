@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.quorate.model.tree.LockRefresh;
+import org.quorate.model.tree.LockRelease;
 import org.quorate.storage.block.BlockStorage;
 import org.quorate.storage.block.VolumeGroupUsers;
 import org.slf4j.Logger;
@@ -211,7 +212,7 @@ final class ClusterLock implements BlockStorage.Exclusion {
       if (!expired()) {
         for (Path directory : held.reversed()) {
           try {
-            Files.deleteIfExists(directory);
+            LockRelease.of(directory);
           } catch (IOException refused) {
             LOG.warn("cannot release storage lock '{}'; it expires in two minutes", directory);
           }

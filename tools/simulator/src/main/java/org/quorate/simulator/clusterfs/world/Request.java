@@ -94,7 +94,8 @@ public final class Request {
   private String text() {
     return switch (input) {
       case Input.LocalRequest request -> text(request.operation());
-      case Input.LocalBatch batch -> batch.steps().stream().map(Request::text).toList().toString();
+      case Input.LocalBatch batch ->
+          batch.steps().list().stream().map(Request::text).toList().toString();
       default -> input.toString();
     };
   }

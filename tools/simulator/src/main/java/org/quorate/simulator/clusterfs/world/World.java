@@ -15,6 +15,7 @@ import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.Operation;
 import org.quorate.model.batch.BatchStep;
+import org.quorate.model.batch.Steps;
 import org.quorate.simulator.ha.world.Schedule;
 
 /**
@@ -164,6 +165,11 @@ public final class World {
 
   /** As {@link #request}; the response comes with the number of steps that are done. */
   public Request batch(int host, List<BatchStep> steps, ObjIntConsumer<Request.Answer> then) {
+    return batch(host, Steps.of(steps), then);
+  }
+
+  /** The same for steps that may depend on a lock. */
+  public Request batch(int host, Steps steps, ObjIntConsumer<Request.Answer> then) {
     return submit(host, new Input.LocalBatch(++requests, steps), then);
   }
 
