@@ -79,16 +79,13 @@ class FailoverLabTest {
 
   /** Of members with equal trees, the one with the lowest ID orders the changes. */
   @Test
-  @DiscardsLab("the stalled node is reset if it was the HA master")
+  @DiscardsLab("it leaves a lock whose time is an hour ahead")
   void neitherAStalledLeaderNorAClockThatIsSetBackStopsAGuest() throws IOException {
     LabNode leader = LAB.node("node1");
     LabNode host = LAB.node("node2");
-    if (!GUEST.ensureRunning().equals(host)) {
-      LAB.run(host, "ha-manager", "migrate", "vm:100", host.name());
-      GUEST.awaitStartedOn(host);
-    }
+    moveTo(host);
     String guest = GUEST.qemuPid(host);
-    List<Optional<ProcessId>> healthy = LAB.hosts().subList(1, 3);
+    List<Optional<ProcessId>> hosts = LAB.hosts();
     LAB.run(host, "touch", "-m", "-d", "+1 hour", "/etc/pve/priv/lock/ha_agent_node2_lock");
     FAULTS.whilePaused(
         leader,
@@ -101,9 +98,60 @@ class FailoverLabTest {
     LAB.waitFor(
         "the stalled node to catch up",
         host,
-        () -> SHELL.on(leader) && SHELL.command(leader, "rmdir", "/etc/pve/meanwhile").run().ok());
-    assertThat(LAB.hosts().subList(1, 3)).as("no healthy host was reset").isEqualTo(healthy);
+        () -> SHELL.command(leader, "rmdir", "/etc/pve/meanwhile").run().ok());
+    assertThat(LAB.hosts()).as("no host was reset").isEqualTo(hosts);
     GUEST.assertNoForeignWrites();
+  }
+
+  @Test
+  void aMasterThatStallsLosesItsOfficeButNotItsHost() throws IOException {
+    LabNode master = master(GUEST.ensureRunning()).orElseThrow();
+    LabNode host = FAULTS.others(master).getFirst();
+    moveTo(host);
+    String guest = GUEST.qemuPid(host);
+    List<Optional<ProcessId>> hosts = LAB.hosts();
+    FAULTS.whilePaused(
+        master,
+        "quorate-clusterfs",
+        () ->
+            LAB.waitFor(
+                "another master",
+                host,
+                () -> master(host).filter(now -> !now.equals(master)).isPresent()));
+    assertThat(LAB.hosts()).as("no host was reset").isEqualTo(hosts);
+    FAULTS.awaitAllMembers();
+    LAB.waitFor(
+        "the former master to know its successor",
+        master,
+        () -> master(master).filter(now -> !now.equals(master)).isPresent());
+    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+  }
+
+  private static Optional<LabNode> master(LabNode asked) {
+    String status = SHELL.command(asked, "ha-manager", "status").run().out();
+    return PLAN.nodes().stream()
+        .filter(node -> status.contains("master " + node.name() + " "))
+        .findFirst();
+  }
+
+  private static void moveTo(LabNode host) throws IOException {
+    if (!GUEST.ensureRunning().equals(host)) {
+      LAB.run(host, "ha-manager", "migrate", "vm:100", host.name());
+      GUEST.awaitStartedOn(host);
+    }
+  }
+
+  @Test
+  void theDaemonsThatKeepTheLeaseHaveAllTheirCodeLockedInMemory() {
+    LabNode node = LAB.node("node1");
+    for (String daemon : List.of("quorate-clusterfs", "quorate-ha")) {
+      String pid = LAB.run(node, "cat", "/run/lab/" + daemon + ".pid").strip();
+      String maps = LAB.run(node, "grep", "-A30", " r-xp .*/libjvm.so", "/proc/" + pid + "/smaps");
+      assertThat(maps)
+          .as(daemon)
+          .containsPattern("(?s)\\A[^\\n]*\\nSize: +(\\d+) kB\\n[^-]*?\\nRss: +\\1 kB")
+          .containsPattern("VmFlags: rd ex .* lo ");
+    }
   }
 
   @Test

@@ -62,7 +62,8 @@ final class ActiveDatabase implements AutoCloseable {
     this.identity = identity;
     this.store = opened(database.store());
     this.meter = new WriteMeter(new FailStopStore(store::persist, failed));
-    this.engine = opened(new Engine(machine, meter));
+    this.engine = new Engine(machine, meter);
+    toClose.push(engine);
     this.authors = new Authors(new Processes(), identity.nodeid());
   }
 
@@ -126,7 +127,8 @@ final class ActiveDatabase implements AutoCloseable {
     History history = opened(History.open(settings.history(), HistoryLimits.USUAL));
     DatabaseCopies copies =
         opened(new DatabaseCopies(settings.copies(), store::snapshot, InstantSource.system()));
-    opened(engine); // closed before the copies, which its last transaction may need
+    toClose.remove(engine);
+    toClose.push(engine); // closed before the copies, which its last transaction may need
     DiscardedChanges discarded =
         new DiscardedChanges(
             settings.discarded(), InstantSource.system(), this::name, this::warnCluster);
@@ -285,9 +287,7 @@ final class ActiveDatabase implements AutoCloseable {
     @Override
     public void failed(String reason) {
       LOG.error("{}: exiting so that the service is restarted", reason);
-      Thread.ofPlatform()
-          .name("exit")
-          .start(() -> Runtime.getRuntime().halt(ClusterFsDaemon.FAILED));
+      Thread.ofPlatform().name("exit").start(() -> ClusterFsDaemon.halt(ClusterFsDaemon.FAILED));
     }
   }
 }

@@ -8,6 +8,8 @@ import java.util.Optional;
 import org.quorate.clusterfs.Identity;
 import org.quorate.clusterfs.fuse.FuseMount;
 import org.quorate.clusterfs.fuse.MountGuard;
+import org.quorate.model.kernel.LockedMemory;
+import org.quorate.model.service.DaemonLog;
 import org.quorate.model.service.ServiceManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +42,10 @@ public final class ClusterFsDaemon {
           System.out.print(print.text());
           return;
         }
-        case Arguments.Serve serve ->
-            mount = daemon.start(ClusterFsSettings.from(System.getProperties()), serve.local());
+        case Arguments.Serve serve -> {
+          DaemonLog.detach();
+          mount = daemon.start(ClusterFsSettings.from(System.getProperties()), serve.local());
+        }
       }
     } catch (StartupFailure | IOException failed) {
       daemon.close();
@@ -49,6 +53,7 @@ public final class ClusterFsDaemon {
     }
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::stop, "stop"));
     ServiceManager.ready();
+    LockedMemory.lock(LOG::warn);
     mount.awaitEnd();
     if (!mount.isClosing()) {
       LOG.error("the file system was unmounted: exiting so that the service is restarted");
@@ -98,7 +103,12 @@ public final class ClusterFsDaemon {
     LOG.info("stopping");
     ServiceManager.stopping();
     close();
-    Runtime.getRuntime().halt(0);
+    halt(0);
+  }
+
+  static void halt(int exitCode) {
+    DaemonLog.finish();
+    Runtime.getRuntime().halt(exitCode);
   }
 
   private void close() {

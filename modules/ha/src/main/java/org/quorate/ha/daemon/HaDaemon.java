@@ -39,8 +39,10 @@ import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.ClusterStream;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.kernel.DeviceCalls;
+import org.quorate.model.kernel.LockedMemory;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.process.Program;
+import org.quorate.model.service.DaemonLog;
 import org.quorate.model.service.ServiceManager;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
@@ -79,6 +81,7 @@ public final class HaDaemon {
      */
     @Override
     public void restart() {
+      DaemonLog.finish();
       Runtime.getRuntime().halt(1);
     }
 
@@ -95,6 +98,7 @@ public final class HaDaemon {
 
   /** Takes no arguments: everything is in the cluster's files. */
   public static void main(String[] arguments) throws InterruptedException {
+    DaemonLog.detach();
     DeviceCalls devices = new SystemCalls();
     Optional<KillTimer> killer = Optional.empty();
     try {
@@ -145,6 +149,7 @@ public final class HaDaemon {
       node.set(wired);
       wired.start();
       wired.takeDrills(new Systemd());
+      LockedMemory.lock(LOG::warn);
       LOG.info(
           "{} {}",
           info.node(),
@@ -234,5 +239,6 @@ public final class HaDaemon {
       Thread.currentThread().interrupt();
     }
     node.close();
+    DaemonLog.finish();
   }
 }
