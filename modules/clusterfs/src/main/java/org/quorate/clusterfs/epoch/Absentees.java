@@ -19,7 +19,7 @@ public final class Absentees {
   /** Members of a round of 0.4.0. One of 0.3.0 may still continue its epoch after it has left. */
   private final Set<Member> known = new HashSet<>();
 
-  /** Nodes that cannot continue an epoch; each until it joins, or leaves the ring. */
+  /** Nodes that cannot continue an epoch; each until it joins, or this node's ring changes. */
   private final Set<Integer> discontinued = new HashSet<>();
 
   /** Nodes that left the ring since the last epoch opened; a vote count with them is outdated. */
@@ -31,12 +31,11 @@ public final class Absentees {
    * @param departed those that left the group or died, while their node stayed in the ring
    */
   public void groupChanged(List<Member> members, List<Member> departed) {
-    for (Member gone : group.stream().filter(member -> !members.contains(member)).toList()) {
-      if (departed.contains(gone)) {
-        cannotContinue(gone);
-      } else {
-        discontinued.remove(gone.nodeid());
-        dropped.add(gone.nodeid());
+    departed.forEach(this::cannotContinue);
+    for (Member member : group) {
+      if (!members.contains(member) && !departed.contains(member)) {
+        dropped.add(member.nodeid());
+        ringChanged();
       }
     }
     members.stream().filter(member -> !group.contains(member)).forEach(this::present);
@@ -60,7 +59,11 @@ public final class Absentees {
 
   private void present(Member member) {
     discontinued.remove(member.nodeid());
-    dropped.remove(member.nodeid());
+  }
+
+  /** In another ring, a node may have joined an epoch without this one's knowledge. */
+  void ringChanged() {
+    discontinued.clear();
   }
 
   void epochOpened() {
@@ -77,10 +80,9 @@ public final class Absentees {
   /**
    * Whether a node that Corosync counts, and that is not in the round, cannot act by itself.
    *
-   * @param lastEpoch the nodes of the leader's last epoch
+   * @param inherits all nodes of the leader's last epoch are in the round
    */
-  boolean isHarmless(int nodeid, Set<Integer> lastEpoch) {
-    return !dropped.contains(nodeid)
-        && (discontinued.contains(nodeid) || (!lastEpoch.isEmpty() && !lastEpoch.contains(nodeid)));
+  boolean isHarmless(int nodeid, boolean inherits) {
+    return !dropped.contains(nodeid) && (inherits || discontinued.contains(nodeid));
   }
 }

@@ -331,6 +331,7 @@ public final class Epochs implements RequestOutcomes {
       Opening opening = Opening.parse(payload).orElse(new Opening(0, 0));
       record = record.entering(round.past(), round.era(opening.majorityOf()));
       persistRecord();
+      unbroken &= record.eras().getLast().strong();
     }
     progress = progress.opened();
     owed = true;
@@ -474,6 +475,7 @@ public final class Epochs implements RequestOutcomes {
     }
     if (membersChanged) {
       votes = Optional.empty();
+      absentees.ringChanged();
     }
     proceed(now);
   }
@@ -498,7 +500,7 @@ public final class Epochs implements RequestOutcomes {
     if (progress.open() && progress.round().isPresent() && votes.isPresent()) {
       Round current = progress.round().get();
       Votes counted = votes.get();
-      if (joining && current.safeWith(acks.holders(current, 0), counted)) {
+      if (joining && hasTakenPart(current, counted)) {
         joining = false;
         unbroken = true;
         device.epochStored();
@@ -506,6 +508,17 @@ public final class Epochs implements RequestOutcomes {
       unanswered.answer(wanted -> current.safeWith(acks.holders(current, wanted), counted));
     }
     progress.leading().ifPresent(leader -> lead(leader, now));
+  }
+
+  /**
+   * Whether no other node can continue an earlier epoch any more. Lowered expected votes do not
+   * show that: they open an epoch whatever the absent nodes have done.
+   */
+  private boolean hasTakenPart(Round current, Votes counted) {
+    Set<Member> holders = acks.holders(current, 0);
+    return current.safeWith(holders, counted)
+        && (record.eras().getLast().strong()
+            || counted.isMajorityOfConfigured(Round.nodeids(holders)));
   }
 
   private void lead(EpochLeader leader, Now now) {

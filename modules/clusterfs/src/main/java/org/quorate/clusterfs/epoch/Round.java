@@ -136,7 +136,7 @@ record Round(
     Set<Integer> counted = votes.nodes().keySet();
     return counted.containsAll(here)
         && counted.stream()
-            .allMatch(node -> here.contains(node) || absentees.isHarmless(node, lastNodeids()));
+            .allMatch(node -> here.contains(node) || absentees.isHarmless(node, inherits));
   }
 
   /**

@@ -3,7 +3,6 @@ package org.quorate.clusterfs.epoch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.wire.Revision;
@@ -21,7 +20,7 @@ class AbsenteesTest {
   }
 
   private boolean peerIsHarmless() {
-    return absentees.isHarmless(2, Set.of(1, 2));
+    return absentees.isHarmless(2, false);
   }
 
   @Test
@@ -47,13 +46,25 @@ class AbsenteesTest {
     assertThat(peerIsHarmless()).isTrue();
     absentees.groupChanged(List.of(SELF), List.of());
     assertThat(peerIsHarmless()).isFalse();
-    assertThat(absentees.isHarmless(2, Set.of(1))).isFalse();
+    assertThat(absentees.isHarmless(2, true)).isFalse();
     absentees.epochOpened();
-    assertThat(absentees.isHarmless(2, Set.of(1))).isTrue();
+    assertThat(absentees.isHarmless(2, true)).isTrue();
   }
 
   @Test
-  void withoutAKnownEpochEveryNodeMayAct() {
-    assertThat(absentees.isHarmless(2, Set.of())).isFalse();
+  void aNodeThatLeftMayHaveJoinedOthersWhileThisOneWasInAnotherRing() {
+    together(Revision.CURRENT);
+    absentees.groupChanged(List.of(SELF), List.of(PEER));
+    absentees.ringChanged();
+    assertThat(peerIsHarmless()).isFalse();
+  }
+
+  @Test
+  void aNodeThatReturnedToTheRingMayHaveChangesThatThisOneLacks() {
+    together(Revision.CURRENT);
+    absentees.groupChanged(List.of(SELF), List.of());
+    together(Revision.CURRENT);
+    absentees.groupChanged(List.of(SELF), List.of(PEER));
+    assertThat(peerIsHarmless()).isFalse();
   }
 }
