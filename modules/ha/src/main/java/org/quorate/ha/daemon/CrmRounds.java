@@ -71,6 +71,9 @@ final class CrmRounds implements Rounds.Round {
   /** Commands taken from the queue in this round; discarded from the queue when the round ends. */
   private CommandBatch commands = CommandBatch.NONE;
 
+  /** Whether this round had to leave the commands in the queue. */
+  private boolean commandsWait;
+
   /** Read by the fencer's rounds; kept while the file cannot be read. */
   private volatile ManagerStatus known = ManagerStatus.empty();
 
@@ -130,6 +133,7 @@ final class CrmRounds implements Rounds.Round {
     locks.begin();
     watchdog.roundBegins();
     commands = CommandBatch.NONE;
+    commandsWait = false;
     try {
       node.ownLedger().look();
       CrmReading reading = read();
@@ -137,6 +141,9 @@ final class CrmRounds implements Rounds.Round {
       new LockHolding(ClusterLocks.path(LockName.MANAGER), watchdog).run(() -> round(reading));
       if (memory.state() == CrmState.MASTER) {
         once.over("round");
+        if (commandsWait) {
+          return REPEAT;
+        }
         return commands.equals(CommandBatch.NONE) || !node.files().commandsPending()
             ? settings.period()
             : Duration.ZERO; // more commands arrived meanwhile
@@ -224,7 +231,12 @@ final class CrmRounds implements Rounds.Round {
       case Question.TakeCommandLines ignored -> {
         if (node.files().commandsPending()) {
           String id = "%016x".formatted(ThreadLocalRandom.current().nextLong());
-          commands = node.edits().hold(node.id(), () -> node.files().takeCommands(id));
+          // The lock's holder may be the node whose guests wait for this round.
+          commands =
+              node.edits()
+                  .holdIfFree(node.id(), () -> node.files().takeCommands(id))
+                  .orElse(CommandBatch.NONE);
+          commandsWait = commands.equals(CommandBatch.NONE);
         }
         yield answers.with(commands);
       }

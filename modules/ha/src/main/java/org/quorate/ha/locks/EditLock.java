@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.ha.LockName;
@@ -28,6 +31,19 @@ public final class EditLock {
 
   /** Edits take milliseconds; a holder that died blocks editing for 120 s. */
   private static final Duration WAIT = Duration.ofSeconds(10);
+
+  private static final Duration MOMENT = Duration.ofMillis(200);
+
+  private static final class Taken extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Taken(String message) {
+      super(message);
+    }
+  }
+
+  /** Excludes this process's threads: closing any channel of the local file would unlock it. */
+  private final ReentrantLock turn = new ReentrantLock(true);
 
   private final ClusterLocks locks;
   private final Path local;
@@ -56,8 +72,36 @@ public final class EditLock {
    * @param self this node's id
    * @throws IOException if the lock was not acquired in time; nothing was changed
    */
-  public synchronized <T> T hold(int self, Callable<T> edit) throws Exception {
-    long deadline = System.nanoTime() + WAIT.toNanos();
+  public <T> T hold(int self, Callable<T> edit) throws Exception {
+    return hold(self, WAIT, edit);
+  }
+
+  /**
+   * For an edit that can be made later, by a caller who must not wait for a failed holder.
+   *
+   * @return empty if the lock stayed taken for a moment; nothing was changed
+   */
+  public <T> Optional<T> holdIfFree(int self, Callable<T> edit) throws Exception {
+    try {
+      return Optional.of(hold(self, MOMENT, edit));
+    } catch (Taken taken) {
+      return Optional.empty();
+    }
+  }
+
+  private <T> T hold(int self, Duration wait, Callable<T> edit) throws Exception {
+    long deadline = System.nanoTime() + wait.toNanos();
+    if (!turn.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+      throw taken();
+    }
+    try {
+      return holdInTurn(self, deadline, edit);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private <T> T holdInTurn(int self, long deadline, Callable<T> edit) throws Exception {
     Files.createDirectories(local.toAbsolutePath().getParent());
     try (FileChannel channel =
             FileChannel.open(local, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -90,14 +134,18 @@ public final class EditLock {
 
   private void pause(long deadline) throws IOException, InterruptedException {
     if (System.nanoTime() > deadline) {
-      throw new IOException(
-          "cannot lock the configuration ("
-              + lock.directory()
-              + ") within "
-              + WAIT.toSeconds()
-              + " s: another task holds the lock, or this node has no quorum. Try again");
+      throw taken();
     }
     Thread.sleep(RETRY);
+  }
+
+  private Taken taken() {
+    return new Taken(
+        "cannot lock the configuration ("
+            + lock.directory()
+            + ") within "
+            + WAIT.toSeconds()
+            + " s: another task holds the lock, or this node has no quorum. Try again");
   }
 
   /**

@@ -169,6 +169,13 @@ final class FakeCluster implements AutoCloseable {
     daemons.values().forEach(HaNode::membership);
   }
 
+  /** Lets a node take a lock that it never releases. */
+  void abandonLock(int id, String path) throws IOException {
+    if (!locksOf(id).create(path)) {
+      throw new IllegalStateException(path + " is taken");
+    }
+  }
+
   /** Expires all locks. */
   void dropLocks() {
     synchronized (locks) {

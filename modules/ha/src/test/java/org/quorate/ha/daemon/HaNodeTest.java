@@ -147,6 +147,26 @@ class HaNodeTest {
 
   @Test
   @Execution(CONCURRENT)
+  void aNodeThatFailsWhileItQueuesACommandDoesNotDelayTheFailover() throws Exception {
+    cluster.start(2);
+    until("node2 is master", () -> files.managerStatus().masterNode() != null);
+    cluster.start(1);
+    cluster.start(3);
+    until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
+    until("the start is confirmed", () -> files.managerStatus().services().get(VM).running());
+    until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
+    cluster.abandonLock(1, "priv/lock/domain-ha");
+    write(HaFiles.COMMANDS, "disable-node-maintenance node3\n");
+    cluster.cutPower(1);
+    until("vm:100 runs again", () -> cluster.running.containsKey(VM));
+    assertThat(files.commandsPending()).isTrue();
+    cluster.dropLocks();
+    until("the command is executed", () -> !files.commandsPending());
+    assertThat(cluster.violations).isEmpty();
+  }
+
+  @Test
+  @Execution(CONCURRENT)
   void aMemberThatFindsItselfRefusedAsksToBeTakenAgain() throws Exception {
     cluster.start(1);
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
