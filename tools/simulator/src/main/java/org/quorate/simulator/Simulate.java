@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
       SimulateScenario.class,
       Explore.class,
       SimulateClusterFs.class,
+      SimulateCluster.class,
       SimulateUpdate.class
     })
 public final class Simulate {

@@ -38,10 +38,7 @@ final class SimulateHa implements Callable<Integer> {
   @Mixin Seeds seeds = new Seeds();
   @Mixin NodeCount nodes = new NodeCount();
 
-  /** The statistics specific to these runs. */
-  private final class Runs implements Seeds.Kind<Run.Report> {
-    private long events;
-    private long recoveries;
+  private final class Runs extends HaRuns {
 
     @Override
     public int seedsPerLine() {
@@ -49,14 +46,8 @@ final class SimulateHa implements Callable<Integer> {
     }
 
     @Override
-    public Seeds.Result result(Run.Report report) {
-      return new Seeds.Result(
-          report.seed(),
-          report.violation(),
-          report.checks(),
-          report.faults(),
-          report.settledMs(),
-          nodes.addedTo(report.replay()));
+    String replay(Run.Report report) {
+      return nodes.addedTo(report.replay());
     }
 
     @Override
@@ -73,27 +64,6 @@ final class SimulateHa implements Callable<Integer> {
     @Override
     public List<String> story(long seed) {
       return Run.story(seed, nodes.value());
-    }
-
-    @Override
-    public void add(Run.Report report) {
-      events += report.events();
-      recoveries += report.recoveries();
-    }
-
-    @Override
-    public String progress() {
-      return "%,d recoveries".formatted(recoveries);
-    }
-
-    @Override
-    public String sum() {
-      return "%,d events, %,d recoveries".formatted(events, recoveries);
-    }
-
-    @Override
-    public String seconds(long ms) {
-      return Long.toString(ms / 1000);
     }
   }
 

@@ -26,6 +26,13 @@ class ReplayTest {
   }
 
   @Test
+  void theSameSeedGivesTheSameTraceOfAWholeCluster() {
+    String first = simulate(0, "cluster", "--seed", "7", "--trace");
+    assertThat(first).contains("a new ring", " crm ", "everything is healed", "passed");
+    assertThat(simulate(0, "cluster", "--seed", "7", "--trace")).isEqualTo(first);
+  }
+
+  @Test
   void aSeedsStoryIsShorterThanItsTrace() {
     String story = simulate(0, "ha", "--seed", "7");
     assertThat(story).contains("node1 is up", "everything is healed").doesNotContain(" crm ");

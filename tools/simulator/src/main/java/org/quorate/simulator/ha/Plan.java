@@ -35,6 +35,7 @@ import org.quorate.simulator.ha.fault.FailingFiles;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.FickleBmc;
 import org.quorate.simulator.ha.fault.HangingRelease;
+import org.quorate.simulator.ha.fault.LateChanges;
 import org.quorate.simulator.ha.fault.LyingBmc;
 import org.quorate.simulator.ha.fault.Maintenance;
 import org.quorate.simulator.ha.fault.MovedGuest;
@@ -60,8 +61,9 @@ import org.quorate.simulator.ha.world.World;
  *
  * @param shape nodes, guests, rules, fence devices
  * @param troubles by time
+ * @param healedAtMs when all remaining faults are healed
  */
-public record Plan(World.Shape shape, List<Trouble> troubles) {
+public record Plan(World.Shape shape, List<Trouble> troubles, long healedAtMs) {
   /** Faults are injected within this period, after the cluster has had time to start its guests. */
   static final int TROUBLE_FROM_MS = 60_000;
 
@@ -78,6 +80,7 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
   private static final int QUICK_HANDS_PERCENT = 40;
   private static final int STORAGE_PERCENT = 20;
   private static final int HANGING_RELEASE_PERCENT = 40;
+  private static final int LATE_CHANGE_PERCENT = 30;
 
   /**
    * Among eligible runs, the share with Proxmox VE hosts; with a witness such hosts follow their
@@ -90,6 +93,11 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
    * guarantees about guests.
    */
   private static final int LIAR_PERCENT = 10;
+
+  /** With the usual time for faults. */
+  public Plan(World.Shape shape, List<Trouble> troubles) {
+    this(shape, troubles, Run.HEALED_AT_MS);
+  }
 
   /** A fault with its time. */
   public record Trouble(long atMs, long untilMs, Fault fault) {}
@@ -217,6 +225,12 @@ public record Plan(World.Shape shape, List<Trouble> troubles) {
           troubles.add(
               new Trouble(at, at + random.nextInt(5_000, 300_000), new HangingRelease(node)));
         }
+      }
+      if (!foreign && !around.proxmoxVe() && chance(LATE_CHANGE_PERCENT)) {
+        long at = random.nextInt(TROUBLE_FROM_MS, TROUBLE_UNTIL_MS);
+        troubles.add(
+            new Trouble(
+                at, at + random.nextInt(PAUSE_MIN_MS, PAUSE_MAX_MS), new LateChanges(node())));
       }
       return new Plan(shape.with(demands).within(around), troubles);
     }

@@ -10,11 +10,13 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.invariant.ExactlyOnceCommand;
 import org.quorate.simulator.ha.invariant.Invariant;
@@ -34,15 +36,17 @@ import org.quorate.simulator.ha.invariant.WatchdogArmedWhileActive;
 import org.quorate.simulator.ha.world.Administrator;
 import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.BrokenRules;
+import org.quorate.simulator.ha.world.Cluster;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Storage;
+import org.quorate.simulator.ha.world.Tree;
 import org.quorate.simulator.ha.world.Watchdog;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /** One run from one seed: faults are injected and healed, and the cluster must then converge. */
 public final class Run {
-  /** All remaining faults are healed at this time. */
+  /** All remaining faults are healed at this time, unless the plan has another. */
   static final long HEALED_AT_MS = 400_000;
 
   /**
@@ -159,13 +163,14 @@ public final class Run {
     }
   }
 
-  private Run(long seed, Plan plan, Terms terms) {
+  private Run(long seed, Plan plan, Terms terms, Function<World, Cluster> clusters) {
     this.seed = seed;
     this.plan = plan;
     this.invariants = terms.invariants();
     this.world =
         new World(
             plan.shape(),
+            clusters,
             new SplittableRandom(~seed),
             terms.brokenRules(),
             witnesses(),
@@ -192,7 +197,12 @@ public final class Run {
 
   /** Runs a given plan; the seed drives the world's randomness. */
   public static Report of(long seed, Plan plan, Terms terms) {
-    return new Run(seed, plan, terms).run();
+    return of(seed, plan, terms, World::ideal);
+  }
+
+  /** The same on another cluster file system. */
+  public static Report of(long seed, Plan plan, Terms terms, Function<World, Cluster> clusters) {
+    return new Run(seed, plan, terms, clusters).run();
   }
 
   /** A readable account of the seed's run: its cluster, and the end of its event log. */
@@ -222,6 +232,16 @@ public final class Run {
 
   private Witnesses witnesses() {
     return new Witnesses() {
+      @Override
+      public void applied(NodeName by, Tree.Write write, Optional<NodeName> holder) {
+        invariants.forEach(invariant -> invariant.applied(by, write, holder));
+      }
+
+      @Override
+      public void ending(World world, SimNode node, ServiceId guest) {
+        invariants.forEach(invariant -> invariant.ending(world, node, guest));
+      }
+
       @Override
       public void managed(World world, Management round) {
         invariants.forEach(invariant -> invariant.managed(world, round));
@@ -267,7 +287,7 @@ public final class Run {
   private Report run() {
     world.tell(() -> plan.shape().toString());
     plan.troubles().forEach(this::schedule);
-    until(HEALED_AT_MS);
+    until(plan.healedAtMs());
     if (violation.isEmpty()) {
       heal();
       settle();
@@ -281,7 +301,7 @@ public final class Run {
         faults,
         events,
         world.recoveries(),
-        Math.max(0, world.schedule.nowMs() - HEALED_AT_MS));
+        Math.max(0, world.schedule.nowMs() - plan.healedAtMs()));
   }
 
   private void schedule(Plan.Trouble trouble) {
@@ -294,7 +314,7 @@ public final class Run {
           trouble.fault().strike(world);
         });
     world.schedule.after(
-        Math.min(trouble.untilMs(), HEALED_AT_MS),
+        Math.min(trouble.untilMs(), plan.healedAtMs()),
         () -> {
           world.tell(() -> "** over: " + trouble.fault());
           world.stirred();
@@ -304,7 +324,7 @@ public final class Run {
 
   private void settle() {
     long goodSinceMs = -1;
-    long deadline = HEALED_AT_MS + SETTLES_WITHIN_MS;
+    long deadline = plan.healedAtMs() + SETTLES_WITHIN_MS;
     List<String> unsettled = List.of("not checked yet");
     while (violation.isEmpty()
         && world.schedule.nowMs() < deadline

@@ -1,7 +1,9 @@
 package org.quorate.simulator.clusterfs.world;
 
+import java.util.List;
 import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Group;
+import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Outcome;
 import org.quorate.clusterfs.RowChange;
 import org.quorate.clusterfs.epoch.Rules;
@@ -47,6 +49,11 @@ public interface BrokenRules {
   /** Whether this message of its ring is delivered to a host's process. */
   default boolean carries(int host, Group group, byte[] message) {
     return true;
+  }
+
+  /** The members reported to have left a group while their host stayed in the ring. */
+  default List<Member> departed(List<Member> really) {
+    return really;
   }
 
   /** Whether a process resends what it received in that group. */

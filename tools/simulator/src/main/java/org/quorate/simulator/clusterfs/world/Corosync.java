@@ -199,7 +199,10 @@ final class Corosync {
 
   private void changed(Group group, List<Member> joined, List<Member> departed) {
     if (isMember(group)) {
-      tell(group, new Input.GroupChange(group, List.copyOf(members(group)), joined, departed));
+      tell(
+          group,
+          new Input.GroupChange(
+              group, List.copyOf(members(group)), joined, world.brokenRules.departed(departed)));
     }
   }
 }

@@ -61,6 +61,9 @@ public final class Votes {
 
   private @Nullable Ring owner;
 
+  /** How many of the rings that need the witness wait for it; raised by {@link #alwaysWait}. */
+  private int waitsPercent = WAITS_PERCENT;
+
   Votes(World world, int hosts, boolean withWitness) {
     this.world = world;
     this.device = !withWitness ? 0 : hosts % 2 == 0 ? 1 : hosts - 1;
@@ -75,12 +78,20 @@ public final class Votes {
       owner = null;
     }
     waiting.removeIf(this::isOver);
-    if (device > 0 && !quorate(ring) && reaching(ring) == present && world.chance(WAITS_PERCENT)) {
+    if (device > 0 && !quorate(ring) && reaching(ring) == present && world.chance(waitsPercent)) {
       waiting.add(ring);
     } else {
       tell(ring);
     }
     decide();
+  }
+
+  /**
+   * Every ring waits for the witness, as Corosync's does while corosync-qdevice works. A survivor
+   * that sees a loss of quorum stays read-only, which is safe but prevents a failover.
+   */
+  public void alwaysWait() {
+    waitsPercent = 100;
   }
 
   /** {@code pvecm expected}: an operator sets the expected votes. */

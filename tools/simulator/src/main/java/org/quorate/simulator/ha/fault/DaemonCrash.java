@@ -8,7 +8,7 @@ import org.quorate.simulator.ha.world.World;
  *
  * @param steps before the crash; a step is one file access, one answer or one executed command
  */
-public record DaemonCrash(NodeName node, int steps) implements Fault {
+public record DaemonCrash(NodeName node, int steps) implements NodeFault {
   @Override
   public void strike(World world) {
     world.node(node).crashDaemonAfter(steps);

@@ -7,7 +7,7 @@ import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
-/** A network partition: these nodes reach each other but are isolated from all others. */
+/** A network partition: these nodes reach each other and the witness, but no other node. */
 public record Partition(Set<NodeName> apart) implements Fault {
   public Partition {
     apart = Set.copyOf(apart);

@@ -8,7 +8,7 @@ import org.quorate.simulator.ha.world.World;
  *
  * @param steps that it takes before the pause
  */
-public record PausedProcess(NodeName node, int steps, long ms) implements Fault {
+public record PausedProcess(NodeName node, int steps, long ms) implements NodeFault {
   @Override
   public void strike(World world) {
     world.node(node).pauseDaemonAfter(steps, ms);

@@ -5,7 +5,10 @@ import java.util.TreeSet;
 import org.quorate.model.NodeName;
 import org.quorate.simulator.ha.world.World;
 
-/** These nodes lose their connection to the witness; all nodes do if the witness itself fails. */
+/**
+ * These nodes lose their connection to the witness (QDevice); all nodes do if the witness itself
+ * fails.
+ */
 public record WitnessLoss(Set<NodeName> by) implements Fault {
   public WitnessLoss {
     by = Set.copyOf(by);

@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.world.SimNode;
+import org.quorate.simulator.ha.world.Tree;
 import org.quorate.simulator.ha.world.Watchdog;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
@@ -34,7 +36,7 @@ public abstract class Invariant {
     return true;
   }
 
-  final void check(boolean holds, Supplier<String> wrong) {
+  protected final void check(boolean holds, Supplier<String> wrong) {
     checks++;
     if (!holds && violation == null) {
       violation = wrong.get();
@@ -43,6 +45,12 @@ public abstract class Invariant {
 
   /** Called after every event. */
   public void after(World world) {}
+
+  /** A node has applied a master's change; see {@link Witnesses#applied}. */
+  public void applied(NodeName by, Tree.Write write, Optional<NodeName> holder) {}
+
+  /** A guest's process ends; see {@link Witnesses#ending}. */
+  public void ending(World world, SimNode node, ServiceId guest) {}
 
   /** A master's round took effect. */
   public void managed(World world, Witnesses.Management round) {}

@@ -108,7 +108,7 @@ public final class NoGuestLeftDown extends Invariant {
     }
   }
 
-  /** A container cannot start anywhere while a host still writes to its volumes. */
+  /** A guest cannot start anywhere while a host still writes to its volumes. */
   private static boolean isDown(World world, ServiceId sid) {
     return world.nodes().stream().noneMatch(node -> node.runs(sid) || node.cannotRelease(sid));
   }

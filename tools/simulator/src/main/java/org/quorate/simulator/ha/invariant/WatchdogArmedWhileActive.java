@@ -10,8 +10,9 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * An active LRM and a master have the watchdog armed (or the guests were stopped instead), nothing
- * starts without it, and it fires before others may take the lock, regardless of clock drift.
+ * An active LRM has the watchdog armed (or the guests were stopped instead), and so has a master
+ * whose changes do not depend on its lock. Nothing starts without it, and it fires before others
+ * may take the lock, regardless of clock drift.
  */
 public final class WatchdogArmedWhileActive extends Invariant {
   @Override
@@ -25,7 +26,8 @@ public final class WatchdogArmedWhileActive extends Invariant {
                       node.watchdog.armedBy(Watchdog.Client.LRM) || !node.runsGuests(),
                       () -> node.name + "'s LRM is active without a watchdog"));
       node.crm()
-          .filter(crm -> crm.state() == CrmState.MASTER && !crm.disarmed())
+          .filter(
+              crm -> crm.state() == CrmState.MASTER && !crm.disarmed() && node.managesUnchecked())
           .ifPresent(
               crm ->
                   check(

@@ -4,11 +4,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 
 /**
- * The volumes of a node's containers whose processes have ended. The host's page cache writes to
- * them until they are released, which begins at once and hangs while their storage does.
+ * The volumes of a node's guests whose processes have ended. The host's page cache writes to a
+ * container's until they are released, which begins at once and hangs while their storage does. A
+ * VM's get the requests that were queued on a stalled path, when that returns.
  */
 final class AttachedVolumes {
   private static final int RELEASE_MIN_MS = 20;
@@ -18,11 +21,14 @@ final class AttachedVolumes {
   private final World world;
   private final SimNode node;
 
-  /** Added when a container's processes end; removed by its release, or a power loss. */
+  /** Added when a guest's processes end; removed by its release, or a power loss. */
   private final Set<ServiceId> guests = new TreeSet<>();
 
   /** Set and reset by a fault; persists across a reboot. */
   private boolean hanging;
+
+  /** Whether the storage path is stalled; set and reset by a fault. */
+  private boolean queuing;
 
   AttachedVolumes(World world, SimNode node) {
     this.world = world;
@@ -31,6 +37,26 @@ final class AttachedVolumes {
 
   Set<ServiceId> guests() {
     return Collections.unmodifiableSet(guests);
+  }
+
+  /** Those that the daemons know of. */
+  Set<ServiceId> known() {
+    return world.brokenRules.seesQueuedWrites()
+        ? guests()
+        : guests.stream().filter(GuestType.CONTAINER::matches).collect(Collectors.toSet());
+  }
+
+  void setQueuing(boolean now) {
+    queuing = now;
+  }
+
+  boolean isQueuing() {
+    return queuing;
+  }
+
+  /** Whether a release of this guest's volumes would hang. */
+  boolean isHeld(ServiceId guest) {
+    return queuing || node.lacksStorage() || hanging && GuestType.CONTAINER.matches(guest);
   }
 
   void setHanging(boolean now) {
@@ -42,8 +68,10 @@ final class AttachedVolumes {
   }
 
   void processesEnded(ServiceId guest) {
+    String writer = GuestType.CONTAINER.matches(guest) ? "page cache" : "request queue";
     world.tell(
-        () -> guest + " has no processes on " + node.name + ", but its page cache writes on");
+        () ->
+            "%s has no processes on %s, but its %s writes on".formatted(guest, node.name, writer));
     guests.add(guest);
     releaseAfter(world.between(RELEASE_MIN_MS, RELEASE_MAX_MS), guest, node.boots());
   }
@@ -55,7 +83,7 @@ final class AttachedVolumes {
           if (node.boots() != boot) {
             return;
           }
-          if (hanging || node.lacksStorage()) {
+          if (isHeld(guest)) {
             releaseAfter(RETRY_MS, guest, boot);
           } else {
             release(guest);

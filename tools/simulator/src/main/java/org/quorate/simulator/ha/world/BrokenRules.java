@@ -77,6 +77,21 @@ public interface BrokenRules {
     return false;
   }
 
+  /** Whether a VM counts as running until the host holds no request of it. */
+  default boolean seesQueuedWrites() {
+    return true;
+  }
+
+  /** Whether a master's changes and the release of a lock depend on that lock. */
+  default boolean writesDependOnLocks() {
+    return true;
+  }
+
+  /** Whether a master relies on the watchdog. */
+  default boolean masterNeedsWatchdog(boolean really) {
+    return really;
+  }
+
   /** Whether a container counts as stopped, and moves, before its volumes are released. */
   default boolean stopsWithoutRelease() {
     return false;

@@ -49,6 +49,7 @@ final class CrmLoop {
   private String batchTaken = "";
   private final CrmLocks locks;
   private final WatchLoop watch;
+  final MasterWatchdog watchdog;
   private final List<HaEvent> story = new ArrayList<>();
   private long rounds;
 
@@ -57,21 +58,16 @@ final class CrmLoop {
     this.world = process.world;
     this.self = process.node;
     this.locks = new CrmLocks(self.name);
+    this.watchdog = new MasterWatchdog(process);
     this.watch = new WatchLoop(process, this::wake);
   }
 
-  /** Whether it is master and, by its own clock, may still hold the lock. */
+  /** Whether it is master, and either may begin a change or relies on the watchdog. */
   boolean actsAsMaster() {
     return (memory.state() == CrmState.MASTER || acting)
         && !released
-        && process.leaseAge(LockName.MANAGER) <= World.LOCK_LIFETIME_MS
-        && (hasYoungLease() || !hasOutlivedItsPromise());
-  }
-
-  /** Others may then break the lock, so a round that was paused this long changes nothing. */
-  private boolean hasOutlivedItsPromise() {
-    long ageMs = process.leaseAge(LockName.MANAGER);
-    return process.terms().filter(terms -> ageMs > terms.lease().victimEndMs()).isPresent();
+        && process.locks.ageMs(LockName.MANAGER) <= World.LOCK_LIFETIME_MS
+        && (hasYoungLease() || self.watchdog.armedBy(Watchdog.Client.CRM));
   }
 
   Optional<CrmMemory> memoryBetweenRounds() {
@@ -84,6 +80,8 @@ final class CrmLoop {
 
   void start() {
     watch.start();
+    new LeaseLoop(process, Watchdog.Client.CRM, LockName.MANAGER, watchdog::isOpen, this::wake)
+        .start();
     rounds();
   }
 
@@ -121,6 +119,7 @@ final class CrmLoop {
     batch = CommandBatch.NONE;
     batchTaken = "";
     locks.begin();
+    watchdog.roundBegins();
     story.clear();
     rounds++;
     resultsSeen = memory.state() == CrmState.MASTER ? results() : Map.of();
@@ -142,7 +141,7 @@ final class CrmLoop {
         world.entropy(),
         self.name,
         process.quorate(),
-        tree != null,
+        tree != null && process.isFresh(),
         self.readNodes(),
         tree == null ? null : tree.managerStatus(),
         tree == null ? Map.of() : tree.lrmStatuses(),
@@ -230,12 +229,12 @@ final class CrmLoop {
               new Tree.Write.SetManagerStatus(status, orders(), List.copyOf(story)), round, index);
       case CrmCommand.ReleaseManagerLock() -> {
         released = true; // nothing is managed behind it
-        process.release(LockName.MANAGER, done -> next(done, round, index));
+        process.locks.release(LockName.MANAGER, done -> next(done, round, index));
       }
       case CrmCommand.OpenWatchdog(), CrmCommand.FeedWatchdog() ->
-          later(process.show(Watchdog.Client.CRM, LockName.MANAGER), round, index);
+          later(watchdog.renew(), round, index);
       case CrmCommand.CloseWatchdog() -> {
-        self.watchdog.close(Watchdog.Client.CRM);
+        watchdog.close();
         later(true, round, index);
       }
       case CrmCommand.MoveConfig(ServiceId sid, NodeName from, NodeName to) -> {
@@ -274,12 +273,12 @@ final class CrmLoop {
   }
 
   private boolean hasYoungLease() {
-    long ageMs = world.brokenRules.leaseAge(process.leaseAge(LockName.MANAGER));
+    long ageMs = world.brokenRules.leaseAge(process.locks.ageMs(LockName.MANAGER));
     return LeaseRules.isYoung(process.terms().map(Terms::lease), ageMs);
   }
 
   private void write(Tree.Write write, Step.Done<CrmMemory, CrmCommand> round, int index) {
-    process.write(write, done -> next(done, round, index));
+    watchdog.write(write, done -> next(done, round, index));
   }
 
   private void next(boolean done, Step.Done<CrmMemory, CrmCommand> round, int index) {
@@ -289,7 +288,8 @@ final class CrmLoop {
     }
     world.trace(() -> self.name + " crm: " + round.commands().get(index) + " failed");
     if (locks.failed(memory.state(), self.clock.monotonicMs())) {
-      process.release(LockName.MANAGER, ignored -> over());
+      watchdog.close();
+      process.locks.release(LockName.MANAGER, ignored -> over());
     } else {
       over();
     }
@@ -305,15 +305,18 @@ final class CrmLoop {
     if (batchTaken.isEmpty()) {
       giveBack(back, 0);
     } else {
-      process.write(new Tree.Write.ForgetCommands(batchTaken), ignored -> giveBack(back, 0));
+      watchdog.write(new Tree.Write.ForgetCommands(batchTaken), ignored -> giveBack(back, 0));
     }
   }
 
   private void giveBack(List<LockName> back, int index) {
+    if (index == 0) {
+      watchdog.roundCompleted();
+    }
     if (index == back.size()) {
       over();
     } else {
-      process.release(back.get(index), ignored -> giveBack(back, index + 1));
+      process.locks.release(back.get(index), ignored -> giveBack(back, index + 1));
     }
   }
 

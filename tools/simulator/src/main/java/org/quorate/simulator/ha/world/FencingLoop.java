@@ -100,11 +100,11 @@ final class FencingLoop {
                 !self.seesForeigners(),
                 world.around.sites()));
     duty = decision.memory();
-    Ring ring = self.ring;
+    Membership now = self.membership;
     leaseStart =
-        ring == null || !ring.quorate()
+        now == null || !now.quorate()
             ? LeaseStart.NONE
-            : leaseStart.seeing(ring.id(), ring.formingMs(), self.clock.monotonicMs());
+            : leaseStart.seeing(now.epoch(), now.formingMs(), self.clock.monotonicMs());
     Set<NodeName> before = provenBefore;
     provenBefore = self.quorate() ? decision.provenBefore() : Set.of();
     if (!before.equals(provenBefore)) {
@@ -129,7 +129,7 @@ final class FencingLoop {
                 decision.toSwitchOff().contains(node.name()),
                 decision.needed().contains(node.name()),
                 reach()));
-        if (!world.around.witness()) {
+        if (!world.around.witness() && self.synced()) {
           promised(node.name(), promise);
         }
         step(node.name(), new LedgerInput.Tick());
@@ -224,7 +224,7 @@ final class FencingLoop {
               locks(node),
               told != null && told.unguarded(),
               ledgers.getOrDefault(node, Ledger.of(node)).provenOff().isPresent(),
-              true,
+              self.synced() || !self.quorate(),
               proofs.get(node)));
     }
     return losses;

@@ -60,7 +60,7 @@ final class GuestJobs {
   }
 
   private void afterRelease(ServiceId guest, long leftMs, Consumer<Boolean> over, Runnable then) {
-    if (!node.attached.guests().contains(guest)) {
+    if (!node.attached.known().contains(guest)) {
       then.run();
     } else if (leftMs <= 0) {
       over.accept(false);
@@ -123,7 +123,13 @@ final class GuestJobs {
       over.accept(false);
       return;
     }
-    if (GuestType.CONTAINER.matches(guest)) {
+    if (live && node.attached.isQueuing() && GuestType.VM.matches(guest)) {
+      over.accept(false); // QEMU cannot drain its requests
+      return;
+    }
+    if (GuestType.CONTAINER.matches(guest)
+        || node.attached.isQueuing()
+        || node.attached.guests().contains(guest)) {
       Tree.Write move = new Tree.Write.MoveConfig(guest, node.name, target, false);
       afterEnd(guest, over, () -> world.cluster.write(node, move, over));
       return;
@@ -138,11 +144,20 @@ final class GuestJobs {
         new Tree.Write.MoveConfig(guest, node.name, target, false),
         moved -> {
           SimNode there = world.node(target);
-          if (moved && live && there.on() && there.ring == node.ring) {
+          if (moved && live && there.on() && there.isMemberWith(node) && awaits(there, guest)) {
             life.ifPresent(goesOn -> there.arrived(guest, goesOn));
           }
           over.accept(moved);
         });
+  }
+
+  /** A source that stalled after the move may find that the target has given up waiting. */
+  private boolean awaits(SimNode there, ServiceId guest) {
+    ServiceConfig config = world.services().get(guest);
+    return config != null
+        && config.home().equals(there.name)
+        && !there.runs(guest)
+        && isProtected(there.name);
   }
 
   /** A running guest needs its disks on the target immediately; local disks are not copied. */
@@ -157,7 +172,8 @@ final class GuestJobs {
     ServiceConfig config = node.tree.services().get(guest);
     return there.on()
         && node.quorate()
-        && there.ring == node.ring
+        && there.isMemberWith(node)
+        && !there.api.isPaused()
         && config != null
         && config.home().equals(node.name);
   }
@@ -181,14 +197,21 @@ final class GuestJobs {
       world.schedule.after(1, () -> ended.accept(false));
       return;
     }
+    Consumer<Boolean> over =
+        ok -> {
+          node.busy.remove(guest);
+          ended.accept(ok);
+        };
+    long crashes = node.api.crashes();
     duringThisBoot(
         delayMs,
-        () ->
-            work.accept(
-                ok -> {
-                  node.busy.remove(guest);
-                  ended.accept(ok);
-                }));
+        () -> {
+          if (node.api.crashes() == crashes) {
+            work.accept(over);
+          } else {
+            over.accept(false);
+          }
+        });
   }
 
   private void duringThisBoot(long delayMs, Runnable what) {
@@ -196,7 +219,12 @@ final class GuestJobs {
     world.schedule.after(
         delayMs,
         () -> {
-          if (node.on() && node.boots() == boot) {
+          if (!node.on() || node.boots() != boot) {
+            return;
+          }
+          if (node.api.isPaused()) {
+            duringThisBoot(RETRY_MS, what);
+          } else {
             what.run();
           }
         });

@@ -1,8 +1,6 @@
 package org.quorate.simulator.ha.world;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,8 +30,10 @@ final class HaProcess {
   /** The same delay where files are polled for changes. */
   private static final int LOOK_MAX_MS = 560;
 
-  /** A lock that was refreshed this recently is not refreshed again. */
-  private static final long FRESH_MS = 2_000;
+  /** The interval between rounds when locks are refreshed beside them, unless that is longer. */
+  private static final long ROUND_MS = 5_000;
+
+  private static final long BLOCKED_LOOK_MS = 100;
 
   /** The shutdown timeout, after which the supervisor kills the daemon. */
   private static final long SHUTDOWN_MAX_MS = 80_000;
@@ -45,10 +45,11 @@ final class HaProcess {
   final SimNode node;
   final World world;
   final Profile profile;
+  final NodeLocks locks = new NodeLocks(this);
   private final CrmLoop crm;
   private final LrmLoop lrm;
   private final FencingLoop fencing;
-  private final Map<LockName, Long> touchedMs = new HashMap<>();
+
   private @Nullable ShutdownRequest shutdown;
   private Terms terms = Terms.COMPATIBLE;
   private boolean told;
@@ -78,9 +79,16 @@ final class HaProcess {
     return node.quorate() && ownLossClosed;
   }
 
+  /** Whether its tree is that of the cluster, or at least of its partition. */
+  boolean isFresh() {
+    return node.synced() || !node.quorate();
+  }
+
   private void closeOwnLoss() {
     if (!node.quorate()) {
       ownLossClosed = false;
+    } else if (!node.synced()) {
+      return;
     } else if (world.storage.refuses(node.name)) {
       ownLossClosed = false;
       askForReadmission();
@@ -160,16 +168,24 @@ final class HaProcess {
 
   /** Reports to the watchdog that the lock was refreshed. */
   boolean show(Watchdog.Client client, LockName lock) {
-    return terms().isPresent() && node.watchdog.show(client, leaseAge(lock), terms);
+    return terms().isPresent() && node.watchdog.show(client, locks.ageMs(lock), terms);
   }
 
   /** The interval between rounds, short enough to refresh locks in time. */
   long period() {
+    return world.cluster.mayStall() ? Math.max(ROUND_MS, renewMs()) : renewMs();
+  }
+
+  long renewMs() {
     return terms.lease().renewMs();
   }
 
   boolean actsAsMaster() {
     return crm.actsAsMaster();
+  }
+
+  boolean managesUnchecked() {
+    return crm.watchdog.wroteUnchecked();
   }
 
   Optional<CrmMemory> crmMemory() {
@@ -262,7 +278,18 @@ final class HaProcess {
     } else if (node.filesSlowMs() > FILE_LIMIT_MS) {
       later(FILE_LIMIT_MS, failed);
     } else {
-      later(node.filesSlowMs(), then);
+      later(node.filesSlowMs(), () -> readWithin(FILE_LIMIT_MS, then, failed));
+    }
+  }
+
+  private void readWithin(long leftMs, Runnable then, Runnable failed) {
+    Cluster.Access access = world.cluster.access(node);
+    if (access == Cluster.Access.ANSWERED) {
+      then.run();
+    } else if (access == Cluster.Access.FAILED || leftMs <= 0) {
+      failed.run();
+    } else {
+      later(BLOCKED_LOOK_MS, () -> readWithin(leftMs - BLOCKED_LOOK_MS, then, failed));
     }
   }
 
@@ -271,8 +298,17 @@ final class HaProcess {
     long slowMs = node.filesSlowMs();
     if (node.filesFail() || node.isDiskFull()) {
       later(1, () -> answer.accept(false));
+    } else if (node.holdsUp(write, () -> world.cluster.write(node, write, late -> {}))) {
+      later(FILE_LIMIT_MS, () -> answer.accept(false));
     } else if (slowMs > FILE_LIMIT_MS) {
-      world.schedule.after(slowMs, () -> world.cluster.write(node, write, late -> {}));
+      long boot = node.boots();
+      world.schedule.after(
+          slowMs,
+          () -> {
+            if (node.boots() == boot) {
+              world.cluster.write(node, write, late -> {});
+            }
+          });
       later(FILE_LIMIT_MS, () -> answer.accept(false));
     } else {
       later(
@@ -281,17 +317,17 @@ final class HaProcess {
     }
   }
 
-  /** The time since this node last definitely held the lock; very long when it does not hold it. */
-  long leaseAge(LockName lock) {
-    Long touched = touchedMs.get(lock);
-    return touched == null ? Integer.MAX_VALUE : node.clock.monotonicMs() - touched;
+  /** Writes on the condition that this node holds the lock, where the file system checks that. */
+  void writeHolding(LockName lock, Tree.Write write, Consumer<Boolean> answer) {
+    boolean checked = world.checksLocks() && world.brokenRules.writesDependOnLocks();
+    write(checked ? new Tree.Write.Holding(lock, node.name, write) : write, answer);
   }
 
   /** Answers a machine's question. */
   void answer(Question question, Answers answers, Consumer<Answers> next) {
     switch (question) {
       case Question.TakeLock(LockName lock, Set<NodeName> breakIfHeldBy) ->
-          takeLock(lock, breakIfHeldBy, held -> next.accept(answers.with(lock, held)));
+          locks.take(lock, breakIfHeldBy, held -> next.accept(answers.with(lock, held)));
       case Question.TakeCommandLines() -> takeCommands(batch -> next.accept(answers.with(batch)));
       case Question.DoJob ignored ->
           throw new IllegalStateException("jobs run beside the rounds here");
@@ -304,7 +340,7 @@ final class HaProcess {
     } else if (node.tree.commands().waiting().isEmpty()) {
       taken.accept(CommandBatch.NONE);
     } else {
-      write(
+      crm.watchdog.write(
           new Tree.Write.TakeCommands("%016x".formatted(world.entropy())),
           done -> taken.accept(done ? batch() : CommandBatch.NONE));
     }
@@ -314,56 +350,5 @@ final class HaProcess {
     Tree.Commands commands = node.tree.commands();
     List<String> lines = commands.taken().stream().map(Line::text).toList();
     return world.brokenRules.commands(new CommandBatch(commands.batch(), lines));
-  }
-
-  private void takeLock(LockName lock, Set<NodeName> breakIfHeldBy, Consumer<Boolean> held) {
-    long began = node.clock.monotonicMs();
-    if (began - touchedMs.getOrDefault(lock, began - FRESH_MS) < FRESH_MS) {
-      held.accept(true);
-      return;
-    }
-    Consumer<Boolean> answer =
-        done -> {
-          if (done) {
-            touchedMs.put(lock, began);
-          } else {
-            touchedMs.remove(lock);
-          }
-          held.accept(done);
-        };
-    read(() -> takeOrBreak(lock, breakIfHeldBy, answer), () -> answer.accept(false));
-  }
-
-  private void takeOrBreak(LockName lock, Set<NodeName> breakIfHeldBy, Consumer<Boolean> answer) {
-    Tree.Lock now = node.tree.locks().get(lock);
-    if (now == null || now.holder().equals(node.name)) {
-      write(new Tree.Write.TakeLock(lock, node.name), answer);
-      return;
-    }
-    // The ledger is read after the digest, because a node that has returned has refreshed its lock.
-    boolean proven = breakIfHeldBy.contains(now.holder()) && provenOff().contains(now.holder());
-    if (!world.brokenRules.mayBreak(proven, node.expired(lock))) {
-      answer.accept(false);
-      return;
-    }
-    write(
-        new Tree.Write.BreakLock(lock, now.digest()),
-        broken -> {
-          if (broken) {
-            write(new Tree.Write.TakeLock(lock, node.name), answer);
-          } else {
-            answer.accept(false);
-          }
-        });
-  }
-
-  void release(LockName lock, Consumer<Boolean> answer) {
-    touchedMs.remove(lock);
-    Tree.Lock now = node.tree.locks().get(lock);
-    if (now == null || !now.holder().equals(node.name)) {
-      answer.accept(true);
-    } else {
-      write(new Tree.Write.ReleaseLock(lock, node.name), answer);
-    }
   }
 }

@@ -27,7 +27,7 @@ public final class HostClock {
     return offsetMs + now + now * driftPpm / 1_000_000;
   }
 
-  long wallSeconds() {
+  public long wallSeconds() {
     return EPOCH_SECONDS + (schedule.nowMs() + wallWrongMs) / 1000;
   }
 

@@ -99,6 +99,13 @@ final class LrmLoop {
     health.start();
     storages.start();
     starts.start();
+    new LeaseLoop(
+            process,
+            Watchdog.Client.LRM,
+            lock,
+            () -> self.watchdog.armedBy(Watchdog.Client.LRM),
+            this::wake)
+        .start();
     rounds();
   }
 
@@ -164,12 +171,12 @@ final class LrmLoop {
         self.clock.wallSeconds(),
         self.name,
         world.brokenRules.lrmSeesQuorum(process.quorate()),
-        tree != null,
+        tree != null && process.isFresh(),
         tree == null ? null : tree.managerStatus(),
         tree == null ? null : tree.services(),
         ActiveGuests.of(
             self.running,
-            world.brokenRules.stopsWithoutRelease() ? Set.of() : self.attached.guests(),
+            world.brokenRules.stopsWithoutRelease() ? Set.of() : self.attached.known(),
             tree == null ? null : tree.managerStatus(),
             self.name),
         List.copyOf(finished),
@@ -250,7 +257,7 @@ final class LrmLoop {
     } else if (held) {
       boolean inherited = self.watchdog.armedBy(Watchdog.Client.LRM);
       if (rules.unarmed(memory.state(), inherited, self.clock.monotonicMs())) {
-        process.release(lock, ignored -> next.accept(all));
+        process.locks.release(lock, ignored -> next.accept(all));
         return;
       }
     }
@@ -280,7 +287,7 @@ final class LrmLoop {
           begin(
               job, () -> jobs.move(job.service(), job.target(), live, ok -> report(job, ok)), next);
       case LrmCommand.WriteLrmStatus(LrmStatus status) -> tell(status, next);
-      case LrmCommand.ReleaseAgentLock() -> process.release(lock, next);
+      case LrmCommand.ReleaseAgentLock() -> process.locks.release(lock, next);
       case LrmCommand.OpenWatchdog(), LrmCommand.FeedWatchdog() ->
           later(process.show(Watchdog.Client.LRM, lock), next);
       case LrmCommand.CloseWatchdog() -> {
@@ -338,7 +345,7 @@ final class LrmLoop {
   private void start(Job job) {
     boolean armed =
         self.watchdog.armedBy(Watchdog.Client.LRM) || world.brokenRules.ignoresTheWatchdog();
-    long ageMs = world.brokenRules.leaseAge(process.leaseAge(lock));
+    long ageMs = world.brokenRules.leaseAge(process.locks.ageMs(lock));
     boolean young = process.terms().filter(terms -> terms.lease().mayStart(ageMs)).isPresent();
     ServiceId sid = job.service();
     if (starts.isBlocked(sid) || !(armed && young)) {

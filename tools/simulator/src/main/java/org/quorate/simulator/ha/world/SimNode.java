@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,10 +31,11 @@ public final class SimNode {
 
   final World world;
   public final NodeName name;
-  final int id;
+  public final int id;
   public final Bmc bmc;
   public final HostClock clock;
   public final Watchdog watchdog;
+  public final ApiProcess api = new ApiProcess();
   final StatusValues values;
 
   /** Which node lacks the storage of the disks. */
@@ -51,8 +53,13 @@ public final class SimNode {
 
   Tree tree;
   long quorateRing;
-  int delivered;
-  @Nullable Ring ring;
+
+  /** Null while it is off, and until its cluster file system reports one. */
+  @Nullable Membership membership;
+
+  /** Counts the changes of quorum, members and synchronization. */
+  long views;
+
   private final Map<LockName, Long> lockSeenMs = new HashMap<>();
   private boolean on;
   private boolean powered;
@@ -79,6 +86,9 @@ public final class SimNode {
   private Profile profile;
   private long filesSlowMs;
   private boolean filesFail;
+
+  /** The writes that a fault holds up; null without that fault. A power loss empties it. */
+  private @Nullable List<Runnable> heldWrites;
 
   /** Whether its database is unwritable; it still reads its old data and stays a member. */
   private boolean diskFull;
@@ -156,13 +166,12 @@ public final class SimNode {
   private void booted() {
     world.tell(() -> name + " is up");
     on = true;
-    ring = null;
     values.booted();
     storageValues.booted();
     startValues.booted();
     lockSeenMs.clear();
     setTree(tree);
-    world.cluster.changed();
+    world.cluster.powerChanged(this);
     startDaemon();
   }
 
@@ -189,7 +198,10 @@ public final class SimNode {
       world.tell(() -> name + " loses power");
       on = false;
       lostPowerMs = world.schedule.nowMs();
-      ring = null;
+      membership = null;
+      if (heldWrites != null) {
+        heldWrites.clear();
+      }
       process = null;
       pausedUntilMs = 0;
       interruption = Interruption.NONE;
@@ -199,7 +211,7 @@ public final class SimNode {
         closed(guest);
       }
       attached.powerLost();
-      world.cluster.changed();
+      world.cluster.powerChanged(this);
     }
   }
 
@@ -330,6 +342,28 @@ public final class SimNode {
     filesSinceMs = world.schedule.nowMs();
   }
 
+  /**
+   * Holds up the HA daemon's writes from its next status on, or lets them continue in their order.
+   */
+  public void holdWrites(boolean now) {
+    List<Runnable> held = heldWrites == null ? new ArrayList<>() : heldWrites;
+    heldWrites = now ? held : null;
+    filesSinceMs = world.schedule.nowMs();
+    if (!now) {
+      held.forEach(Runnable::run);
+    }
+  }
+
+  /** Whether a fault holds this write up, and sends it later. */
+  boolean holdsUp(Tree.Write write, Runnable send) {
+    Tree.Write change = write.change();
+    boolean status =
+        isMaster()
+            ? change instanceof Tree.Write.SetManagerStatus
+            : change instanceof Tree.Write.SetLrmStatus;
+    return heldWrites != null && (status || !heldWrites.isEmpty()) && heldWrites.add(send);
+  }
+
   public void failFiles(boolean now) {
     filesFail = now;
     filesSinceMs = world.schedule.nowMs();
@@ -409,7 +443,7 @@ public final class SimNode {
   /** Kills the guests' processes; false while one may still write, or be about to run. */
   boolean stopAllGuests() {
     boolean ended = List.copyOf(running).stream().filter(guest -> !end(guest)).findAny().isEmpty();
-    boolean released = attached.guests().isEmpty() || world.brokenRules.provesWithoutRelease();
+    boolean released = attached.known().isEmpty() || world.brokenRules.provesWithoutRelease();
     return ended && released && busy.isEmpty() || world.brokenRules.forgetsStarts();
   }
 
@@ -417,19 +451,29 @@ public final class SimNode {
     return running.contains(guest);
   }
 
+  /** Whether the API is starting, stopping or migrating the guest. */
+  public boolean hasJob(ServiceId guest) {
+    return busy.contains(guest);
+  }
+
   /** Whether any guest runs here, or has volumes attached. */
   public boolean runsGuests() {
-    return !running.isEmpty() || !attached.guests().isEmpty();
+    return !running.isEmpty() || !attached.known().isEmpty();
   }
 
   /** Whether the guest's processes have ended here, and the release of its volumes hangs. */
   public boolean cannotRelease(ServiceId guest) {
-    return attached.guests().contains(guest) && (attached.isHanging() || storageAway);
+    return attached.guests().contains(guest) && attached.isHeld(guest);
   }
 
   /** While this is set, no container's volumes are released. */
   public void hangReleases(boolean now) {
     attached.setHanging(now);
+  }
+
+  /** While this is set, a VM's write requests outlive its process. */
+  public void queueWrites(boolean now) {
+    attached.setQueuing(now);
   }
 
   /** Kills the guest's process. */
@@ -518,6 +562,11 @@ public final class SimNode {
     return on && process != null ? process.crmMemory() : Optional.empty();
   }
 
+  /** Whether the last change of its master did not depend on the manager lock. */
+  public boolean managesUnchecked() {
+    return process != null && process.managesUnchecked();
+  }
+
   /** Whether a QDevice or a foreign daemon takes part, as far as this node knows. */
   boolean seesForeigners() {
     if (quorate()) {
@@ -535,14 +584,30 @@ public final class SimNode {
   }
 
   boolean quorate() {
-    return ring != null && ring.quorate();
+    return membership != null && membership.quorate();
+  }
+
+  boolean synced() {
+    return membership != null && membership.synced();
+  }
+
+  Set<NodeName> members() {
+    return membership == null ? Set.of() : membership.members();
+  }
+
+  boolean isMemberWith(SimNode other) {
+    return membership != null
+        && other.membership != null
+        && membership.id() == other.membership.id();
   }
 
   List<NodeReading> readNodes() {
     List<NodeReading> readings = new ArrayList<>();
     for (SimNode node : world.nodes()) {
-      boolean member = ring != null && ring.members().contains(node.name);
-      readings.add(new NodeReading(node.name, node.id, member, member));
+      if (membership == null || membership.nodes().contains(node.name)) {
+        boolean online = membership != null && membership.online().contains(node.name);
+        readings.add(new NodeReading(node.name, node.id, online, members().contains(node.name)));
+      }
     }
     return readings;
   }
@@ -560,7 +625,11 @@ public final class SimNode {
   /** Whether its daemon has run for this long, and its writes have arrived. */
   public boolean writes(long forMs) {
     long sinceMs = Math.max(filesSinceMs, pausedUntilMs);
-    return !filesFail && !diskFull && filesSlowMs == 0 && world.schedule.nowMs() - sinceMs > forMs;
+    return !filesFail
+        && !diskFull
+        && heldWrites == null
+        && filesSlowMs == 0
+        && world.schedule.nowMs() - sinceMs > forMs;
   }
 
   public long nowMs() {
@@ -569,11 +638,29 @@ public final class SimNode {
 
   /** Whether that node has been in this node's membership for this long. */
   public boolean hears(SimNode other, long forMs) {
-    return ring != null && other.ring == ring && world.schedule.nowMs() - ringSinceMs > forMs;
+    return isMemberWith(other) && world.schedule.nowMs() - ringSinceMs > forMs;
+  }
+
+  /** Its cluster file system reports this membership; null if that daemon has ended. */
+  public void see(@Nullable Membership next) {
+    if (!Objects.equals(next, membership)) {
+      enter(next);
+      membershipChanged();
+    }
+  }
+
+  void enter(@Nullable Membership next) {
+    if (next == null || membership == null || !next.isSameView(membership)) {
+      views++;
+      ringSinceMs = world.schedule.nowMs();
+    }
+    membership = next;
+    if (next != null && next.epoch() != 0) {
+      quorateRing = next.epoch();
+    }
   }
 
   void membershipChanged() {
-    ringSinceMs = world.schedule.nowMs();
     values.sayAgain();
     storageValues.sayAgain();
     startValues.sayAgain();
@@ -583,7 +670,8 @@ public final class SimNode {
     }
   }
 
-  void setTree(Tree next) {
+  /** Its copy of the tree has changed. */
+  public void setTree(Tree next) {
     next.locks()
         .forEach(
             (lock, held) -> {
@@ -624,7 +712,8 @@ public final class SimNode {
   void closed(ServiceId guest) {
     stuck.remove(guest);
     if (running.remove(guest)) {
-      if (GuestType.CONTAINER.matches(guest)) {
+      world.witnesses.ending(world, this, guest);
+      if (GuestType.CONTAINER.matches(guest) || attached.isQueuing()) {
         attached.processesEnded(guest);
       } else {
         world.storage.close(guest, name);

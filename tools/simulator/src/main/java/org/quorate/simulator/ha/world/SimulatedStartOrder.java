@@ -96,7 +96,7 @@ final class SimulatedStartOrder {
     tree.lrmStatuses()
         .forEach(
             (node, status) -> {
-              boolean member = self.ring != null && self.ring.members().contains(node);
+              boolean member = self.members().contains(node);
               if (member && !node.equals(self.name)) {
                 long said = world.brokenRules.saidSeconds(status.timestampSeconds());
                 words.put(node, new StartOrder.Word(said, status.ready()));

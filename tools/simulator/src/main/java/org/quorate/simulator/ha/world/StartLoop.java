@@ -83,7 +83,7 @@ final class StartLoop {
 
   private static Map<NodeName, StartReport> reports(SimNode by) {
     return StartReportJson.shown(
-        by.ring == null ? List.of() : by.ring.members(),
+        by.members(),
         (node, key) ->
             by.startValues
                 .of(node)

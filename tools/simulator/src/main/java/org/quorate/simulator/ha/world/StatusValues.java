@@ -48,17 +48,17 @@ final class StatusValues {
   /** Publishes again to all members of the current membership. */
   void sayAgain() {
     String own = values.get(self.name);
-    Ring ring = self.ring;
-    if (own == null || ring == null) {
+    Membership sent = self.membership;
+    if (own == null || sent == null) {
       return;
     }
-    for (NodeName member : ring.members()) {
+    for (NodeName member : sent.members()) {
       SimNode other = world.node(member);
       if (other != self) {
         world.schedule.after(
             world.between(1, DELIVERY_MAX_MS),
             () -> {
-              if (other.on() && other.ring == ring) {
+              if (other.membership != null && other.membership.id() == sent.id()) {
                 tableOf.apply(other).values.put(self.name, own);
               }
             });

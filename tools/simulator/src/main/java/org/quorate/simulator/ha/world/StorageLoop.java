@@ -90,7 +90,7 @@ final class StorageLoop {
   }
 
   private static Map<NodeName, StorageOutages> told(SimNode by) {
-    List<NodeName> members = by.ring == null ? List.of() : List.copyOf(by.ring.members());
+    List<NodeName> members = List.copyOf(by.members());
     return StorageOutages.shown(
         members,
         (node, key) ->

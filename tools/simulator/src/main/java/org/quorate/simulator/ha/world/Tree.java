@@ -3,6 +3,7 @@ package org.quorate.simulator.ha.world;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ public record Tree(
 
   /** A write, applied by every node in the same order. */
   public sealed interface Write {
+    /** The write without its condition. */
+    default Write change() {
+      return this;
+    }
+
     /** The end of a master's round, with its actions. */
     record SetManagerStatus(ManagerStatus status, List<Line> orders, List<HaEvent> story)
         implements Write {}
@@ -72,7 +78,14 @@ public record Tree(
     /** Acquires or refreshes a lock; refused when another node holds it. */
     record TakeLock(LockName lock, NodeName by) implements Write {}
 
-    record ReleaseLock(LockName lock, NodeName by) implements Write {}
+    /** Refreshes a lock; refused unless this node holds it. */
+    record RefreshLock(LockName lock, NodeName by) implements Write {}
+
+    /** Removes the lock, whoever holds it. */
+    record ReleaseLock(LockName lock) implements Write {}
+
+    /** Refused unless that node holds the lock at the write's place in the order. */
+    record Holding(LockName lock, NodeName by, Write change) implements Write {}
 
     /** A ledger's proof; the first one of a loss stays. */
     record RecordProof(NodeName node, Set<String> locks) implements Write {}
@@ -134,10 +147,11 @@ public record Tree(
             ? null
             : withLocks(with(locks, lock, new Lock(by, version + 1)));
       }
-      case Write.ReleaseLock(LockName lock, NodeName by) -> {
-        Lock held = locks.get(lock);
-        yield held == null || !held.holder().equals(by) ? null : withLocks(without(lock));
-      }
+      case Write.RefreshLock(LockName lock, NodeName by) ->
+          after(new Write.Holding(lock, by, new Write.TakeLock(lock, by)));
+      case Write.ReleaseLock(LockName lock) -> withLocks(without(lock));
+      case Write.Holding(LockName lock, NodeName by, Write inner) ->
+          holder(lock).equals(Optional.of(by)) ? after(inner) : null;
       case Write.BreakLock(LockName lock, long digest) -> {
         Lock held = locks.get(lock);
         yield held == null || held.digest() != digest ? null : withLocks(without(lock));
@@ -153,6 +167,10 @@ public record Tree(
         yield withProofs(fewer);
       }
     };
+  }
+
+  public Optional<NodeName> holder(LockName lock) {
+    return Optional.ofNullable(locks.get(lock)).map(Lock::holder);
   }
 
   boolean hasCommands() {

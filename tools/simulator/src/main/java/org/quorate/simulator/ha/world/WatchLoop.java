@@ -47,14 +47,15 @@ final class WatchLoop {
 
   private void round() {
     Set<NodeName> before = attendance().unresponsive();
-    Ring ring = self.ring;
-    if (ring == null || !ring.quorate()) {
+    if (!self.quorate()) {
       watch.interrupt();
       attendance = null;
-    } else if (self.filesFail()) {
+    } else if (self.filesFail()
+        || !self.synced()
+        || world.cluster.access(self) != Cluster.Access.ANSWERED) {
       attendance = null;
     } else {
-      NodeWatch.Verdict verdict = watch.observe(reading(ring));
+      NodeWatch.Verdict verdict = watch.observe(reading());
       attendance = verdict.attendance();
       verdict.lapsed().forEach(this::breakLock);
     }
@@ -64,7 +65,7 @@ final class WatchLoop {
     process.later(PERIOD_MS, this::round);
   }
 
-  private NodeWatch.Reading reading(Ring ring) {
+  private NodeWatch.Reading reading() {
     Map<LockName, NodeWatch.HeldLock> locks = new HashMap<>();
     self.tree
         .locks()
@@ -76,7 +77,7 @@ final class WatchLoop {
     lrms.replaceAll((node, lrm) -> world.brokenRules.promiseOfAMember(lrm));
     return new NodeWatch.Reading(
         self.clock.monotonicMs(),
-        ring.id(),
+        self.views,
         self.name,
         self.readNodes(),
         self.tree.managerStatus(),

@@ -81,6 +81,9 @@ public final class Watchdog {
       heldUntilMs = Collections.min(shownMs.values()) + killMs;
       at(sinceMs + killMs, client, sinceMs, this::killWhoStandsStill);
     }
+    if (client == Client.CRM && keeper) {
+      at(sinceMs + node.clock.trueMs(terms.lease().feedMs()), client, sinceMs, this::feedingEnds);
+    }
     if (client == Client.LRM && terms.guestsFirst()) {
       long stopMs = sinceMs + node.clock.trueMs(terms.lease().stopGuestsMs());
       at(stopMs, client, sinceMs, () -> stopGuests(sinceMs));
@@ -105,6 +108,18 @@ public final class Watchdog {
         });
   }
 
+  /** A master's lease has expired, and neither a refresh nor its release resumes the feeding. */
+  private void feedingEnds() {
+    HaProcess keeper = node.process();
+    world.schedule.after(
+        node.clock.trueMs(unfedMs()),
+        () -> {
+          if (keeper != null && node.runs(keeper)) {
+            fire("the master's lease has expired");
+          }
+        });
+  }
+
   /** A running daemon has closed the device by then. */
   private void killWhoStandsStill() {
     if (node.pausedForMs() > 0) {
@@ -117,6 +132,7 @@ public final class Watchdog {
     if (runsOutMs > world.schedule.nowMs()) {
       at(runsOutMs, client, sinceMs, () -> silent(client, sinceMs));
     } else {
+
       fire(client + " was silent");
     }
   }
@@ -127,6 +143,7 @@ public final class Watchdog {
       return; // no daemon is left to do it, so the device fires
     }
     world.tell(() -> node.name + " stops its guests before its host");
+    node.running.forEach(guest -> world.witnesses.ending(world, node, guest));
     long killed = world.schedule.nowMs() + world.between(1, KILL_MAX_MS);
     at(killed, Client.LRM, sinceMs, () -> closeWhenNoneIsLeft(sinceMs));
   }

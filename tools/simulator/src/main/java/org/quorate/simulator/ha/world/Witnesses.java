@@ -2,6 +2,7 @@ package org.quorate.simulator.ha.world;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
@@ -31,6 +32,16 @@ public interface Witnesses {
    * @param services as it read them
    */
   record Cause(Profile profile, long atMs, Map<ServiceId, ServiceConfig> services) {}
+
+  /**
+   * A node has applied a change that only the master may make.
+   *
+   * @param holder of the manager lock at that place in the order
+   */
+  void applied(NodeName by, Tree.Write write, Optional<NodeName> holder);
+
+  /** A guest's process is killed, shut down or migrated away, or its host loses power. */
+  void ending(World world, SimNode node, ServiceId guest);
 
   /** A master's round took effect. */
   void managed(World world, Management round);

@@ -3,11 +3,13 @@ package org.quorate.simulator.ha.world;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.rules.RulesFile;
@@ -90,7 +92,7 @@ public final class World {
 
   public final Schedule schedule = new Schedule();
   public final Storage storage = new Storage(this);
-  public final Cluster cluster = new Cluster(this);
+  public final Cluster cluster;
   public final Lives lives = new Lives(this);
   public final RulesFile rules;
   public final Demands demands;
@@ -104,12 +106,19 @@ public final class World {
   private final Map<Long, Boolean> orders = new TreeMap<>();
   private int recoveries;
 
+  /** The default for the constructor's {@code clusters}: an idealized cluster file system. */
+  public static Cluster ideal(World world) {
+    return new IdealCluster(world);
+  }
+
   /**
+   * @param clusters creates the cluster file system, once the nodes exist
    * @param tracer receives all events
    * @param storyteller receives the important events
    */
   public World(
       Shape shape,
+      Function<World, Cluster> clusters,
       SplittableRandom random,
       BrokenRules brokenRules,
       Witnesses witnesses,
@@ -129,6 +138,7 @@ public final class World {
       Profile profile = shape.compatible().contains(name) ? Profile.COMPATIBLE : Profile.FAST;
       nodes.put(name, new SimNode(this, name, id, shape.withBmc(), profile, tree));
     }
+    this.cluster = clusters.apply(this);
     nodes.values().forEach(SimNode::powerOn);
   }
 
@@ -152,6 +162,11 @@ public final class World {
     return (around.witness() && nodes.size() % 2 != 0)
         || around.proxmoxVe()
         || hasForeignManagers();
+  }
+
+  /** Whether a write can depend on a lock, which it cannot beside pmxcfs. */
+  public boolean checksLocks() {
+    return !around.proxmoxVe() && !hasForeignManagers();
   }
 
   /** Whether HA managers that are not Quorate's take part. */
@@ -188,7 +203,25 @@ public final class World {
     return "%7d.%03d  %s".formatted(now / 1000, now % 1000, what.get());
   }
 
-  void configMoved(Tree.Write.MoveConfig move) {
+  /**
+   * A node has applied a status or a move.
+   *
+   * @param holder of the manager lock at that place in the order
+   */
+  public void applied(NodeName by, Tree.Write write, Optional<NodeName> holder) {
+    if (!(write instanceof Tree.Write.MoveConfig move) || move.recovery()) {
+      witnesses.applied(by, write, holder);
+    }
+  }
+
+  /** A master's status took effect; called once for each. */
+  public void managed(NodeName by, ManagerStatus before, Tree.Write.SetManagerStatus round) {
+    witnesses.managed(
+        this, new Witnesses.Management(by, before, round.status(), round.orders(), round.story()));
+  }
+
+  /** A guest's configuration has moved; called once for each move. */
+  public void configMoved(Tree.Write.MoveConfig move) {
     tell(() -> "config of " + move.service() + " moves " + move.from() + " -> " + move.to());
     if (move.recovery()) {
       recoveries++;

@@ -1,0 +1,19 @@
+package org.quorate.simulator.cluster.fault;
+
+import org.quorate.model.NodeName;
+import org.quorate.simulator.cluster.world.RealCluster;
+import org.quorate.simulator.ha.fault.NodeFault;
+import org.quorate.simulator.ha.world.World;
+
+/** quorate-clusterfs is killed. */
+public record FileSystemCrash(NodeName node) implements NodeFault {
+  @Override
+  public void strike(World world) {
+    RealCluster.of(world).host(node).killProcess();
+  }
+
+  @Override
+  public void heal(World world) {
+    // the supervisor restarts it
+  }
+}

@@ -1,0 +1,68 @@
+package org.quorate.simulator.cluster.invariant;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+import org.quorate.simulator.ha.invariant.Invariant;
+import org.quorate.simulator.ha.invariant.NoGuestLeftDown;
+import org.quorate.simulator.ha.world.World;
+
+/**
+ * While the faults are confined to a minority of the nodes, a guest that is down runs again without
+ * waiting for them to end. Exempt is a guest whose writes a host still holds, and one that is
+ * assigned to a node whose HA manager works and whose API does not.
+ */
+public final class MinorityPreventsNoFailover extends Invariant {
+  /** A lease of 33 s is seen to lapse for the manager lock, then for the agent lock. */
+  private static final long PATIENCE_MS = 80_000;
+
+  private static final long LOOK_EVERY_MS = 1_000;
+
+  private final FaultyNodes faulty;
+
+  /** Since when each guest is down although it should fail over. */
+  private final Map<ServiceId, Long> downSinceMs = new HashMap<>();
+
+  private long lookedMs;
+
+  public MinorityPreventsNoFailover(FaultyNodes faulty) {
+    this.faulty = faulty;
+  }
+
+  @Override
+  public void after(World world) {
+    long nowMs = world.schedule.nowMs();
+    if (nowMs - lookedMs < LOOK_EVERY_MS) {
+      return;
+    }
+    lookedMs = nowMs;
+    Optional<Set<NodeName>> nodes = faulty.confinedTo(nowMs);
+    long patienceMs = faulty.promiseLeases() ? PATIENCE_MS : NoGuestLeftDown.PATIENCE_MS;
+    world
+        .managerStatus()
+        .services()
+        .forEach(
+            (sid, record) -> {
+              if (nodes.isEmpty()
+                  || !isDown(world, sid)
+                  || world.node(record.node()).api.isPaused()) {
+                downSinceMs.remove(sid);
+                return;
+              }
+              long sinceMs =
+                  Math.max(downSinceMs.computeIfAbsent(sid, _ -> nowMs), faulty.changedMs(nowMs));
+              check(
+                  nowMs - sinceMs <= patienceMs,
+                  () ->
+                      "%s is down for %d s, although the faults are confined to %s: %s"
+                          .formatted(sid, (nowMs - sinceMs) / 1000, nodes.orElseThrow(), record));
+            });
+  }
+
+  private static boolean isDown(World world, ServiceId sid) {
+    return world.nodes().stream().noneMatch(node -> node.runs(sid) || node.cannotRelease(sid));
+  }
+}
