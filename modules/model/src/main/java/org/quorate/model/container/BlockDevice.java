@@ -34,6 +34,15 @@ public record BlockDevice(Path path, String number, long sequence) {
     return new BlockDevice(real, status.device(), sequence(status.device()));
   }
 
+  /**
+   * The device that has this number now, without a look at its node.
+   *
+   * @throws NoSuchFileException if there is none
+   */
+  public static BlockDevice numbered(Path path, String number) throws IOException {
+    return new BlockDevice(path, number, sequence(number));
+  }
+
   private static long sequence(String number) throws IOException {
     Path device = SYSFS.resolve(number);
     Path file =

@@ -14,6 +14,8 @@ public final class KernelException extends IOException {
   public static final int EROFS = 30;
   public static final int ELOOP = 40;
   public static final int EOPNOTSUPP = 95;
+  public static final int ENOTCONN = 107;
+  public static final int ESTALE = 116;
 
   private static final long serialVersionUID = 1L;
 
@@ -44,6 +46,8 @@ public final class KernelException extends IOException {
       case EROFS -> "read-only file system";
       case ELOOP -> "the path contains a symbolic link";
       case EOPNOTSUPP -> "operation not supported";
+      case ENOTCONN -> "transport endpoint is not connected";
+      case ESTALE -> "stale file handle";
       default -> "errno " + errno;
     };
   }

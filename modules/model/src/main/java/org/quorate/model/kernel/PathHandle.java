@@ -66,6 +66,10 @@ public final class PathHandle implements AutoCloseable {
       return (mode & 0xf000) == 0x6000;
     }
 
+    public boolean isRegularFile() {
+      return (mode & 0xf000) == 0x8000;
+    }
+
     /** The mode without the type. */
     public int permissions() {
       return mode & 0xfff;

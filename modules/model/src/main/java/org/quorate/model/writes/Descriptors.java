@@ -1,0 +1,168 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.model.container.BlockDevice;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.OpenFile;
+import org.quorate.model.kernel.PathHandle;
+
+/**
+ * Lists the targets of one process. It reads only /proc, sysfs and cached attributes, so a storage
+ * that hangs does not block it. Source: proc_pid_fdinfo(5).
+ */
+final class Descriptors {
+  /** Far beyond any image, and beyond the bytes that QEMU locks. */
+  private static final long MARKERS = 1L << 62;
+
+  private static final int ACCESS_MODE = 3;
+  private static final String DELETED = " (deleted)";
+  private static final Pattern INFO = Pattern.compile("flags:\\s+([0-7]+)\\s+mnt_id:\\s+([0-9]+)");
+  private static final Pattern SOCKET = Pattern.compile("socket:\\[([0-9]+)]");
+
+  /** Kernel objects whose links look like paths. */
+  private static final Pattern NO_FILE = Pattern.compile("/(memfd:|dmabuf:|SYSV|anon_hugepage).*");
+
+  /** A target, and the descriptor through which it is open. */
+  record Open(int descriptor, Target target) {}
+
+  private final Writer writer;
+  private final Set<Target> earlier;
+  private final Map<Integer, MountEntry> mounts = new HashMap<>();
+  private final List<Open> found = new ArrayList<>();
+
+  /** The descriptors of the TCP sockets, by inode. */
+  private final Map<Long, Integer> connections = new HashMap<>();
+
+  private Descriptors(Writer writer, Set<Target> earlier) {
+    this.writer = writer;
+    this.earlier = earlier;
+  }
+
+  /**
+   * What the process has open for reading and writing; incomplete if it exits meanwhile.
+   *
+   * @param earlier its recorded targets, which know where a detached file system was mounted
+   */
+  static List<Open> of(Writer writer, Set<Target> earlier) throws IOException {
+    Descriptors descriptors = new Descriptors(writer, earlier);
+    try {
+      descriptors.read();
+    } catch (IOException failed) {
+      if (writer.isIntact()) {
+        throw failed;
+      }
+    }
+    return descriptors.found;
+  }
+
+  /** The offset of the marker lock for a descriptor; even, since adjacent locks would merge. */
+  static long marker(Writer writer, int descriptor) {
+    return MARKERS
+        | ((writer.startTicks() & 0xffff) << 44)
+        | (writer.pid() << 22)
+        | (2L * descriptor);
+  }
+
+  private void read() throws IOException {
+    try (DirectoryStream<Path> links = Files.newDirectoryStream(writer.directory().resolve("fd"))) {
+      for (Path link : links) {
+        try {
+          read(link, Integer.parseInt(String.valueOf(link.getFileName())));
+        } catch (IOException failed) {
+          if (Files.isSymbolicLink(link) && !(failed instanceof NoSuchFileException)) {
+            throw failed; // else the descriptor was closed, or its device removed
+          }
+        }
+      }
+    } catch (DirectoryIteratorException failed) {
+      throw new IOException("cannot list the files of process " + writer.pid(), failed);
+    }
+    if (!connections.isEmpty()) {
+      for (TcpTarget.Socket socket : TcpTarget.sockets()) {
+        Integer descriptor = connections.get(socket.inode());
+        if (descriptor != null) {
+          found.add(new Open(descriptor, new TcpTarget(socket.peer(), socket.inode())));
+        }
+      }
+    }
+  }
+
+  private void read(Path link, int descriptor) throws IOException {
+    String name = Files.readSymbolicLink(link).toString();
+    if (name.startsWith("/") && !NO_FILE.matcher(name).matches()) {
+      file(link, descriptor, name).ifPresent(target -> found.add(new Open(descriptor, target)));
+      return;
+    }
+    Matcher socket = SOCKET.matcher(name);
+    if (socket.matches() && OpenFile.isTcp(link)) {
+      connections.put(Long.valueOf(socket.group(1)), descriptor);
+    }
+  }
+
+  private Optional<Target> file(Path link, int descriptor, String name) throws IOException {
+    String info = ReadLimit.DEFAULT.readString(writer.directory().resolve("fdinfo/" + descriptor));
+    Matcher fields = INFO.matcher(info);
+    if (!fields.find()) {
+      throw new IOException("unexpected format of the fdinfo of '" + link + "'");
+    }
+    long flags = Long.parseLong(fields.group(1), 8);
+    if ((flags & ACCESS_MODE) != PathHandle.READ_WRITE) {
+      return Optional.empty(); // QEMU opens only logs and its pid file write-only
+    }
+    boolean cached = (flags & PathHandle.DIRECT) == 0;
+    long offset = marker(writer, descriptor);
+    long marker = info.contains(" " + offset + " ") ? offset : Target.UNMARKED;
+    // A network file system also shows this for a file that it has failed to revalidate.
+    boolean deleted = name.endsWith(DELETED);
+    String path = deleted ? name.substring(0, name.length() - DELETED.length()) : name;
+    MountEntry mount = mount(Integer.parseInt(fields.group(2))).orElse(null);
+    if (mount == null || FileSystemKind.of(mount.type()) == FileSystemKind.LOCAL) {
+      PathHandle.Status status = PathHandle.status(link);
+      if (status.isBlockDevice()) {
+        BlockDevice device = BlockDevice.numbered(Path.of(path), status.device());
+        return Optional.of(new DeviceTarget(device, marker, cached));
+      }
+      if (!status.isRegularFile() || (deleted && mount != null)) {
+        return Optional.empty();
+      }
+      if (mount == null) {
+        return Optional.of(detached(path, status.fileSystem(), marker, cached));
+      }
+    }
+    return Optional.of(
+        new FileTarget(path, mount.inside(path), mount.type(), mount.number(), marker, cached));
+  }
+
+  private Optional<MountEntry> mount(int id) throws IOException {
+    if (!mounts.containsKey(id)) {
+      MountEntry.of(writer.directory()).forEach(mount -> mounts.put(mount.id(), mount));
+    }
+    return Optional.ofNullable(mounts.get(id));
+  }
+
+  /** After a lazy unmount, the link shows the path below the former mount point. */
+  private Target detached(String rest, String number, long marker, boolean cached) {
+    for (Target target : earlier) {
+      if (target instanceof FileTarget file
+          && (file.number().equals(number) || !file.isShared())
+          && (file.path().endsWith(rest) || rest.equals("/"))) {
+        return new FileTarget(
+            file.path(), file.inside(), file.type(), file.number(), marker, cached);
+      }
+    }
+    return new FileTarget(rest, rest, "", number, marker, cached);
+  }
+}

@@ -1,0 +1,122 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorate.model.container.BlockDevice;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.KernelException;
+import org.quorate.model.kernel.OpenFile;
+
+/**
+ * A block device. Each asynchronous request holds the open file description, and thereby its marker
+ * lock, wherever the request is queued. sysfs is only the fallback, since its {@code inflight}
+ * omits requests that wait in a scheduler or for a path.
+ *
+ * @param marker the offset of the marker lock, or {@link #UNMARKED}
+ * @param cached whether it is open without O_DIRECT
+ */
+record DeviceTarget(BlockDevice device, long marker, boolean cached) implements Target {
+  @Override
+  public String label() {
+    String name = attribute(device.attributes(), "dm/name");
+    return "'" + (name.isEmpty() ? device.path() : "/dev/mapper/" + name) + "'";
+  }
+
+  /** A ZFS pool and a thin pool are active on one host only. */
+  @Override
+  public boolean isShared() {
+    try {
+      return stack().stream()
+          .noneMatch(
+              layer ->
+                  name(layer).matches("zd[0-9].*")
+                      || attribute(layer, "dm/uuid").matches("LVM-.*-tpool"));
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
+  @Override
+  public void requireDrained() throws IOException {
+    if (device.isGone()) {
+      return;
+    }
+    try (OpenFile file = open()) {
+      if (marker != UNMARKED && file.isLocked(marker)) {
+        throw new IOException("the device has not completed them");
+      }
+      flush(file);
+    } catch (KernelException failed) {
+      if (!failed.is(KernelException.ENXIO)) { // no driver has the number any more
+        throw failed;
+      }
+      return;
+    }
+    if (marker == UNMARKED && !attribute(device.attributes(), "inflight").endsWith(" 0")) {
+      throw new IOException("the device has writes in flight");
+    }
+  }
+
+  @Override
+  public void flush() throws IOException {
+    if (cached) {
+      try (OpenFile file = open()) {
+        flush(file);
+      }
+    }
+  }
+
+  private OpenFile open() throws IOException {
+    OpenFile file = OpenFile.open(device.path());
+    if (!file.status().device().equals(device.number())) {
+      file.close();
+      throw new IOException("'" + device.path() + "' is no longer the device " + device.number());
+    }
+    return file;
+  }
+
+  /**
+   * A flush request would wait for an unreachable device although nothing is pending. It is needed
+   * only where a completed write may still be in a cache of this host: behind a loop or NBD device.
+   */
+  private void flush(OpenFile file) throws IOException {
+    if (marker == UNMARKED
+        || stack().stream().anyMatch(layer -> name(layer).matches("(loop|nbd)[0-9].*"))) {
+      file.sync();
+    } else {
+      file.writeBack();
+    }
+  }
+
+  /** The sysfs directories of the device and of all devices below it. */
+  private List<Path> stack() throws IOException {
+    List<Path> layers = new ArrayList<>(List.of(device.attributes().toRealPath()));
+    for (int next = 0; next < layers.size(); next++) {
+      Path slaves = layers.get(next).resolve("slaves");
+      if (Files.isDirectory(slaves)) {
+        try (DirectoryStream<Path> below = Files.newDirectoryStream(slaves)) {
+          for (Path slave : below) {
+            layers.add(slave.toRealPath());
+          }
+        }
+      }
+    }
+    return layers;
+  }
+
+  private static String name(Path layer) {
+    return String.valueOf(layer.getFileName());
+  }
+
+  private static String attribute(Path layer, String name) {
+    try {
+      return ReadLimit.DEFAULT.readString(layer.resolve(name)).strip();
+    } catch (IOException none) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.VmId;
+import org.quorate.model.writes.WriteRecords.Entry;
+
+/**
+ * Decides whether a VM has ended on this host. The exit of its QEMU is no proof: io_uring requests,
+ * direct NFS writes, dirty pages and unsent TCP data all outlive the process. The VM has ended when
+ * none of {@link WriteRecorder}'s records is left, and the record of an exited process is removed
+ * only on proof.
+ *
+ * <p>Each query starts the missing proofs. Each has its own thread, which repeats it until it
+ * succeeds, so a storage that hangs blocks neither the caller nor other VMs. Needs neither {@code
+ * /etc/pve} nor another daemon. Thread-safe.
+ */
+public final class PendingWrites {
+  /** What a message about pending writes tells the administrator to do. */
+  public static final String REMEDY = "Restore the node's access to the storage, or reset the node";
+
+  private static final Duration PAUSE_MIN = Duration.ofMillis(1);
+
+  /** Of a caller that waits. */
+  private static final Duration POLL_MAX = Duration.ofMillis(50);
+
+  private static final Duration RETRY_MAX = Duration.ofMillis(500);
+
+  /** Why each record whose proof is in progress still exists; its thread removes the entry. */
+  private static final Map<Path, String> PROVING = new ConcurrentHashMap<>();
+
+  /** Which writes count. */
+  public enum Scope {
+    /** Those that could overwrite the data of another node; enough to close the watchdog. */
+    SHARED,
+    ALL
+  }
+
+  private final WriteRecords records;
+
+  /**
+   * @param run guests' pid files: {@code /run/qemu-server}
+   */
+  public PendingWrites(Path run) {
+    this.records = new WriteRecords(run);
+  }
+
+  /**
+   * Why the host may still write for a VM whose QEMU has exited, as {@code writes to '/dev/sdb' may
+   * be pending (…)}; empty on proof. It does not wait.
+   */
+  public Optional<String> of(VmId vmid, Scope scope) {
+    SortedSet<String> reasons = new TreeSet<>();
+    try {
+      for (Path file : records.files(vmid)) {
+        Entry entry = records.read(file).orElse(null);
+        if (entry != null) {
+          String why =
+              entry.writer().hasExited()
+                  ? prove(vmid, file, entry.target())
+                  : "process " + entry.writer().pid() + " has not exited";
+          if (scope == Scope.ALL || entry.target().isShared()) {
+            reasons.add("writes to " + entry.target().label() + " may be pending (" + why + ")");
+          }
+        }
+      }
+    } catch (IOException unknown) {
+      reasons.add("writes may be pending (" + unknown.getMessage() + ")");
+    }
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
+  }
+
+  /** As {@link #of}, but waits up to the limit for the proof. */
+  public Optional<String> await(VmId vmid, Scope scope, Duration limit)
+      throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    for (Duration pause = PAUSE_MIN; ; pause = longer(pause, POLL_MAX)) {
+      Optional<String> pending = of(vmid, scope);
+      if (pending.isEmpty() || System.nanoTime() - end >= 0) {
+        return pending;
+      }
+      Thread.sleep(pause);
+    }
+  }
+
+  /** Removes the VM's directory if it has no records; call while it cannot be started. */
+  public void forget(VmId vmid) throws IOException {
+    try {
+      Files.deleteIfExists(records.of(vmid));
+    } catch (DirectoryNotEmptyException pending) {
+      // The cleanup is repeated after the proof.
+    }
+  }
+
+  /** The VMs that may have records; for all others {@link #of} is empty. */
+  public SortedSet<VmId> recorded() throws IOException {
+    return records.guests();
+  }
+
+  /**
+   * Whether the file servers of a running VM respond within the limit. If one does not, the VM's
+   * end could not be proven, so stopping it would gain nothing.
+   */
+  public boolean serversRespond(VmId vmid, Duration limit)
+      throws IOException, InterruptedException {
+    for (Path file : records.files(vmid)) {
+      Entry entry = records.read(file).orElse(null);
+      if (entry != null
+          && entry.target() instanceof FileTarget image
+          && image.isShared()
+          && !FileServers.responds(image, limit)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether a guest's status reason is an answer of {@link #of}. */
+  public static boolean isReason(String text) {
+    return text.startsWith("writes ") && text.contains(" may be pending (");
+  }
+
+  /** Writes what a paused QEMU has left in the host's page cache, as with {@code cache=unsafe}. */
+  public void flush(VmId vmid) throws IOException {
+    for (Path file : records.files(vmid)) {
+      Entry entry = records.read(file).orElse(null);
+      if (entry != null && entry.target().isShared()) {
+        entry.target().flush();
+      }
+    }
+  }
+
+  /** Returns the state of the proof. */
+  private static String prove(VmId vmid, Path file, Target target) {
+    String silent = "the storage has not responded";
+    String known = PROVING.putIfAbsent(file, silent);
+    if (known != null) {
+      return known;
+    }
+    boolean started = false;
+    try {
+      Thread.ofPlatform().daemon().name("drain-" + vmid).start(() -> drain(file, target));
+      started = true;
+      return silent;
+    } finally {
+      if (!started) {
+        PROVING.remove(file);
+      }
+    }
+  }
+
+  private static void drain(Path file, Target target) {
+    try {
+      for (Duration pause = PAUSE_MIN; Files.exists(file); pause = longer(pause, RETRY_MAX)) {
+        try {
+          target.requireDrained();
+          Files.deleteIfExists(file);
+        } catch (IOException notYet) {
+          PROVING.put(file, String.valueOf(notYet.getMessage()));
+          Thread.sleep(pause);
+        }
+      }
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    } finally {
+      PROVING.remove(file);
+    }
+  }
+
+  private static Duration longer(Duration pause, Duration max) {
+    return Duration.ofNanos(Math.min(pause.toNanos() * 3 / 2, max.toNanos()));
+  }
+}

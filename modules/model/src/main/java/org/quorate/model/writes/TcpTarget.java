@@ -1,0 +1,94 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.quorate.model.io.ReadLimit;
+
+/**
+ * A TCP connection, as QEMU's own RBD, iSCSI, NBD and NFS clients have. The kernel retransmits the
+ * data of a closed socket for minutes. Such an orphan has no inode, and is recognized by its peer.
+ *
+ * @param peer address and port as in /proc/net/tcp
+ */
+record TcpTarget(String peer, long inode) implements Target {
+  private static final ReadLimit TABLE = ReadLimit.mebibytes(64);
+
+  /** FIN_WAIT1, LAST_ACK and CLOSING, in which the FIN counts as a byte of the queue. */
+  private static final Set<String> CLOSING = Set.of("04", "09", "0B");
+
+  private static final String SYN_SENT = "02";
+  private static final String LISTEN = "0A";
+
+  /** A line of /proc/net/tcp or tcp6; see the kernel's Documentation/networking/proc_net_tcp. */
+  record Socket(String peer, long inode, boolean hasData) {}
+
+  /** The sockets of this network namespace that have a peer. */
+  static List<Socket> sockets() throws IOException {
+    List<Socket> sockets = new ArrayList<>();
+    for (String table : List.of("tcp", "tcp6")) {
+      try {
+        sockets.addAll(parse(TABLE.readLines(Path.of("/proc/self/net", table))));
+      } catch (NoSuchFileException disabled) {
+        // A kernel without IPv6 has no such sockets.
+      }
+    }
+    return sockets;
+  }
+
+  static List<Socket> parse(List<String> table) {
+    List<Socket> sockets = new ArrayList<>();
+    for (String line : table.subList(1, table.size())) {
+      String[] fields = line.strip().split(" +", 11);
+      String state = fields[3];
+      long queued = Long.parseLong(fields[4].substring(0, fields[4].indexOf(':')), 16);
+      long control = CLOSING.contains(state) || state.equals(SYN_SENT) ? 1 : 0;
+      if (!state.equals(LISTEN)) {
+        sockets.add(new Socket(fields[2], Long.parseLong(fields[9]), queued > control));
+      }
+    }
+    return sockets;
+  }
+
+  @Override
+  public String label() {
+    int colon = peer.indexOf(':');
+    ByteBuffer address = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
+    for (int word = 0; word < colon; word += 8) {
+      address.putInt(Integer.parseUnsignedInt(peer, word, word + 8, 16));
+    }
+    try {
+      return InetAddress.getByAddress(address.array()).getHostAddress()
+          + " port "
+          + Integer.parseInt(peer.substring(colon + 1), 16);
+    } catch (UnknownHostException wrongLength) {
+      return peer;
+    }
+  }
+
+  @Override
+  public boolean isShared() {
+    return true;
+  }
+
+  /** io_uring keeps a polled socket open for a moment after the exit, so it still has its inode. */
+  @Override
+  public void requireDrained() throws IOException {
+    for (Socket socket : sockets()) {
+      boolean its = socket.peer().equals(peer) && (socket.inode() == 0 || socket.inode() == inode);
+      if (its && socket.hasData()) {
+        throw new IOException("a closed TCP connection has unacknowledged data");
+      }
+    }
+  }
+
+  @Override
+  public void flush() {}
+}

@@ -1,0 +1,193 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.KernelException;
+import org.quorate.model.kernel.OpenFile;
+import org.quorate.model.process.HostProcess;
+import org.quorate.model.writes.Descriptors.Open;
+import org.quorate.model.writes.WriteRecords.Entry;
+
+/**
+ * Records what a VM's processes have open while they run, since an exited process lists nothing.
+ * {@link PendingWrites} proves their end from these records. No method waits for a storage.
+ * Thread-safe, and several daemons may record the same VM.
+ */
+public final class WriteRecorder {
+  /** Bounds how long a change goes unrecorded that Quorate did not make, such as a reconnection. */
+  private static final Duration PERIOD = Duration.ofSeconds(15);
+
+  private final Path run;
+  private final WriteRecords records;
+
+  /** The last successful {@link #refresh} of each VM. */
+  private final Map<VmId, Refresh> refreshed = new ConcurrentHashMap<>();
+
+  private record Refresh(long pid, long nanos) {}
+
+  /**
+   * @param run guests' pid files: {@code /run/qemu-server}
+   */
+  public WriteRecorder(Path run) {
+    this.run = run;
+    this.records = new WriteRecords(run);
+  }
+
+  /** Records the targets of a VM's QEMU and TPM; call whenever QEMU has opened a disk. */
+  public void record(VmId vmid, long pid) throws IOException {
+    var unused = recordAll(vmid, pid);
+  }
+
+  /** As {@link #record}, unless that was done recently; call every few seconds. */
+  public void refresh(VmId vmid, long pid) throws IOException {
+    long now = System.nanoTime();
+    Refresh last = refreshed.get(vmid);
+    if (last == null || last.pid() != pid || now - last.nanos() >= PERIOD.toNanos()) {
+      record(vmid, pid);
+      refreshed.put(vmid, new Refresh(pid, now));
+    }
+  }
+
+  /** As {@link #record}, and makes the kill discard what QEMU's TCP connections have not sent. */
+  public void beforeKill(VmId vmid, long pid) throws IOException {
+    for (Open open : recordAll(vmid, pid)) {
+      if (open.target() instanceof TcpTarget) {
+        try (OpenFile socket = OpenFile.of(pid, open.descriptor())) {
+          socket.discardOnClose();
+        } catch (KernelException denied) {
+          // The proof then waits until the data is acknowledged or the connection times out.
+        }
+      }
+    }
+  }
+
+  private List<Open> recordAll(VmId vmid, long pid) throws IOException {
+    for (long tpm : tpm(vmid).stream().toList()) {
+      var unused = recordProcess(vmid, tpm);
+    }
+    return recordProcess(vmid, pid);
+  }
+
+  /** swtpm writes the TPM's state volume itself, and exits with QEMU. */
+  private Optional<Long> tpm(VmId vmid) {
+    Path file = run.resolve(vmid + ".swtpm.pid");
+    try {
+      long pid = Long.parseLong(ReadLimit.DEFAULT.readString(file).strip());
+      boolean its =
+          HostProcess.of(pid).commandLine().stream()
+              .anyMatch(word -> word.endsWith("/" + file.getFileName()));
+      return its ? Optional.of(pid) : Optional.empty();
+    } catch (IOException | NumberFormatException none) {
+      return Optional.empty();
+    }
+  }
+
+  private List<Open> recordProcess(VmId vmid, long pid) throws IOException {
+    Optional<Writer> writer = Writer.of(pid);
+    return writer.isPresent() ? update(vmid, writer.get(), true) : List.of();
+  }
+
+  /**
+   * The records are read before the descriptors, so one that another daemon adds meanwhile is not
+   * removed. QEMU drains and flushes a disk before it closes it, so that needs no further proof.
+   */
+  private List<Open> update(VmId vmid, Writer writer, boolean marks) throws IOException {
+    Map<Path, Target> before = recorded(vmid, writer);
+    Set<Target> known = new HashSet<>(before.values());
+    List<Open> open = Descriptors.of(writer, known);
+    List<Open> slow = new ArrayList<>();
+    boolean marked = false;
+    for (Open one : marks ? open : List.<Open>of()) {
+      if (!known.contains(one.target())) {
+        switch (marking(one.target())) {
+          case AT_ONCE -> marked |= mark(writer, one);
+          case BY_THE_SERVER -> slow.add(one);
+          case NONE -> {}
+        }
+      }
+    }
+    if (marked) {
+      List<Open> again = Descriptors.of(writer, known);
+      open = writer.isIntact() ? again : open;
+    }
+    Set<Target> now = new HashSet<>();
+    for (Open one : open) {
+      if (now.add(one.target()) && !known.contains(one.target())) {
+        records.add(vmid, new Entry(writer, one.target()));
+      }
+    }
+    if (writer.isIntact()) {
+      for (Map.Entry<Path, Target> old : before.entrySet()) {
+        if (!now.contains(old.getValue())) {
+          Files.deleteIfExists(old.getKey());
+        }
+      }
+    }
+    if (!slow.isEmpty()) {
+      Thread.ofPlatform().daemon().name("mark-" + vmid).start(() -> markLater(vmid, writer, slow));
+    }
+    return open;
+  }
+
+  private Map<Path, Target> recorded(VmId vmid, Writer writer) throws IOException {
+    Map<Path, Target> targets = new HashMap<>();
+    for (Path file : records.files(vmid)) {
+      records
+          .read(file)
+          .filter(entry -> entry.writer().equals(writer))
+          .ifPresent(entry -> targets.put(file, entry.target()));
+    }
+    return targets;
+  }
+
+  private enum Marking {
+    NONE,
+    AT_ONCE,
+    BY_THE_SERVER
+  }
+
+  private static Marking marking(Target target) {
+    return switch (target) {
+      case DeviceTarget device ->
+          device.marker() == Target.UNMARKED ? Marking.AT_ONCE : Marking.NONE;
+      case FileTarget file when file.marker() == Target.UNMARKED ->
+          switch (file.kind()) {
+            case LOCAL -> Marking.AT_ONCE;
+            case FUSE, SMB -> Marking.BY_THE_SERVER;
+            case NETWORK -> Marking.NONE;
+          };
+      case FileTarget _, TcpTarget _ -> Marking.NONE;
+    };
+  }
+
+  /** Whether the lock was set; a kernel may deny access to the descriptor even to root. */
+  private static boolean mark(Writer writer, Open open) {
+    try (OpenFile file = OpenFile.of(writer.pid(), open.descriptor())) {
+      file.lock(Descriptors.marker(writer, open.descriptor()));
+      return true;
+    } catch (KernelException denied) {
+      return false;
+    }
+  }
+
+  private void markLater(VmId vmid, Writer writer, List<Open> open) {
+    open.forEach(one -> mark(writer, one));
+    try {
+      var unused = update(vmid, writer, false);
+    } catch (IOException later) {
+      // The targets are recorded without their markers, which the next refresh adds.
+    }
+  }
+}

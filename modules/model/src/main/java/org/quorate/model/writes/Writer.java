@@ -1,0 +1,64 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.HostProcess;
+
+/**
+ * A process that writes to a VM's disks.
+ *
+ * @param startTicks field 22 of proc_pid_stat(5), which tells it from a later one with its pid
+ */
+record Writer(long pid, long startTicks) {
+  /** The indexes among the fields after the name. */
+  private static final int FLAGS = 6;
+
+  private static final int START = 19;
+
+  /** PF_EXITING in the kernel's sched.h; it is set before a thread's descriptors are closed. */
+  private static final long EXITING = 4;
+
+  /** Empty if there is no such process. */
+  static Optional<Writer> of(long pid) throws IOException {
+    return stat(pid).map(fields -> new Writer(pid, Long.parseLong(fields[START])));
+  }
+
+  private static Optional<String[]> stat(long pid) throws IOException {
+    Path directory = HostProcess.of(pid).directory();
+    try {
+      String stat =
+          ReadLimit.DEFAULT.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
+      return Optional.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" "));
+    } catch (IOException failed) {
+      if (Files.exists(directory)) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
+  }
+
+  Path directory() {
+    return HostProcess.of(pid).directory();
+  }
+
+  /** Whether all its threads have exited; false if that is unknown. */
+  boolean hasExited() {
+    try {
+      return !of(pid).equals(Optional.of(this)) || HostProcess.of(pid).ended();
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  /** Whether it has not begun to exit, so that an earlier list of its descriptors was complete. */
+  boolean isIntact() throws IOException {
+    return stat(pid)
+        .filter(fields -> Long.parseLong(fields[START]) == startTicks)
+        .filter(fields -> (Long.parseLong(fields[FLAGS]) & EXITING) == 0)
+        .isPresent();
+  }
+}

@@ -1,0 +1,161 @@
+package org.quorate.model.writes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.VmId;
+import org.quorate.model.container.BlockDevice;
+import org.quorate.model.writes.PendingWrites.Scope;
+import org.quorate.model.writes.WriteRecords.Entry;
+import org.quorate.testing.LingeringWriter;
+import org.quorate.testing.Patience;
+
+/** Real processes, locks and sockets; {@code LateWritesTest} has QEMU on NFS and block devices. */
+class PendingWritesTest {
+  private static final VmId VM = new VmId(100);
+
+  /** Time for a wrong proof to appear. */
+  private static final Duration A_WHILE = Duration.ofMillis(200);
+
+  @TempDir Path run;
+
+  private LingeringWriter onFile() throws IOException {
+    return LingeringWriter.onFile(run.resolve("100.pid"), run.resolve("a disk.raw"));
+  }
+
+  private Optional<String> pending(Scope scope, Duration limit) throws InterruptedException {
+    return new PendingWrites(run).await(VM, scope, limit);
+  }
+
+  @Test
+  void aRequestThatOutlivesItsProcessKeepsTheVmFromEnding() throws Exception {
+    try (LingeringWriter qemu = onFile()) {
+      new WriteRecorder(run).record(VM, qemu.pid());
+      assertThat(pending(Scope.ALL, Duration.ZERO).orElseThrow()).contains("has not exited");
+      qemu.crash();
+
+      String reason = pending(Scope.ALL, A_WHILE).orElseThrow();
+      assertThat(reason).contains("a disk.raw' may be pending").matches(PendingWrites::isReason);
+      assertThat(pending(Scope.SHARED, Duration.ZERO)).as("no other node has the disk").isEmpty();
+      assertThat(new PendingWrites(run).of(new VmId(101), Scope.ALL)).isEmpty();
+
+      qemu.complete();
+      assertThat(pending(Scope.ALL, Patience.LIMIT)).isEmpty();
+      assertThat(run.resolve("100.writes")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void aRecordingAfterTheCrashRemovesNothing() throws Exception {
+    try (LingeringWriter qemu = onFile()) {
+      new WriteRecorder(run).record(VM, qemu.pid());
+      qemu.crash();
+      new WriteRecorder(run).record(VM, qemu.pid());
+      assertThat(pending(Scope.ALL, A_WHILE)).isPresent();
+    }
+  }
+
+  @Test
+  void aDiskIsRecordedOnceAndForgottenWhenItIsClosed() throws Exception {
+    try (LingeringWriter qemu = onFile()) {
+      new WriteRecorder(run).record(VM, qemu.pid());
+      List<Path> first = new WriteRecords(run).files(VM);
+      new WriteRecorder(run).record(VM, qemu.pid());
+      assertThat(new WriteRecords(run).files(VM)).hasSize(1).isEqualTo(first);
+
+      qemu.unplug();
+      new WriteRecorder(run).record(VM, qemu.pid());
+      assertThat(new WriteRecords(run).files(VM)).isEmpty();
+    }
+  }
+
+  @Test
+  void theTpmOfAVmIsRecordedWithIt() throws Exception {
+    try (LingeringWriter qemu = onFile();
+        LingeringWriter tpm =
+            LingeringWriter.onFile(run.resolve("100.swtpm.pid"), run.resolve("tpm.raw"))) {
+      new WriteRecorder(run).record(VM, qemu.pid());
+      qemu.crash();
+      tpm.crash();
+      qemu.complete();
+      assertThat(pending(Scope.ALL, A_WHILE).orElseThrow()).contains("tpm.raw");
+    }
+  }
+
+  @Test
+  void theUnsentDataOfACrashedProcessIsAwaited() throws Exception {
+    try (LingeringWriter qemu = LingeringWriter.overTcp(run.resolve("100.pid"))) {
+      new WriteRecorder(run).record(VM, qemu.pid());
+      qemu.crash();
+      assertThat(pending(Scope.SHARED, A_WHILE).orElseThrow()).contains("127.0.0.1 port ");
+
+      assertThat(qemu.complete()).as("the data arrives after the exit").isTrue();
+      assertThat(pending(Scope.ALL, Patience.LIMIT)).isEmpty();
+    }
+  }
+
+  @Test
+  void aKillDiscardsUnsentDataAndNeedsNoServer() throws Exception {
+    try (LingeringWriter qemu = LingeringWriter.overTcp(run.resolve("100.pid"))) {
+      new WriteRecorder(run).beforeKill(VM, qemu.pid());
+      qemu.crash();
+      assertThat(pending(Scope.ALL, Patience.LIMIT)).isEmpty();
+      assertThat(qemu.complete()).as("the data arrives after the exit").isFalse();
+    }
+  }
+
+  @Test
+  void aDamagedRecordIsNoProof() throws Exception {
+    Files.writeString(Files.createDirectories(run.resolve("100.writes")).resolve("1.target"), "1");
+    assertThat(pending(Scope.SHARED, Duration.ZERO).orElseThrow())
+        .contains("1.target' is damaged")
+        .matches(PendingWrites::isReason);
+  }
+
+  @Test
+  void everyKindOfRecordIsReadAsItWasWritten() throws IOException {
+    WriteRecords records = new WriteRecords(run);
+    List<Target> targets =
+        List.of(
+            new DeviceTarget(new BlockDevice(Path.of("/dev/dm-3"), "253:3", 17), 1L << 62, false),
+            new FileTarget("/mnt/a b+%2F\nc", "/a b+%2F\nc", "", "0:51", Target.UNMARKED, true),
+            new TcpTarget("0100007F:1A90", 4711));
+    for (Target target : targets) {
+      Entry entry = new Entry(new Writer(7, 9), target);
+      records.add(VM, entry);
+      assertThat(records.read(records.files(VM).getLast())).contains(entry);
+    }
+  }
+
+  @Test
+  void aFinOrASynIsNoData() {
+    String line = "0: 0100007F:9C40 0100007F:1A90 %s %s:00000000 01:0000 00000000 0 0 0 1 0";
+    assertThat(
+            TcpTarget.parse(
+                List.of(
+                    "header",
+                    line.formatted("04", "00000001"),
+                    line.formatted("02", "00000001"),
+                    line.formatted("0A", "00001000"),
+                    line.formatted("04", "00000002"),
+                    line.formatted("01", "00000001"))))
+        .extracting(TcpTarget.Socket::hasData)
+        .containsExactly(false, false, true, true);
+  }
+
+  @Test
+  void aFileIsFoundInAnotherMountOfItsFileSystem() {
+    MountEntry bound = MountEntry.parse("40 1 0:51 /vms /mnt/a\\040b rw shared:1 - nfs4 nas:/ rw");
+    MountEntry whole = MountEntry.parse("41 1 0:51 / /mnt/all rw - nfs4 nas:/ rw");
+    assertThat(bound.type()).isEqualTo("nfs4");
+    assertThat(whole.outside(bound.inside("/mnt/a b/1.raw"))).contains("/mnt/all/vms/1.raw");
+    assertThat(bound.outside("/vms2/1.raw")).isEmpty();
+  }
+}
