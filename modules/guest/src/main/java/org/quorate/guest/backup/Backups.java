@@ -261,7 +261,7 @@ public final class Backups {
     Map<String, PartialFile> aside = new HashMap<>();
     List<BackupOutput.Source> sources = new ArrayList<>();
     try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
-      if (processes.find(vmid).isEmpty()) {
+      if (processes.findUnlessEnded(vmid).isEmpty()) {
         for (Disk disk : disks) {
           sources.add(opened(daemon, disk, disk.image()));
         }

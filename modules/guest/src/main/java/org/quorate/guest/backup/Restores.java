@@ -189,7 +189,7 @@ public final class Restores {
       ConfigLock.requireUnlocked(vmid, there, false);
       GuestRemoval.requireUnprotected(vmid, there, "replace");
       guestDisks.requireNoDependents(GuestDisks.owned(vmid, there));
-      if (processes.find(vmid).isPresent()) {
+      if (processes.findUnlessEnded(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down to replace it");
       }
     }

@@ -46,13 +46,25 @@ public final class BlockLayer {
   /** One for each guest; it also covers a guest that was paused already, which gets no file. */
   private static final Map<Path, ReadWriteLock> PAUSE_LOCKS = new ConcurrentHashMap<>();
 
+  /** The commands after which the process may have another file open for writing. */
+  private static final Set<String> OPENING = Set.of("blockdev-add", "blockdev-reopen");
+
   private final Path socket;
+  private final Runnable opened;
 
   /**
    * @param socket the QMP socket
    */
   public BlockLayer(Path socket) {
+    this(socket, () -> {});
+  }
+
+  /**
+   * @param opened runs after each command that opens a file
+   */
+  public BlockLayer(Path socket, Runnable opened) {
     this.socket = socket;
+    this.opened = opened;
   }
 
   /** The process's other files have the name of its QMP socket, with another suffix. */
@@ -84,8 +96,12 @@ public final class BlockLayer {
   public JsonNode execute(String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
     try (QmpClient qmp = connect()) {
-      return qmp.execute(
-          command, arguments, command.startsWith("query-") ? SLOW : Program.NO_LIMIT);
+      JsonNode answer =
+          qmp.execute(command, arguments, command.startsWith("query-") ? SLOW : Program.NO_LIMIT);
+      if (OPENING.contains(command)) {
+        opened.run();
+      }
+      return answer;
     }
   }
 

@@ -39,13 +39,17 @@ public final class RuntimeCleanup {
     this.freeze = freeze;
   }
 
-  /** Cleans up after a guest that ended and deactivates its volumes. Call with the lock held. */
+  /**
+   * Cleans up after a QEMU that has exited, and deactivates the guest's volumes unless writes may
+   * be pending. Call with the lock held.
+   */
   public void afterExit(VmId vmid) throws IOException, InterruptedException {
     try {
       removeRuntimeState(vmid);
     } finally {
       volumes.release(vmid);
     }
+    processes.forgetWrites(vmid);
   }
 
   /** The part of {@link #afterExit} that need not wait for a QEMU whose guest runs elsewhere. */

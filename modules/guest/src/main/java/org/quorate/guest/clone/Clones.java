@@ -257,7 +257,8 @@ public final class Clones {
       NewDisks allocated = take(vmid, request.vmid());
       boolean done = false;
       try {
-        boolean running = request.snapshot().isEmpty() && processes.find(vmid).isPresent();
+        boolean running =
+            request.snapshot().isEmpty() && processes.findUnlessEnded(vmid).isPresent();
         List<Drive> inUse = new ArrayList<>();
         for (Drive drive : Drive.in(values)) {
           Optional<VolumeId> volume = drive.volume();
@@ -399,7 +400,7 @@ public final class Clones {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
-      if (processes.find(vmid).isPresent()) {
+      if (processes.findUnlessEnded(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down to convert it to a template");
       }
       if (!config.snapshots().isEmpty()) {

@@ -141,7 +141,7 @@ public final class Disks {
       Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      boolean running = processes.find(vmid).isPresent();
+      boolean running = processes.findUnlessEnded(vmid).isPresent();
       if (running) {
         diskMoveFactory.resolveInterrupted(vmid, progress::line);
       }
@@ -301,7 +301,7 @@ public final class Disks {
                 + ", and disks cannot be shrunk: specify a larger size, or +SIZE");
       }
       guestDisks.requireNoDependents(List.of(id));
-      if (processes.find(vmid).isPresent()) {
+      if (processes.findUnlessEnded(vmid).isPresent()) {
         Drive.of(key, config.get(key).orElse(""))
             .ifPresent(drive -> DiskMove.requireKept(drive, "resize it"));
       }

@@ -114,7 +114,7 @@ public final class Reassignment extends VolumeHandover<VmConfig> {
     VmConfig config = store.require(place.vmid());
     ConfigChange.requireDigest(config, place.digest());
     ConfigLock.requireUnlocked(place.vmid(), config, false);
-    if (processes.find(place.vmid()).isPresent() && !place.key().matches(UNUSED)) {
+    if (processes.findUnlessEnded(place.vmid()).isPresent() && !place.key().matches(UNUSED)) {
       throw new Refused(
           "VM "
               + place.vmid()

@@ -257,7 +257,7 @@ public final class ImportSources {
         throw new Refused(
             failed + "is on node '" + node + "'. Import it there, or migrate that VM here");
       }
-      if (processes.find(user).isPresent()) {
+      if (processes.findUnlessEnded(user).isPresent()) {
         throw new Refused(failed + "is running. Shut that VM down, or clone it");
       }
       Optional<String> lock = store.read(node, user).flatMap(config -> config.get("lock"));

@@ -72,7 +72,7 @@ public final class GuestRemoval {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, ignoreLock);
       requireUnprotected(vmid, config, "destroy");
-      if (processes.find(vmid).isPresent()) {
+      if (processes.findUnlessEnded(vmid).isPresent()) {
         throw new Refused(
             "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");
       }

@@ -159,7 +159,7 @@ public final class GuestStart {
     ConfigLock.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
     endWaiting(vmid);
-    if (processes.find(vmid).isPresent()) {
+    if (processes.findUnlessEnded(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " already running");
     }
     try {
@@ -417,6 +417,7 @@ public final class GuestStart {
       throws IOException, InterruptedException {
     Files.createDirectories(settings.run());
     cleanup.removeRuntimeState(vmid);
+    processes.requireEnded(vmid, settings.quitLimit());
     boolean running = false;
     try {
       taps.attachAll(vmid, launch.taps());
@@ -428,6 +429,7 @@ public final class GuestStart {
         String failed = "start failed: " + reason(result);
         throw LOCKED.matcher(failed).find() ? new ImageLocked(failed) : new IOException(failed);
       }
+      processes.recordDisks(vmid);
       result.errors().lines().forEach(progress::warn);
       try (QmpClient qmp = processes.qmp(vmid)) {
         qmp.execute("query-status", QemuProcesses.QMP_LIMIT);

@@ -19,11 +19,15 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
 /** Stops one guest, either immediately or by a graceful shutdown. */
 public final class GuestStop {
+  /** The page cache may hold gigabytes of a guest, so it gets several times QEMU's time to quit. */
+  private static final int FLUSH_FACTOR = 6;
+
   private final GuestSettings settings;
   private final VmConfigStore store;
   private final Storages storages;
@@ -72,7 +76,7 @@ public final class GuestStop {
    * Stops QEMU with QMP {@code quit}, then SIGTERM, then SIGKILL, each with a timeout. Call with
    * the lock held. A stopped guest is no error.
    *
-   * @throws IOException if the process still exists afterwards: its disks may be in use
+   * @throws IOException if the process still exists afterwards, or writes may be pending
    */
   public void stop(VmId vmid, Progress progress) throws IOException, InterruptedException {
     stop(vmid, Optional.empty(), progress);
@@ -88,12 +92,12 @@ public final class GuestStop {
       throws IOException, InterruptedException {
     var found = processes.find(vmid);
     if (found.isEmpty()) {
-      cleanup.afterExit(vmid);
-      postStops.tell(vmid, progress);
+      finish(vmid, settings.quitLimit(), progress);
       return;
     }
     QemuProcess process = found.get();
     sayBefore(vmid, progress);
+    processes.tryRecordDisks(vmid);
     Duration usual = settings.quitLimit();
     Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
     boolean ended =
@@ -106,7 +110,7 @@ public final class GuestStop {
     }
     if (!ended) {
       progress.line("QEMU did not exit after SIGTERM: sending SIGKILL");
-      process.kill();
+      processes.sendKill(vmid, process);
       ended = process.awaitExit(usual);
     }
     if (!ended) {
@@ -117,8 +121,23 @@ public final class GuestStop {
               + process.pid()
               + ") did not exit after SIGKILL: its storage may be hung");
     }
-    cleanup.afterExit(vmid);
+    finish(vmid, usual.multipliedBy(FLUSH_FACTOR), progress);
+  }
+
+  private void finish(VmId vmid, Duration limit, Progress progress)
+      throws IOException, InterruptedException {
+    cleanUp(vmid, limit);
     postStops.tell(vmid, progress);
+  }
+
+  private void cleanUp(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    try {
+      processes.requireEnded(vmid, limit);
+    } catch (Refused pending) {
+      throw new IOException(pending.getMessage(), pending); // the stop has had an effect
+    } finally {
+      cleanup.afterExit(vmid);
+    }
   }
 
   /** Runs the pre-stop hook; a guest whose configuration has moved to another node has none. */
@@ -157,7 +176,7 @@ public final class GuestStop {
       bootQueue.settle(vmid);
       var found = processes.find(vmid);
       if (found.isEmpty()) {
-        cleanup.afterExit(vmid);
+        cleanUp(vmid, settings.quitLimit());
         return true;
       }
       process = found.get();
@@ -175,8 +194,10 @@ public final class GuestStop {
       throw new IOException(failure + ": " + deaf.orElse("wait longer or stop it"));
     }
     try (GuestLocks.Held held = locker.lockToStop(vmid)) {
-      boolean another = processes.find(vmid).filter(p -> p.pid() != process.pid()).isPresent();
-      if (!another) {
+      Optional<QemuProcess> now = processes.find(vmid);
+      if (now.isEmpty()) {
+        finish(vmid, settings.quitLimit().multipliedBy(FLUSH_FACTOR), progress);
+      } else if (now.get().pid() == process.pid()) {
         stop(vmid, progress);
       }
     }

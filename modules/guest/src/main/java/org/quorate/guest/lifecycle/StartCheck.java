@@ -62,6 +62,9 @@ public final class StartCheck {
   /** Saved memory is read at least this fast, even from a busy network storage. */
   private static final int RESTORE_MEBIBYTES_PER_SECOND = 20;
 
+  /** The name of the obstacle that an earlier QEMU's writes are; no storage can have it. */
+  private static final String PENDING_WRITES = "pending writes";
+
   /** The option that a message begins with: {@code hostpci0: …}, {@code machine type …}. */
   private static final Pattern OPTION = Pattern.compile("[A-Za-z0-9-]*");
 
@@ -125,6 +128,10 @@ public final class StartCheck {
         // A failover to a replica discards saved memory, which may be on the failed node.
         found.addAll(volumes(vmid, values, state.filter(saved -> !hasReplica.test(vmid))));
         found.addAll(ofHost);
+        processes
+            .awaitWrites(vmid, QemuProcesses.PROOF_LIMIT)
+            .map(why -> new StartObstacle(StartObstacle.Kind.STORAGE, PENDING_WRITES, why))
+            .ifPresent(found::add);
         found.addAll(
             absent
                 .get()

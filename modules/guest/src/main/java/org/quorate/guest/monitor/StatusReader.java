@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,14 +88,22 @@ public final class StatusReader {
    */
   public GuestStatus status(VmId vmid, VmConfig config, boolean ask)
       throws IOException, InterruptedException {
-    return with(stopped(vmid, config), nodeProcesses.find(vmid), bootQueue.reason(vmid), ask);
+    Optional<QemuProcess> process = nodeProcesses.find(vmid);
+    Optional<String> pending = process.isEmpty() ? pendingWrites(vmid) : Optional.empty();
+    Optional<String> waiting = pending.isPresent() ? pending : bootQueue.reason(vmid);
+    return with(stopped(vmid, config), process, waiting, ask);
   }
 
   /** This node's guests without asking QEMU; ordered by id. */
   public List<GuestStatus> all() throws IOException, InterruptedException {
     Map<VmId, Stopped> now = read();
     Map<VmId, QemuProcess> processes = QemuProcess.findAll(runFiles, now.keySet());
-    Map<VmId, String> waiting = bootQueue.waiting();
+    Map<VmId, String> waiting = new HashMap<>(bootQueue.waiting());
+    for (VmId vmid : nodeProcesses.mayHaveWrites()) {
+      if (now.containsKey(vmid) && !processes.containsKey(vmid)) {
+        pendingWrites(vmid).ifPresent(why -> waiting.put(vmid, why));
+      }
+    }
     List<GuestStatus> all = new ArrayList<>();
     for (Map.Entry<VmId, Stopped> guest : now.entrySet()) {
       Optional<QemuProcess> process = Optional.ofNullable(processes.get(guest.getKey()));
@@ -106,6 +115,10 @@ public final class StatusReader {
               false));
     }
     return all;
+  }
+
+  private Optional<String> pendingWrites(VmId vmid) throws InterruptedException {
+    return nodeProcesses.awaitWrites(vmid, Duration.ZERO);
   }
 
   /** The status from the configurations; only changed ones are reread. */

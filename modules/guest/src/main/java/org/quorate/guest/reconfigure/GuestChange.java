@@ -98,7 +98,11 @@ public final class GuestChange {
     GuestEdit.requireKnown(config, wanted.revert());
     SortedMap<String, String> values = edit.checked(vmid, wanted.set());
     Protection.requireDisksKept(vmid, config, wanted.delete(), values);
-    boolean running = processes.find(vmid).isPresent();
+    boolean ofDisks =
+        Stream.concat(wanted.delete().stream(), values.keySet().stream())
+            .anyMatch(key -> isDrive(key) || key.startsWith("unused"));
+    boolean running =
+        (ofDisks ? processes.findUnlessEnded(vmid) : processes.find(vmid)).isPresent();
     SortedSet<VolumeId> freed = new TreeSet<>();
     NewDisks fresh = newDisksFactory.of(vmid);
     Map<String, List<HotplugStep>> steps = new LinkedHashMap<>();

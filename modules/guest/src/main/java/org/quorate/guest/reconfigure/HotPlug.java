@@ -139,6 +139,7 @@ public final class HotPlug {
       }
       qemu.plug(parts.get().fresh(), running.arrangement().layout());
       plugged = true;
+      processes.tryRecordDisks(vmid);
     } finally {
       for (Tap tap : plugged ? List.<Tap>of() : cables) {
         taps.detach(tap.name());

@@ -82,10 +82,12 @@ public record Reattach(
       if (process.isPresent()) {
         log.info("VM {} is running with PID {}", vmid, process.get().pid());
         findings.line("VM " + vmid + " is running");
+        processes.tryRecordDisks(vmid);
         releaseQemu(vmid, findings);
         exitWatcher.expect(vmid, process.get());
       } else {
         cleanup.afterExit(vmid);
+        exitWatcher.expectWrites(vmid);
         findings.line("VM " + vmid + " is stopped");
       }
       removeSourceTokens(vmid);

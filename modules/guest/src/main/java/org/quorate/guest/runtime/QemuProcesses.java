@@ -1,6 +1,7 @@
 package org.quorate.guest.runtime;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,14 +21,25 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.writes.PendingWrites;
+import org.quorate.model.writes.WriteRecorder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Finds, connects to and kills the QEMU processes of this node. */
+/** Finds, connects to and kills the QEMU processes of this node, and proves their end. */
 public final class QemuProcesses {
+  private static final Logger log = LoggerFactory.getLogger(QemuProcesses.class);
+
   public static final Duration QMP_LIMIT = Duration.ofSeconds(5);
+
+  /** For {@link #awaitWrites}: a storage that responds proves a guest's end within milliseconds. */
+  public static final Duration PROOF_LIMIT = Duration.ofSeconds(1);
 
   private final GuestSettings settings;
   private final RunFiles files;
   private final VmConfigStore store;
+  private final WriteRecorder recorder;
+  private final PendingWrites writes;
 
   /** For each guest, the content of the last pid file that was removed after its QEMU's end. */
   private final Map<VmId, String> removedPidFiles = new ConcurrentHashMap<>();
@@ -36,6 +48,8 @@ public final class QemuProcesses {
     this.settings = settings;
     this.files = files;
     this.store = store;
+    this.recorder = new WriteRecorder(settings.run());
+    this.writes = new PendingWrites(settings.run());
   }
 
   /** Guests that were started on this node and not yet cleaned up; they may have exited. */
@@ -67,6 +81,94 @@ public final class QemuProcesses {
   }
 
   /**
+   * As {@link #find}, for a caller that will use the disks of a stopped guest or give them away.
+   *
+   * @throws Refused if its QEMU has exited, but this node may still write to its disks
+   */
+  public Optional<QemuProcess> findUnlessEnded(VmId vmid) throws IOException {
+    Optional<QemuProcess> process = find(vmid);
+    if (process.isEmpty()) {
+      requireEnded(vmid, settings.quitLimit());
+    }
+    return process;
+  }
+
+  /**
+   * Waits for the proof that this node holds no write of a QEMU that has exited.
+   *
+   * @throws Refused if there is none within the limit
+   */
+  public void requireEnded(VmId vmid, Duration limit) throws IOException {
+    try {
+      Optional<String> pending = awaitWrites(vmid, limit);
+      if (pending.isPresent()) {
+        throw new Refused(
+            "VM %s has not ended on node '%s': its QEMU process has exited, but %s. %s"
+                .formatted(vmid, settings.node(), pending.get(), PendingWrites.REMEDY));
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the wait for the writes of VM " + vmid + " was aborted");
+    }
+  }
+
+  /** Why this node may still write for a QEMU that has exited; empty on proof within the limit. */
+  public Optional<String> awaitWrites(VmId vmid, Duration limit) throws InterruptedException {
+    return writes.await(vmid, PendingWrites.Scope.ALL, limit);
+  }
+
+  /** Removes what is left of the records of a guest that has ended. Call with the lock held. */
+  public void forgetWrites(VmId vmid) throws IOException {
+    writes.forget(vmid);
+  }
+
+  /** The guests for which {@link #awaitWrites} may have an answer. */
+  public SortedSet<VmId> mayHaveWrites() throws IOException {
+    return writes.recorded();
+  }
+
+  /** Records what the guest's QEMU has open; call before it writes to a disk that it has opened. */
+  public void recordDisks(VmId vmid) throws IOException {
+    Optional<QemuProcess> process = find(vmid);
+    if (process.isPresent()) {
+      recorder.record(vmid, process.get().pid());
+    }
+  }
+
+  /** As {@link #recordDisks}, where a failure must not stop the caller: it is repeated anyway. */
+  public void tryRecordDisks(VmId vmid) {
+    logFailure(vmid, () -> recordDisks(vmid));
+  }
+
+  /** As {@link #tryRecordDisks}, unless that was done recently. */
+  public void refreshDisks(VmId vmid, QemuProcess process) {
+    logFailure(vmid, () -> recorder.refresh(vmid, process.pid()));
+  }
+
+  /** Writes what the guest's paused QEMU has left in this node's page cache to shared storage. */
+  public void flushPageCache(VmId vmid) throws IOException {
+    writes.flush(vmid);
+  }
+
+  /** Sends SIGKILL, after recording the last state of the process's disks. */
+  public void sendKill(VmId vmid, QemuProcess process) {
+    logFailure(vmid, () -> recorder.beforeKill(vmid, process.pid()));
+    process.kill();
+  }
+
+  private interface Recording {
+    void run() throws IOException;
+  }
+
+  private static void logFailure(VmId vmid, Recording recording) {
+    try {
+      recording.run();
+    } catch (IOException failed) {
+      log.warn("VM {}: cannot record its open disks: {}", vmid, failed.getMessage());
+    }
+  }
+
+  /**
    * True only if the guest has a QEMU; faster than {@link #find}, but misses one whose pid file is
    * lost.
    */
@@ -87,18 +189,18 @@ public final class QemuProcesses {
 
   /** The block layer of the guest's QEMU. */
   public BlockLayer blocks(VmId vmid) {
-    return new BlockLayer(Path.of(files.qmp(vmid)));
+    return new BlockLayer(Path.of(files.qmp(vmid)), () -> tryRecordDisks(vmid));
   }
 
   /**
    * Kills the guest's QEMU and removes the file that it leaves, which marks it as running here.
    * Call with the lock held.
    *
-   * @return the process if it still exists; otherwise it has provably exited
+   * @return the process if it still exists; otherwise it has exited, but writes may be pending
    */
   public Optional<QemuProcess> kill(VmId vmid) throws IOException, InterruptedException {
     Optional<QemuProcess> process = find(vmid);
-    process.ifPresent(QemuProcess::kill);
+    process.ifPresent(running -> sendKill(vmid, running));
     if (process.isPresent() && !process.get().awaitExit(settings.quitLimit())) {
       return process;
     }

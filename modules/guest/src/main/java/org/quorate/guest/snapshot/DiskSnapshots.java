@@ -91,7 +91,7 @@ public final class DiskSnapshots implements DiskRollback.Volumes {
 
   public void take(VmId vmid, SortedMap<String, VolumeId> disks, String name)
       throws IOException, InterruptedException {
-    if (processes.find(vmid).isEmpty()) {
+    if (processes.findUnlessEnded(vmid).isEmpty()) {
       take(disks.values(), name);
       return;
     }
@@ -183,7 +183,7 @@ public final class DiskSnapshots implements DiskRollback.Volumes {
   /** Removes the snapshot from each disk that has it. */
   public void delete(VmId vmid, SortedMap<String, VolumeId> disks, String name)
       throws IOException, InterruptedException {
-    Map<VolumeId, String> open = processes.find(vmid).isEmpty() ? Map.of() : open(vmid);
+    Map<VolumeId, String> open = processes.findUnlessEnded(vmid).isEmpty() ? Map.of() : open(vmid);
     for (VolumeId volume : disks.values()) {
       String key = open.get(volume);
       if (key != null && guestDisks.snapshots(volume).inside()) {

@@ -267,7 +267,7 @@ public final class Snapshots {
             rolledBack(vmid, config, name, values),
             values.containsKey(MEMORY),
             progress);
-    if (processes.find(vmid).isPresent()) {
+    if (processes.findUnlessEnded(vmid).isPresent()) {
       stop.stop(vmid, progress);
     }
     DiskRollback rollback =

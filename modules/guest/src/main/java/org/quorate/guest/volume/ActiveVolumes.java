@@ -10,6 +10,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -36,16 +37,21 @@ public final class ActiveVolumes {
 
   /**
    * Deactivates the guest's volumes, except the drives of its QEMU if that runs here. The guest may
-   * have moved to another node. Call with its lock held.
+   * have moved to another node. They stay active while writes of an exited QEMU may be pending.
+   * Call with its lock held.
    */
   public void release(VmId vmid) {
     try {
+      boolean runs = processes.find(vmid).isPresent();
+      if (!runs && hasPendingWrites(vmid)) {
+        return;
+      }
       Optional<VmConfig> config = store.readOnAnyNode(vmid);
       if (config.isEmpty()) {
         return;
       }
       SortedSet<VolumeId> idle = new TreeSet<>(GuestDisks.named(config.get()));
-      if (processes.find(vmid).isPresent()) {
+      if (runs) {
         for (Drive drive : Drive.in(config.get().values())) {
           drive.volume().ifPresent(attached -> idle.removeIf(attached::isSameAs));
         }
@@ -53,6 +59,16 @@ public final class ActiveVolumes {
       release(vmid, idle);
     } catch (IOException | InvalidInput unknown) {
       log.warn("VM {}: cannot deactivate its volumes: {}", vmid, unknown.getMessage());
+    }
+  }
+
+  private boolean hasPendingWrites(VmId vmid) throws IOException {
+    try {
+      processes.requireEnded(vmid, QemuProcesses.PROOF_LIMIT);
+      return false;
+    } catch (Refused pending) {
+      log.warn("{}", pending.getMessage());
+      return true;
     }
   }
 

@@ -85,7 +85,7 @@ public final class PointInTimeDisks implements AutoCloseable {
         vmid,
         disks,
         still,
-        factory.processes.find(vmid).map(running -> factory.processes.blocks(vmid)));
+        factory.processes.findUnlessEnded(vmid).map(running -> factory.processes.blocks(vmid)));
   }
 
   private PointInTimeDisks(

@@ -24,6 +24,7 @@ import org.quorate.health.Finding;
 import org.quorate.health.Words;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.writes.PendingWrites;
 
 /**
  * The checks {@code ha}, {@code failover} and {@code guests}.
@@ -247,6 +248,19 @@ public record HaChecks(
                   .about(Finding.VMID, vmid)
                   .about(Finding.NODE, node));
         }
+      } else if (reporting.contains(node)
+          && row.get(GuestState.REASON) instanceof String reason
+          && PendingWrites.isReason(reason)) {
+        String vmid = String.valueOf(row.get("vmid"));
+        findings.add(
+            Finding.critical(
+                    "guests/" + vmid,
+                    "VM %s (%s) has exited on node %s and cannot start anywhere: %s"
+                        .formatted(vmid, row.get("name"), node, reason),
+                    PendingWrites.REMEDY + ".")
+                .about(Finding.VMID, vmid)
+                .about(Finding.NODE, node)
+                .notifiedAfter(Duration.ofMinutes(1))); // a large page cache takes a while
       }
     }
     return CheckOutcome.of(

@@ -767,6 +767,22 @@ class ChecksTest {
         () -> cluster.publish(2, PublishedStatus.GUESTS, state.formatted("paused")));
   }
 
+  @Test
+  void aStoppedGuestHasPendingWritesButOneThatWaitsAtBootHasNone() throws Throwable {
+    cluster.write("nodes/node2/qemu-server/200.conf", "name: db\n");
+    String state =
+        "{\"100\":{\"status\":\"running\"},\"200\":{\"status\":\"stopped\",\""
+            + GuestState.REASON
+            + "\":\"%s\"}}";
+    String pending = "writes to '/dev/sdb' may be pending (the storage has not responded)";
+    comesAndGoes(
+        "guests/200",
+        CRITICAL,
+        "VM 200 (db) has exited on node node2 and cannot start anywhere: " + pending,
+        () -> cluster.publish(2, PublishedStatus.GUESTS, state.formatted(pending)),
+        () -> cluster.publish(2, PublishedStatus.GUESTS, state.formatted("waits for a bridge")));
+  }
+
   private void backup(String error) throws Exception {
     backup(error, "");
   }

@@ -216,6 +216,7 @@ public final class IncomingQemu {
       return Resumption.NOTHING;
     }
     announce(vmid, qemu);
+    processes.tryRecordDisks(vmid); // QEMU may have reopened them for writing
     runs(vmid, process);
     return Resumption.RUNNING;
   }

@@ -229,6 +229,12 @@ public final class MigrationSource {
           StageOutcome.NOT_DONE, "cannot complete the disk mirrors: " + incomplete.getMessage());
     }
     try {
+      processes.flushPageCache(vmid); // with cache=unsafe, QEMU has not
+    } catch (IOException failed) {
+      return new StageResult(
+          StageOutcome.NOT_DONE, "cannot flush the VM's disks: " + failed.getMessage());
+    }
+    try {
       contact.requireFresh();
     } catch (Refused | IOException silent) {
       return new StageResult(

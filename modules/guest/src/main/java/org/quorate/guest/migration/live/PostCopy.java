@@ -54,7 +54,7 @@ record PostCopy(QemuProcesses processes, VmId vmid) {
           String status = status();
           if (status.equals(TransferStats.TORN)) {
             log.warn("VM {}: {}", vmid, LOST);
-            process.kill();
+            processes.sendKill(vmid, process);
           } else if (!status.equals(TransferStats.FOLLOWING)) {
             return;
           }

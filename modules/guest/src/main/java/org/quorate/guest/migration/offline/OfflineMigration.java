@@ -104,7 +104,7 @@ public final class OfflineMigration {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, ignoreLock);
-      if (processes.find(vmid).isPresent()) {
+      if (processes.findUnlessEnded(vmid).isPresent()) {
         throw new Refused("VM " + vmid + " is running: shut it down for an offline migration");
       }
       conditions.requireTarget(vmid, target);

@@ -89,7 +89,7 @@ public final class VmDisks implements SourceDisks {
     if (drives.isEmpty() && detached.isEmpty()) {
       throw new Refused("VM " + vmid + " has no local disks to replicate");
     }
-    boolean stopped = shared.processes.find(vmid).isEmpty();
+    boolean stopped = shared.processes.findUnlessEnded(vmid).isEmpty();
     List<DiskSync> all = new ArrayList<>();
     for (List<Disk> group : List.of(drives, detached)) {
       if (group.isEmpty()) {

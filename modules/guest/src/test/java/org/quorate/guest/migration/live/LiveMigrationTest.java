@@ -462,4 +462,13 @@ class LiveMigrationTest extends TwoNodes {
         .filteredOn(line -> line.startsWith("WARN: the firewall of VM 100 is not enforced: net0"))
         .hasSize(3);
   }
+
+  @Test
+  void aGuestWhosePageCacheCannotBeWrittenStaysOnItsNode() throws Exception {
+    Path record = Files.writeString(dir.resolve("run1/qemu-server/100.writes/1.target"), "damaged");
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageContaining("cannot flush the VM's disks");
+    assertThat(source.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
+    Files.delete(record);
+  }
 }
