@@ -25,6 +25,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.container.VolumeRelease;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.writes.PendingWrites;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -141,7 +142,7 @@ public final class ApiGuests implements Guests {
   @Override
   public Set<ServiceId> attached(Set<ServiceId> services) {
     Set<ServiceId> attached = new HashSet<>();
-    services.stream().filter(sid -> isContainer(sid) && mayWrite(sid)).forEach(attached::add);
+    services.stream().filter(this::mayWrite).forEach(attached::add);
     return attached;
   }
 
@@ -154,7 +155,7 @@ public final class ApiGuests implements Guests {
   }
 
   private boolean mayWrite(ServiceId sid) {
-    return isContainer(sid) ? containers.mayWrite(VmId.parse(sid.name())) : processes.runs(sid);
+    return isContainer(sid) ? containers.mayWrite(VmId.parse(sid.name())) : processes.mayWrite(sid);
   }
 
   private static GuestType type(ServiceId sid) {
@@ -263,9 +264,9 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
-    boolean onlyVolumes = isContainer(sid) && !runs(sid);
+    boolean onlyVolumes = !runs(sid) && (isContainer(sid) || mayWrite(sid));
     if (onlyVolumes && isApiDown()) {
-      return release(sid);
+      return isContainer(sid) ? release(sid) : awaitWrites(sid, STOP) && !mayWrite(sid);
     }
     boolean force = onlyVolumes || (timeoutSeconds != null && timeoutSeconds == 0);
     int seconds = timeoutSeconds == null ? GuestTimes.shutdownSeconds(config(sid)) : timeoutSeconds;
@@ -277,7 +278,14 @@ public final class ApiGuests implements Guests {
           force ? Map.of() : Map.of("timeout", Integer.toString(seconds), "forceStop", "1");
       var unused = task(sid, action, parameters, limit);
     }
-    return !mayWrite(sid);
+    return awaitWrites(sid, action) && !mayWrite(sid);
+  }
+
+  /** Whether no writes of an exited QEMU are pending; reports the reason otherwise. */
+  private boolean awaitWrites(ServiceId sid, String action) {
+    Optional<String> pending = processes.awaitWrites(sid);
+    pending.ifPresent(why -> tell(sid, action, why + ". " + PendingWrites.REMEDY));
+    return pending.isEmpty();
   }
 
   /** Only while quorate-api is down, since one of its operations may be using the volumes. */
@@ -323,7 +331,10 @@ public final class ApiGuests implements Guests {
       Map<String, String> online = Map.of("target", target.value(), "online", "1");
       return task(sid, MIGRATE, online, MOVE_MAX) || arrived(sid, target);
     }
-    if (!runs(sid) && !processes.arrives(sid) && isApiDown() && directMove.test(sid, target)) {
+    if (!awaitWrites(sid, MIGRATE)) {
+      return false;
+    }
+    if (!mayWrite(sid) && !processes.arrives(sid) && isApiDown() && directMove.test(sid, target)) {
       return true;
     }
     Map<String, String> there = Map.of("target", target.value());

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,14 +21,16 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.process.HostProcess;
+import org.quorate.model.writes.PendingWrites;
+import org.quorate.model.writes.WriteRecorder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Kills guest processes directly, and proves that they have exited. A process is tracked by a
  * pidfd, which never refers to another process. It has exited when all its threads have, not when a
- * signal was sent. Containers are left to a {@link ContainerFence}. Works without {@code /etc/pve}
- * and without quorate-api.
+ * signal was sent. A VM has ended only when its {@link PendingWrites} are complete too. Containers
+ * are left to a {@link ContainerFence}. Works without {@code /etc/pve} and without quorate-api.
  */
 public final class GuestProcesses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GuestProcesses.class);
@@ -38,10 +42,18 @@ public final class GuestProcesses implements AutoCloseable {
   private final Path run;
   private final Path proc;
   private final ContainerFence containers;
+  private final WriteRecorder recorder;
+  private final PendingWrites writes;
   private final SystemCalls kernel = new SystemCalls();
 
   /** Open handles of killed processes by pid; each is closed when its process is proven gone. */
   private final Map<Long, Integer> held = new TreeMap<>();
+
+  /** VMs that were killed with unknown disks; their end cannot be proven any more. */
+  private final Set<VmId> unrecorded = new HashSet<>();
+
+  /** The last message about each VM's pending writes; removed on proof. */
+  private final Map<VmId, String> logged = new HashMap<>();
 
   /**
    * @param run guests' pid files
@@ -51,6 +63,8 @@ public final class GuestProcesses implements AutoCloseable {
     this.run = run;
     this.proc = proc;
     this.containers = containers;
+    this.recorder = new WriteRecorder(run);
+    this.writes = new PendingWrites(run);
   }
 
   public static GuestProcesses of(Path run, ContainerFence containers) {
@@ -74,20 +88,65 @@ public final class GuestProcesses implements AutoCloseable {
 
   private boolean stopVms(Set<ServiceId> guests, int waitMs) {
     try {
-      for (long pid : running(guests)) {
-        kill(pid);
+      for (Map.Entry<Long, ServiceId> guest : running(guests).entrySet()) {
+        record(guest.getValue(), guest.getKey());
+        kill(guest.getKey());
       }
+      boolean exited = true;
       for (int fd : List.copyOf(held.values())) {
-        if (!kernel.ended(fd, waitMs)) {
-          return false;
-        }
+        exited = exited && kernel.ended(fd, waitMs);
       }
-      forget();
-      return running(guests).isEmpty();
+      if (exited) {
+        forget();
+      }
+      // Also while one hangs, so that the proofs of the others are not left until after it.
+      boolean drained = drained(guests, exited ? waitMs : 0);
+      return exited && drained && running(guests).isEmpty();
     } catch (IOException unreadable) {
       LOG.error("cannot list the guest processes: {}", unreadable.getMessage());
       return false;
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return false;
     }
+  }
+
+  private void record(ServiceId guest, long pid) {
+    VmId vmid = RunningGuests.id(guest).orElse(null);
+    if (vmid != null && !held.containsKey(pid)) {
+      try {
+        recorder.beforeKill(vmid, pid);
+      } catch (IOException failed) {
+        unrecorded.add(vmid);
+        LOG.error("cannot record the open disks of VM {}: {}", vmid, failed.getMessage());
+      }
+    }
+  }
+
+  /** Whether no writes of these guests are pending that could overwrite another node's. */
+  private boolean drained(Set<ServiceId> guests, int waitMs)
+      throws IOException, InterruptedException {
+    Set<VmId> vmids = new HashSet<>();
+    guests.forEach(guest -> RunningGuests.id(guest).ifPresent(vmids::add));
+    boolean known = unrecorded.stream().noneMatch(vmids::contains);
+    vmids.retainAll(writes.recorded());
+    vmids.removeIf(vmid -> writes.of(vmid, PendingWrites.Scope.SHARED).isEmpty()); // starts all
+    long endNanos = System.nanoTime() + Duration.ofMillis(waitMs).toNanos();
+    Map<VmId, String> pending = new TreeMap<>();
+    for (VmId vmid : vmids) {
+      Duration left = Duration.ofNanos(endNanos - System.nanoTime());
+      writes.await(vmid, PendingWrites.Scope.SHARED, left).ifPresent(why -> pending.put(vmid, why));
+    }
+    if (waitMs > 0) {
+      logged.keySet().retainAll(pending.keySet());
+      pending.forEach(
+          (vmid, why) -> {
+            if (!why.equals(logged.put(vmid, why))) {
+              LOG.warn("VM {} was killed, but {}", vmid, why);
+            }
+          });
+    }
+    return known && pending.isEmpty();
   }
 
   /** Whether any guest runs on this host, under HA or not. */
@@ -127,21 +186,21 @@ public final class GuestProcesses implements AutoCloseable {
     held.clear();
   }
 
-  private List<Long> running(Set<ServiceId> guests) throws IOException {
-    List<Long> pids = new ArrayList<>();
+  /** The guests' processes, by pid. */
+  private Map<Long, ServiceId> running(Set<ServiceId> guests) throws IOException {
+    Map<Long, ServiceId> pids = new TreeMap<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(proc, "[1-9]*")) {
       for (Path entry : entries) {
         HostProcess process = new HostProcess(entry);
-        Optional<String> vmid = vmid(process.commandLine());
-        if (vmid.isPresent()
-            && guests.contains(new ServiceId(GuestType.VM.serviceType(), vmid.get()))
-            && !process.inContainer()) {
-          pids.add(Long.parseLong(String.valueOf(entry.getFileName())));
+        Optional<ServiceId> guest =
+            vmid(process.commandLine()).map(id -> new ServiceId(GuestType.VM.serviceType(), id));
+        if (guest.isPresent() && guests.contains(guest.get()) && !process.inContainer()) {
+          pids.put(Long.valueOf(String.valueOf(entry.getFileName())), guest.get());
         }
       }
     }
     for (ServiceId guest : guests) {
-      byFile(guest).filter(pid -> !pids.contains(pid)).ifPresent(pids::add);
+      byFile(guest).ifPresent(pid -> pids.putIfAbsent(pid, guest));
     }
     return pids;
   }

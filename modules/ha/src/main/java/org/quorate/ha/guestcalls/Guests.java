@@ -18,7 +18,7 @@ public interface Guests {
 
   /**
    * Those of these services that this host may still write for, although they need not run:
-   * containers whose volumes are not proven released.
+   * containers whose volumes are not proven released, and VMs whose writes may be pending.
    */
   default Set<ServiceId> attached(Set<ServiceId> services) {
     return Set.of();

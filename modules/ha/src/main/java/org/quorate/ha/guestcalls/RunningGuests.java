@@ -3,24 +3,45 @@ package org.quorate.ha.guestcalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.HostProcess;
+import org.quorate.model.writes.PendingWrites;
+import org.quorate.model.writes.WriteRecorder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Determines the running guests from their pid files and processes, which also works while
  * quorate-api is down. A reused pid is detected by its command line. An exiting process counts as
- * running until all its threads have exited, since it may still write.
+ * running until all its threads have exited, since it may still write. So may the kernel after
+ * that: see {@link #mayWrite}.
  */
 public final class RunningGuests {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningGuests.class);
+  private static final Pattern ID = Pattern.compile("[1-9][0-9]{2,8}");
+
+  /** The page cache may hold gigabytes of a guest. An interrupt ends the wait. */
+  private static final Duration WRITES_LIMIT = Duration.ofSeconds(30);
+
+  private static final Duration SERVER_LIMIT = Duration.ofSeconds(1);
+
   private final Path run;
   private final Path proc;
+  private final WriteRecorder recorder;
+  private final PendingWrites writes;
 
   public RunningGuests(Path run, Path proc) {
     this.run = run;
     this.proc = proc;
+    this.recorder = new WriteRecorder(run);
+    this.writes = new PendingWrites(run);
   }
 
   /**
@@ -41,21 +62,104 @@ public final class RunningGuests {
   }
 
   private boolean hasQemu(ServiceId sid) {
-    if (!GuestType.VM.matches(sid)) {
+    return qemu(sid).isPresent();
+  }
+
+  /**
+   * Whether the VM runs here, or has run and is not proven to have ended. It does not wait. Each
+   * call also keeps the record of a running QEMU's disks current, whoever started it.
+   */
+  public boolean mayWrite(ServiceId sid) {
+    VmId vmid = id(sid).orElse(null);
+    if (vmid == null) {
       return false;
+    }
+    Optional<Long> pid = qemu(sid);
+    if (pid.isEmpty()) {
+      return writes.of(vmid, PendingWrites.Scope.ALL).isPresent();
+    }
+    try {
+      if (isNamedBy(sid, pid.get())) {
+        recorder.refresh(vmid, pid.get());
+      }
+    } catch (IOException failed) {
+      LOG.warn("{}: cannot record its open disks: {}", sid, failed.getMessage());
+    }
+    return !Files.exists(mark(sid));
+  }
+
+  /** Records the disks of the VM's QEMU now; call before another program may kill it. */
+  public void recordDisks(ServiceId sid) throws IOException {
+    Optional<VmId> vmid = id(sid);
+    Optional<Long> pid = qemu(sid);
+    if (vmid.isPresent() && pid.isPresent() && isNamedBy(sid, pid.get())) {
+      recorder.record(vmid.get(), pid.get());
+    }
+  }
+
+  /** Waits for the writes of a VM whose QEMU has exited; returns why they may be pending. */
+  public Optional<String> awaitWrites(ServiceId sid) {
+    return awaitWrites(sid, WRITES_LIMIT);
+  }
+
+  /** As {@link #awaitWrites(ServiceId)}, with another limit. */
+  public Optional<String> awaitWrites(ServiceId sid, Duration limit) {
+    VmId vmid = id(sid).orElse(null);
+    if (vmid == null || hasQemu(sid)) {
+      return Optional.empty();
+    }
+    try {
+      return writes.await(vmid, PendingWrites.Scope.ALL, limit);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return writes.of(vmid, PendingWrites.Scope.ALL);
+    }
+  }
+
+  /** Whether a stop of this running guest could be proven now: its file servers respond. */
+  public boolean canEnd(ServiceId sid) {
+    VmId vmid = id(sid).orElse(null);
+    try {
+      return vmid == null || writes.serversRespond(vmid, SERVER_LIMIT);
+    } catch (IOException unknown) {
+      return false;
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** A stale pid file may name another VM's QEMU, whose disks must not be recorded for this one. */
+  private boolean isNamedBy(ServiceId sid, long pid) {
+    return new HostProcess(proc.resolve(Long.toString(pid)))
+        .commandLine().stream().anyMatch(word -> word.endsWith("/" + sid.name() + ".pid"));
+  }
+
+  /** Empty for a container, and for a name that no VM can have, as in an edited file. */
+  static Optional<VmId> id(ServiceId sid) {
+    return GuestType.VM.matches(sid) && ID.matcher(sid.name()).matches()
+        ? Optional.of(VmId.parse(sid.name()))
+        : Optional.empty();
+  }
+
+  private Optional<Long> qemu(ServiceId sid) {
+    if (!GuestType.VM.matches(sid)) {
+      return Optional.empty();
     }
     try {
       String pid = ReadLimit.DEFAULT.readString(run.resolve(sid.name() + ".pid")).strip();
       if (!pid.matches("[1-9][0-9]{0,9}")) {
-        return false;
+        return Optional.empty();
       }
       HostProcess process = new HostProcess(proc.resolve(pid));
       List<String> words = process.commandLine();
-      return words.isEmpty()
-          ? process.hangsAtItsEnd()
-          : words.getFirst().contains("qemu") || words.getFirst().contains("kvm");
+      boolean its =
+          words.isEmpty()
+              ? process.hangsAtItsEnd()
+              : words.getFirst().contains("qemu") || words.getFirst().contains("kvm");
+      return its ? Optional.of(Long.valueOf(pid)) : Optional.empty();
     } catch (IOException gone) {
-      return false;
+      return Optional.empty();
     }
   }
 }

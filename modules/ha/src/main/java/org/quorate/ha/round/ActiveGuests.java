@@ -14,7 +14,7 @@ public final class ActiveGuests {
   private ActiveGuests() {}
 
   /**
-   * A container whose volumes are still attached counts as running, so that it is not reported as
+   * A guest that this host may still write for counts as running, so that it is not reported as
    * stopped and the LRM keeps lock and watchdog. The exception is one that is to run on this node:
    * it needs a start, and its state keeps the LRM active anyway.
    *

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.quorate.ha.locks.EditLock;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.writes.PendingWrites;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,9 @@ public final class HostGuests implements Guests {
   private static final Duration MARGIN = Duration.ofSeconds(240);
 
   private static final Duration MOVE_MAX = Duration.ofHours(12);
+
+  /** A storage that responds proves a VM's end within milliseconds. */
+  private static final Duration OBSTACLE_WAIT = Duration.ofSeconds(1);
 
   /** Operations that may leave a guest running here, including a migration, which may fail. */
   private static final Set<Work> STARTS = Set.of(Work.START, Work.MIGRATE);
@@ -90,6 +95,34 @@ public final class HostGuests implements Guests {
     return running;
   }
 
+  @Override
+  public Set<ServiceId> attached(Set<ServiceId> services) {
+    Set<ServiceId> attached = new HashSet<>();
+    services.stream().filter(processes::mayWrite).forEach(attached::add);
+    return attached;
+  }
+
+  /** Proxmox VE's programs would start the VM regardless. */
+  @Override
+  public Optional<String> obstacle(ServiceId sid) {
+    return processes.awaitWrites(sid, OBSTACLE_WAIT);
+  }
+
+  /** Whether no writes of an exited QEMU are pending; reports the reason otherwise. */
+  private boolean awaitWrites(ServiceId sid, Work work) {
+    Optional<String> pending = processes.awaitWrites(sid);
+    pending.ifPresent(why -> failed(sid, work, why + ". " + PendingWrites.REMEDY));
+    return pending.isEmpty();
+  }
+
+  private void recordDisks(ServiceId sid) {
+    try {
+      processes.recordDisks(sid);
+    } catch (IOException failed) {
+      LOG.warn("{}: cannot record its open disks: {}", sid, failed.getMessage());
+    }
+  }
+
   private boolean runs(ServiceId sid) {
     return GuestType.CONTAINER.matches(sid)
         ? Files.exists(places.containers().resolve(sid.name()))
@@ -100,9 +133,10 @@ public final class HostGuests implements Guests {
   public boolean start(ServiceId sid) {
     Duration limit = MARGIN.plus(GuestTimes.startOfMemory(config(sid)));
     boolean begun = awaitEarlier(sid, Work.START, limit);
-    if (!begun || !runs(sid)) {
+    if ((!begun || !runs(sid)) && awaitWrites(sid, Work.START)) {
       var unused = call(sid, Work.START, List.of(), limit);
     }
+    recordDisks(sid);
     return runs(sid);
   }
 
@@ -112,6 +146,7 @@ public final class HostGuests implements Guests {
     boolean force = seconds == 0;
     Duration limit = MARGIN.plusSeconds(seconds);
     Work work = force ? Work.STOP : Work.SHUTDOWN;
+    recordDisks(sid);
     boolean begun = awaitEarlier(sid, work, limit);
     if (!runs(sid)) {
       LOG.info(
@@ -119,12 +154,12 @@ public final class HostGuests implements Guests {
           work.word(),
           sid,
           begun ? "already done by another task" : "already stopped");
-      return true;
+      return awaitWrites(sid, work);
     }
     List<String> options =
         force ? List.of() : List.of("--timeout", Integer.toString(seconds), "--forceStop", "1");
     var unused = call(sid, work, options, limit);
-    return !runs(sid);
+    return !runs(sid) && awaitWrites(sid, work);
   }
 
   @Override
@@ -138,6 +173,9 @@ public final class HostGuests implements Guests {
     }
     boolean online = live && runs(sid) && GuestType.VM.matches(sid);
     if (!online && runs(sid) && !stop(sid, null)) {
+      return false;
+    }
+    if (!online && !awaitWrites(sid, Work.MIGRATE)) {
       return false;
     }
     List<String> options = new ArrayList<>(List.of(target.value()));
