@@ -1,9 +1,11 @@
 package org.quorate.ha.daemon;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.quorate.clusterfs.client.ClusterDaemon;
@@ -20,6 +22,7 @@ import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.ha.guestcalls.LocalContainers;
 import org.quorate.ha.guestcalls.LocalStorages;
+import org.quorate.ha.guestcalls.RunningGuests;
 import org.quorate.ha.guestcalls.host.GuestAgent;
 import org.quorate.ha.guestcalls.host.HostGuests;
 import org.quorate.ha.locks.ClusterLocks;
@@ -31,6 +34,7 @@ import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.network.GuestProbes;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
@@ -117,7 +121,18 @@ interface Host {
     @Override
     public StorageRounds.Look storages(NodeName self) {
       LocalStorages storages = new LocalStorages(new LocalApi(settings.apiSocket()), self);
-      return () -> Optional.of(storages.away());
+      RunningGuests guests = new RunningGuests(settings.guestRun(), Path.of("/proc"));
+      return new StorageRounds.Look() {
+        @Override
+        public Optional<Map<String, Long>> away() throws IOException {
+          return Optional.of(storages.away());
+        }
+
+        @Override
+        public boolean canEnd(ServiceId sid) {
+          return guests.canEnd(sid);
+        }
+      };
     }
   }
 

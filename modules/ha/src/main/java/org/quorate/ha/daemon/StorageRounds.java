@@ -43,6 +43,11 @@ final class StorageRounds implements Rounds.Round {
    */
   interface Look {
     Optional<Map<String, Long>> away() throws IOException;
+
+    /** Whether a stop of this running guest could be proven now. */
+    default boolean canEnd(ServiceId sid) {
+      return true;
+    }
   }
 
   private final Node node;
@@ -87,7 +92,7 @@ final class StorageRounds implements Rounds.Round {
       Optional<Map<String, Long>> away = look.away();
       away.ifPresent(this::show);
       if (away.filter(some -> !some.isEmpty()).isPresent() && node.quorate() && node.synced()) {
-        impaired = impaired(info.get());
+        impaired = ImpairedServices.withProofs(impaired(info.get()), look::canEnd);
       }
       once.over("look");
     } catch (IOException | InvalidInput unknown) {

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.quorate.ha.crm.ClusterLoad;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.lrm.LrmMemory;
@@ -13,6 +14,7 @@ import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.Preference;
 import org.quorate.ha.placement.StorageConstraints;
+import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.probe.HealthReading;
 import org.quorate.ha.probe.SteadyServices;
 import org.quorate.ha.status.ManagerStatus;
@@ -51,6 +53,18 @@ public final class ImpairedServices {
               }
             });
     return impaired;
+  }
+
+  /** Marks those of the guests to be relocated whose end could not be proven. */
+  public static Map<ServiceId, StorageWatch.Impaired> withProofs(
+      Map<ServiceId, StorageWatch.Impaired> impaired, Predicate<ServiceId> canEnd) {
+    Map<ServiceId, StorageWatch.Impaired> checked = new TreeMap<>(impaired);
+    checked.replaceAll(
+        (sid, how) ->
+            how.policy() == StoragePolicy.RELOCATE && how.elsewhere() && !canEnd.test(sid)
+                ? new StorageWatch.Impaired(how.policy(), how.lack(), true, false)
+                : how);
+    return checked;
   }
 
   private static boolean mayLeave(HealthReading.Limits limits) {

@@ -69,8 +69,13 @@ public final class StorageWatch {
    * @param lack describes the unreachable storage, as {@code cannot reach storage 'filer' (for 75
    *     s)}
    * @param elsewhere a node that reaches its storages may take it over
+   * @param canEnd its end could be proven; otherwise a stop would only cost its memory
    */
-  public record Impaired(StoragePolicy policy, String lack, boolean elsewhere) {}
+  public record Impaired(StoragePolicy policy, String lack, boolean elsewhere, boolean canEnd) {
+    public Impaired(StoragePolicy policy, String lack, boolean elsewhere) {
+      this(policy, lack, elsewhere, true);
+    }
+  }
 
   /** A command of this state machine. */
   public sealed interface Command {
@@ -170,7 +175,15 @@ public final class StorageWatch {
         }
       }
       case RELOCATE -> {
-        if (how.elsewhere() && !orderedMs.containsKey(sid)) {
+        if (how.elsewhere() && !how.canEnd()) {
+          if (tells) {
+            tell(
+                sid,
+                how,
+                "it is not relocated, because the node may hold writes for that file server. Restore"
+                    + " the connection, or reset the node so that the guest fails over");
+          }
+        } else if (how.elsewhere() && !orderedMs.containsKey(sid)) {
           enter(sid, State.ORDERED);
           orderedMs.put(sid, nowMs);
           commands.add(new Command.Relocate(sid, "its node " + how.lack()));
