@@ -13,6 +13,8 @@ import org.quorate.clusterfs.wire.Revision;
  * (docs/internals/design/0006).
  */
 public final class Absentees {
+  private final Rules rules;
+
   /** CPG's last report; empty while this process is not in the group. */
   private Set<Member> group = Set.of();
 
@@ -24,6 +26,10 @@ public final class Absentees {
 
   /** Nodes that left the ring since the last epoch opened; a vote count with them is outdated. */
   private final Set<Integer> dropped = new HashSet<>();
+
+  Absentees(Rules rules) {
+    this.rules = rules;
+  }
 
   /**
    * Handles CPG's report.
@@ -63,7 +69,9 @@ public final class Absentees {
 
   /** In another ring, a node may have joined an epoch without this one's knowledge. */
   void ringChanged() {
-    discontinued.clear();
+    if (rules.has(Safeguard.EVIDENCE_ENDS_WITH_RING)) {
+      discontinued.clear();
+    }
   }
 
   void epochOpened() {

@@ -114,7 +114,7 @@ public final class Epochs implements RequestOutcomes {
   /** Whether this node {@link #discontinue}d since it sent its history; reset by {@link #past}. */
   private boolean discontinued;
 
-  private final Absentees absentees = new Absentees();
+  private final Absentees absentees;
 
   /** Tells whether a loss of the quorum device's vote could have gone unnoticed. */
   private final DeviceGuard device = new DeviceGuard();
@@ -155,6 +155,7 @@ public final class Epochs implements RequestOutcomes {
     this.rules = rules;
     this.out = out;
     this.treeVersion = treeVersion;
+    this.absentees = new Absentees(rules);
     this.unanswered = new UnacknowledgedRequests(out);
   }
 
@@ -229,7 +230,9 @@ public final class Epochs implements RequestOutcomes {
   public void left() {
     progress = RoundProgress.NONE;
     absentees.forget();
-    discontinue();
+    if (rules.has(Safeguard.LEAVING_DISCONTINUES)) {
+      discontinue();
+    }
     giveUp(
         "this node left the cluster file system's group before a majority of nodes had"
             + " stored the change");
@@ -281,7 +284,7 @@ public final class Epochs implements RequestOutcomes {
         election
             .past()
             .orElseThrow(() -> new IllegalArgumentException("a round has no epoch histories"));
-    Round next = Round.of(id, election, told, start);
+    Round next = Round.of(id, election, told, start, rules);
     boolean leads = next.leader().equals(self);
     progress =
         RoundProgress.of(
@@ -331,7 +334,7 @@ public final class Epochs implements RequestOutcomes {
       Opening opening = Opening.parse(payload).orElse(new Opening(0, 0));
       record = record.entering(round.past(), round.era(opening.majorityOf()));
       persistRecord();
-      unbroken &= record.eras().getLast().strong();
+      unbroken &= mayContinueEpoch();
     }
     progress = progress.opened();
     owed = true;
@@ -516,9 +519,12 @@ public final class Epochs implements RequestOutcomes {
    */
   private boolean hasTakenPart(Round current, Votes counted) {
     Set<Member> holders = acks.holders(current, 0);
-    return current.safeWith(holders, counted)
-        && (record.eras().getLast().strong()
-            || counted.isMajorityOfConfigured(Round.nodeids(holders)));
+    return (current.safeWith(holders, counted) || !rules.has(Safeguard.EPOCH_IS_STORED))
+        && (mayContinueEpoch() || counted.isMajorityOfConfigured(Round.nodeids(holders)));
+  }
+
+  private boolean mayContinueEpoch() {
+    return record.eras().getLast().strong() || !rules.has(Safeguard.WEAK_DISCONTINUES);
   }
 
   private void lead(EpochLeader leader, Now now) {

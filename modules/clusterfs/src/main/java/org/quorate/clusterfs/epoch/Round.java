@@ -33,9 +33,11 @@ record Round(
     long start,
     boolean inherits,
     boolean unbroken,
-    Set<Member> continuing) {
+    Set<Member> continuing,
+    Rules rules) {
 
-  static Round of(RoundId id, Election election, SortedMap<Member, EpochState> told, long start) {
+  static Round of(
+      RoundId id, Election election, SortedMap<Member, EpochState> told, long start, Rules rules) {
     SortedSet<Member> members = new TreeSet<>(told.keySet());
     EpochState leader = told.get(election.leader());
     EpochRecord past = leader == null ? EpochRecord.UNKNOWN : leader.record();
@@ -54,7 +56,8 @@ record Round(
         start,
         !first && nodeids(members).containsAll(past.eras().getLast().nodeids()),
         continuing.contains(election.leader()),
-        continuing);
+        continuing,
+        rules);
   }
 
   static Set<Integer> nodeids(Set<Member> members) {
@@ -88,7 +91,8 @@ record Round(
                 .reduce(0, (a, b) -> b));
     boolean unbrokenLine = past.eras().isEmpty() || past.eras().getLast().strong();
     boolean configured = votes.isMajorityOfConfigured(nodeids);
-    boolean lowered = !configured && votes.isMajority(nodeids);
+    boolean lowered =
+        rules.has(Safeguard.LOWERED_IS_WEAK) && !configured && votes.isMajority(nodeids);
     boolean majority =
         2 * (votes.of(nodeids) + votes.witness()) > known
             && (configured || (unbrokenLine && !lowered));
@@ -135,8 +139,14 @@ record Round(
     Set<Integer> here = nodeids(members);
     Set<Integer> counted = votes.nodes().keySet();
     return counted.containsAll(here)
-        && counted.stream()
-            .allMatch(node -> here.contains(node) || absentees.isHarmless(node, inherits));
+        && counted.stream().allMatch(node -> here.contains(node) || isHarmless(node, absentees));
+  }
+
+  private boolean isHarmless(int node, Absentees absentees) {
+    boolean excused =
+        !rules.has(Safeguard.OUTSIDERS_NEED_EVIDENCE) && !lastNodeids().contains(node);
+    return !rules.has(Safeguard.ABSENCE_NEEDS_EVIDENCE)
+        || absentees.isHarmless(node, inherits || excused);
   }
 
   /**

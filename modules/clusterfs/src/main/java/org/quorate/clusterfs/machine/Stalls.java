@@ -11,6 +11,7 @@ import org.quorate.clusterfs.Member;
 import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.epoch.Epochs;
+import org.quorate.clusterfs.epoch.Safeguard;
 import org.quorate.clusterfs.sync.GroupMachine;
 
 /**
@@ -61,7 +62,7 @@ final class Stalls {
 
   /** To be called before anything else in each step, since the process may have been paused. */
   void stepBegins(Now now) {
-    if (own.lapsed(now)) {
+    if (own.lapsed(now) && epochs.rules().has(Safeguard.SILENCE_DISCONTINUES)) {
       epochs.discontinue();
       if (epochs.device().hasDevice() && epochs.awaitsAcks() && dcdb.size() > 1) {
         dcdb.withdraw("its daemon stalled, and the other nodes may have continued without it");

@@ -12,7 +12,7 @@ class AbsenteesTest {
   private static final Member PEER = new Member(2, 20);
   private static final List<Member> BOTH = List.of(SELF, PEER);
 
-  private final Absentees absentees = new Absentees();
+  private final Absentees absentees = new Absentees(Rules.ALL);
 
   private void together(Revision revision) {
     absentees.groupChanged(BOTH, List.of());
