@@ -66,6 +66,11 @@ public interface BrokenRules {
     return true;
   }
 
+  /** Whether a process is told that its host has quorum. */
+  default boolean quorate(boolean really) {
+    return really;
+  }
+
   /** A host's connection to the witness, as its process reads it. */
   default DeviceLink link(DeviceLink really) {
     return really;

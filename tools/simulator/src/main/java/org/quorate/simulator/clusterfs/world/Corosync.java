@@ -78,6 +78,11 @@ final class Corosync {
     }
   }
 
+  void disconnect(Group group, Member member) {
+    tell(group, new Input.GroupLost(group));
+    leave(group, member);
+  }
+
   void send(Item item) {
     if (up) {
       outbox.add(item);

@@ -215,8 +215,8 @@ public final class Engine {
 
   void quorum(Votes.Standing standing) {
     int late = lateness();
-    arrive(
-        Source.Local.QUORUM, new Input.QuorumChanged(standing.quorate(), standing.members()), late);
+    boolean told = world.brokenRules.quorate(standing.quorate());
+    arrive(Source.Local.QUORUM, new Input.QuorumChanged(told, standing.members()), late);
     world.schedule.after(late + lateness(), this::readVotes);
   }
 

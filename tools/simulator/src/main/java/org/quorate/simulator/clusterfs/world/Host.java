@@ -1,7 +1,7 @@
 package org.quorate.simulator.clusterfs.world;
 
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.Group;
@@ -14,7 +14,7 @@ import org.quorate.clusterfs.wire.Heartbeat;
 public final class Host {
   private static final int PROCESS_START_MAX_MS = 2500;
   private static final int COROSYNC_START_MAX_MS = 4000;
-  private static final Votes.Standing NONE = new Votes.Standing(false, Set.of(), 0, 0, 0);
+  private static final Votes.Standing NONE = new Votes.Standing(false, new TreeMap<>(), 0, 0, 0);
 
   public final int id;
   private final World world;
@@ -170,6 +170,11 @@ public final class Host {
       quorum(NONE);
       startCorosync(world.between(500, COROSYNC_START_MAX_MS));
     }
+  }
+
+  /** Corosync closes the process's connection to this group, and stays in its ring. */
+  public void disconnect(Group group) {
+    process().ifPresent(client -> corosync.disconnect(group, client.member()));
   }
 
   private void startCorosync(int afterMs) {

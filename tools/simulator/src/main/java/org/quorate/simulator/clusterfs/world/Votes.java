@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.DeviceLink;
 
@@ -31,13 +30,21 @@ public final class Votes {
   /**
    * The quorum state reported to a host.
    *
+   * @param nodes the votes of each host in the ring
+   * @param expected 0 if the votes cannot be read
    * @param witness votes that the witness casts for its ring
    */
   record Standing(
-      boolean quorate, Set<Integer> members, int expected, int configured, int witness) {
+      boolean quorate,
+      SortedMap<Integer, Integer> nodes,
+      int expected,
+      int configured,
+      int witness) {
+    Set<Integer> members() {
+      return nodes.keySet();
+    }
+
     org.quorate.clusterfs.Votes votes() {
-      SortedMap<Integer, Integer> nodes = new TreeMap<>();
-      members.forEach(host -> nodes.put(host, 1));
       return new org.quorate.clusterfs.Votes(
           expected, expected / 2 + 1, witness, configured, nodes);
     }
@@ -64,6 +71,9 @@ public final class Votes {
   /** How many of the rings that need the witness wait for it; raised by {@link #alwaysWait}. */
   private int waitsPercent = WAITS_PERCENT;
 
+  /** Whether a script has taken over from votequorum and the witness; never reset. */
+  private boolean dictated;
+
   Votes(World world, int hosts, boolean withWitness) {
     this.world = world;
     this.device = !withWitness ? 0 : hosts % 2 == 0 ? 1 : hosts - 1;
@@ -78,7 +88,11 @@ public final class Votes {
       owner = null;
     }
     waiting.removeIf(this::isOver);
-    if (device > 0 && !quorate(ring) && reaching(ring) == present && world.chance(waitsPercent)) {
+    if (!dictated
+        && device > 0
+        && !quorate(ring)
+        && reaching(ring) == present
+        && world.chance(waitsPercent)) {
       waiting.add(ring);
     } else {
       tell(ring);
@@ -99,6 +113,30 @@ public final class Votes {
     Ring ring = world.corosync(host).ring;
     ring.hosts.forEach(other -> expected.put(other, Math.max(votes, ring.hosts.size())));
     tell(ring);
+  }
+
+  /**
+   * Reports these votes to the host, whatever its ring is. From now on, nothing else is reported.
+   */
+  public void dictate(int host, org.quorate.clusterfs.Votes votes) {
+    boolean quorate = votes.suffice(votes.nodes().keySet());
+    dictate(
+        host,
+        new Standing(
+            quorate, votes.nodes(), votes.expected(), votes.configured(), votes.witness()));
+  }
+
+  private void dictate(int host, Standing standing) {
+    dictated = true;
+    world.host(host).quorum(standing);
+  }
+
+  /**
+   * The host's quorum state stays as it is, and reading its votes takes until they are dictated.
+   */
+  public void withhold(int host) {
+    Standing last = world.host(host).standing();
+    dictate(host, new Standing(last.quorate(), last.nodes(), 0, last.configured(), last.witness()));
   }
 
   /** The votes of all hosts and the witness. */
@@ -254,7 +292,7 @@ public final class Votes {
     if (waiting.remove(ring)) {
       ring.hosts.forEach(host -> world.totem.wantToken(world.corosync(host)));
     }
-    if (ring.hosts.isEmpty()) {
+    if (ring.hosts.isEmpty() || dictated) {
       return;
     }
     if (quorate(ring)) {
@@ -268,7 +306,8 @@ public final class Votes {
   }
 
   private Standing standing(Ring ring, int host) {
-    return new Standing(
-        quorate(ring), new TreeSet<>(ring.hosts), expected(ring), configured(host), castFor(ring));
+    SortedMap<Integer, Integer> nodes = new TreeMap<>();
+    ring.hosts.forEach(member -> nodes.put(member, 1));
+    return new Standing(quorate(ring), nodes, expected(ring), configured(host), castFor(ring));
   }
 }
