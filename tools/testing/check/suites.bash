@@ -275,3 +275,7 @@ suite_seeds_clusterfs() {
   simulate clusterfs "$(usual_or_soak 1000 20000)"
   simulate clusterfs "$(usual_or_soak 2 20)" --nodes 32
 }
+
+suite_epoch_model() {
+  stage "searches in the Spin model of the epochs" bin/test-epoch-model "--$(usual_or_soak usual soak)"
+}

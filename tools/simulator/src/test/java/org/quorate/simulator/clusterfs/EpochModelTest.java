@@ -1,0 +1,123 @@
+package org.quorate.simulator.clusterfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.quorate.clusterfs.DeviceLink;
+import org.quorate.clusterfs.Group;
+import org.quorate.clusterfs.epoch.Rules;
+import org.quorate.clusterfs.epoch.Safeguard;
+import org.quorate.clusterfs.wire.EpochMessage;
+import org.quorate.simulator.clusterfs.world.BrokenRules;
+import org.quorate.testing.Seeds;
+
+/**
+ * Replays the counterexamples of the Spin model (docs/internals/epoch-model.md): the real machines
+ * lose an acknowledged change without the rule, and keep it with the rule.
+ */
+class EpochModelTest {
+  /** A seed decides the delays, and a few let a process rejoin before the trail continues. */
+  private static final int SEEDS_TO_LOSE = 20;
+
+  private static final String LIMIT = "one-node-majority";
+
+  /** The rule that each trail needs to be broken. */
+  private static final Map<String, BrokenRules> FAULTS = new TreeMap<>();
+
+  static {
+    omit("early-unbroken", Safeguard.EPOCH_IS_STORED);
+    omit("lowered-is-strong", Safeguard.LOWERED_IS_WEAK);
+    omit("weak-unbroken", Safeguard.WEAK_DISCONTINUES);
+    omit("leaver-unbroken", Safeguard.LEAVING_DISCONTINUES);
+    omit("unnoticed-silence", Safeguard.SILENCE_DISCONTINUES);
+    omit("absence-suffices", Safeguard.ABSENCE_NEEDS_EVIDENCE);
+    omit("any-outsider", Safeguard.OUTSIDERS_NEED_EVIDENCE);
+    omit("stale-evidence", Safeguard.EVIDENCE_ENDS_WITH_RING);
+    FAULTS.put(
+        "no-device-guard",
+        new BrokenRules() {
+          @Override
+          public DeviceLink link(DeviceLink really) {
+            return new DeviceLink.Up("always", 0);
+          }
+        });
+    FAULTS.put(
+        "missed-refusal",
+        new BrokenRules() {
+          @Override
+          public boolean quorate(boolean really) {
+            return true;
+          }
+        });
+    FAULTS.put(
+        "rank-by-epoch",
+        new BrokenRules() {
+          /** Without these announcements the members elect as 0.3.0 does. */
+          @Override
+          public boolean carries(int host, Group group, byte[] message) {
+            return group != Group.DCDB || !TrailPlayer.isKind(message, EpochMessage.Kind.BATCHES);
+          }
+        });
+  }
+
+  private static void omit(String trail, Safeguard safeguard) {
+    FAULTS.put(
+        trail,
+        new BrokenRules() {
+          @Override
+          public Rules rules() {
+            return Rules.without(safeguard);
+          }
+        });
+  }
+
+  static Stream<String> faults() {
+    return FAULTS.keySet().stream();
+  }
+
+  private static Stream<String> losses(String trail, BrokenRules broken, int seeds) {
+    return LongStream.rangeClosed(1, seeds)
+        .boxed()
+        .flatMap(
+            seed ->
+                TrailPlayer.lostFiles(Trail.named(trail), broken, seed).stream()
+                    .map(file -> file + ", seed " + seed));
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void aChangeIsLostOnlyWithoutTheRule(String trail) {
+    assertThat(losses(trail, FAULTS.get(trail), SEEDS_TO_LOSE).findFirst())
+        .as("a loss in %s without the rule", trail)
+        .isPresent();
+    assertThat(losses(trail, BrokenRules.NONE, Seeds.repetitions(2, 100)))
+        .as("losses in %s with the rule", trail)
+        .isEmpty();
+  }
+
+  /** Design note 0006 states this limit; remove it there when this test fails. */
+  @Test
+  void aWeakEpochCanBeatANodeThatHasAMajorityByItself() {
+    assertThat(losses(LIMIT, BrokenRules.NONE, SEEDS_TO_LOSE).findFirst()).isPresent();
+  }
+
+  @Test
+  void everyCounterexampleIsReplayed() throws IOException {
+    List<String> searches = Files.readAllLines(Path.of("src/test/spin/searches.txt"));
+    assertThat(
+            searches.stream()
+                .filter(line -> line.startsWith("fails "))
+                .map(line -> line.split(" +")[1]))
+        .containsExactlyInAnyOrderElementsOf(Stream.concat(faults(), Stream.of(LIMIT)).toList());
+  }
+}
