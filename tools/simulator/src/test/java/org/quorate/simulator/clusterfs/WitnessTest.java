@@ -8,6 +8,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.DeviceLink;
+import org.quorate.clusterfs.epoch.Rules;
+import org.quorate.clusterfs.epoch.Safeguard;
 import org.quorate.simulator.clusterfs.fault.FrozenHost;
 import org.quorate.simulator.clusterfs.fault.Partition;
 import org.quorate.simulator.clusterfs.invariant.NoLostAcknowledgedWrite;
@@ -55,6 +57,12 @@ class WitnessTest {
           @Override
           public DeviceLink link(DeviceLink really) {
             return new DeviceLink.Up("always", 0);
+          }
+
+          /** As with a clock that stops with the host; otherwise that shows the pause, too. */
+          @Override
+          public Rules rules() {
+            return Rules.without(Safeguard.SILENCE_DISCONTINUES);
           }
         };
     assertThat(violations(blind, false).findFirst()).isPresent();
