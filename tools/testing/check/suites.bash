@@ -38,6 +38,15 @@ suite_clusterfs() {
 suite_cluster() {
   prepare lab
   tagged cluster
+  stage "three faults of the nemesis" ./lab nemesis cluster --seed 1 --rounds 3 --faults pause-clusterfs,hung-disk,clock-back
+}
+
+suite_nemesis() {
+  local nemesis=(./lab nemesis cluster --seed "${seed:-1}")
+  prepare lab
+  stage "the nemesis on three nodes" "${nemesis[@]}" --minutes 8
+  stage "the nemesis without fence devices" "${nemesis[@]}" --minutes 6 --no-fence-devices
+  stage "the nemesis on two nodes with a QDevice" "${nemesis[@]}" --minutes 8 --qdevice --no-fence-devices
 }
 
 suite_ha() {

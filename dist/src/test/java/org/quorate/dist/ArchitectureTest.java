@@ -160,6 +160,7 @@ class ArchitectureTest {
           "org.quorate.health.incident",
           "org.quorate.update",
           "org.quorate.lab.history",
+          "org.quorate.lab.nemesis.timeline",
           "org.quorate.model",
           "org.quorate.model.config");
 

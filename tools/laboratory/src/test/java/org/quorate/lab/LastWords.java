@@ -1,7 +1,6 @@
 package org.quorate.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import org.quorate.lab.cluster.NodeLogs;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
@@ -29,11 +28,11 @@ final class LastWords {
   private static final int LINES = 4;
   private static final int WIDTH = 160;
 
-  private final LabPaths paths;
+  private final NodeLogs logs;
   private final NodeShell shell;
 
   LastWords(LabPaths paths, NodeShell shell) {
-    this.paths = paths;
+    this.logs = new NodeLogs(paths);
     this.shell = shell;
   }
 
@@ -45,7 +44,7 @@ final class LastWords {
             .sorted(Comparator.comparing(node -> message.contains(node.name())))
             .toList()) {
       lines.add("== " + node.name() + (shell.on(node) ? "" : ", which is off"));
-      for (Path log : logs(node)) {
+      for (Path log : logs.of(node)) {
         lines.add("- " + log.getFileName());
         List<String> said = new String(Files.readAllBytes(log), UTF_8).lines().toList();
         lines.addAll(said.subList(Math.max(0, said.size() - LINES), said.size()));
@@ -59,30 +58,7 @@ final class LastWords {
     Files.write(
         REPORTS.resolve("last-words-" + test + ".txt"),
         lines.stream().map(line -> line.substring(0, Math.min(WIDTH, line.length()))).toList());
-    keepLogs(REPORTS.resolve("logs-" + test), nodes);
-  }
-
-  /** The next scenario may get a fresh cluster, which replaces the nodes' disks. */
-  private void keepLogs(Path directory, List<LabNode> nodes) throws IOException {
-    Files.createDirectories(directory);
-    for (LabNode node : nodes) {
-      for (Path log : logs(node)) {
-        Files.copy(log, directory.resolve(node.name() + "-" + log.getFileName()), REPLACE_EXISTING);
-      }
-    }
-    if (Files.exists(paths.supervisorLog())) {
-      Files.copy(paths.supervisorLog(), directory.resolve("supervisor.log"), REPLACE_EXISTING);
-    }
-  }
-
-  private List<Path> logs(LabNode node) throws IOException {
-    Path directory = paths.logs(node);
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
-    }
+    logs.copyTo(REPORTS.resolve("logs-" + test), nodes);
   }
 
   /** Each thread that runs our code: its name, where it is, and from where we called that. */

@@ -2,6 +2,7 @@ package org.quorate.lab.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.Command;
@@ -41,6 +42,12 @@ public final class NodeShell {
     argv.add("TERM=" + System.getenv().getOrDefault("TERM", "dumb"));
     argv.add("JAVA_HOME=" + System.getProperty("java.home"));
     return argv;
+  }
+
+  /** The node's own process ID of a service; empty while that is stopped. */
+  public Optional<String> pid(LabNode node, String service) {
+    String pid = command(node, "cat", "/run/lab/" + service + ".pid").run().out().strip();
+    return pid.isEmpty() ? Optional.empty() : Optional.of(pid);
   }
 
   /** A command in {@code node}. */

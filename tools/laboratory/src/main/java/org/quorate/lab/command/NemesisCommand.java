@@ -22,15 +22,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "nemesis",
     description =
-        "Inject faults under load and check the clients' history. Uses its own nodes, not"
-            + " those of './lab up'.",
+        "Inject random faults, and check what clients and guests observed. Uses its own nodes,"
+            + " not those of './lab up'.",
     subcommands = {
+      ClusterNemesisCommand.class,
       NemesisCommand.ClusterFs.class,
       NemesisCommand.Kills.class,
       NemesisCommand.Judge.class
     },
     footerHeading = "%nExamples:%n",
     footer = {
+      "  ./lab nemesis cluster --minutes 60",
       "  ./lab nemesis clusterfs --nodes 3 --minutes 10",
       "  ./lab nemesis kills --times 200",
       "  ./lab nemesis check .lab/nemesis.history"

@@ -22,17 +22,59 @@ public final class HeartbeatGuest {
   public static final String SERVICE = "vm:" + VMID;
   static final String NAME = "heartbeat";
   private static final int GUEST_HOST_ADDRESS = 200;
+
+  /** The addresses after the first guest's belong to the PDUs. */
+  private static final int NODE_GUEST_ADDRESSES_START = 210;
+
+  /** Two records and datagrams a second, instead of 10 and 100. */
+  private static final int QUIET_PAUSE_MS = 400;
+
   private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(180);
 
   private final LabPlan plan;
   private final LabPaths paths;
   private final NodeShell shell;
+  private final int vmid;
+  private final int address;
+  private final int pauseMs;
 
+  /** The guest {@link #VMID}, whose datagrams measure an outage to 10 ms. */
   public HeartbeatGuest(LabPlan plan, LabPaths paths) {
+    this(plan, paths, VMID, GUEST_HOST_ADDRESS, 0);
+  }
+
+  private HeartbeatGuest(LabPlan plan, LabPaths paths, int vmid, int address, int pauseMs) {
+    this.vmid = vmid;
+    this.address = address;
+    this.pauseMs = pauseMs;
     this.plan = plan;
     this.paths = paths;
     this.shell = new NodeShell(paths);
+  }
+
+  /** One guest for each node, 101 for node1 and so on, which uses little CPU time. */
+  public static HeartbeatGuest ofNode(LabPlan plan, LabPaths paths, LabNode node) {
+    return new HeartbeatGuest(
+        plan,
+        paths,
+        VMID + node.index(),
+        NODE_GUEST_ADDRESSES_START + node.index(),
+        QUIET_PAUSE_MS);
+  }
+
+  /** Its HA service ID, such as {@code vm:100}. */
+  public String service() {
+    return "vm:" + vmid;
+  }
+
+  /** Whether a process with these NUL-separated arguments is a QEMU of this guest. */
+  public boolean isQemu(String commandLine) {
+    return commandLine.contains("\0-append\0") && commandLine.contains(" hb.name=" + name() + " ");
+  }
+
+  private String name() {
+    return vmid == VMID ? NAME : NAME + vmid;
   }
 
   private void run(LabNode node, String... argv) {
@@ -41,18 +83,18 @@ public final class HeartbeatGuest {
 
   /** Adds the guest to HA, which starts it and keeps it running. */
   public void makeHighlyAvailable(LabNode node) {
-    run(node, "ha-manager", "add", SERVICE, "--state", "started");
+    run(node, "ha-manager", "add", service(), "--state", "started");
   }
 
   /** Removes the guest and its disk, on whichever node it is. */
   public void remove() throws IOException {
     for (LabNode node : plan.nodes()) {
-      String config = "/etc/pve/nodes/" + node.name() + "/qemu-server/" + VMID + ".conf";
+      String config = "/etc/pve/nodes/" + node.name() + "/qemu-server/" + vmid + ".conf";
       if (shell.command(node, "test", "-e", config).run().ok()) {
-        var removed = shell.command(node, "ha-manager", "remove", SERVICE).run();
+        var removed = shell.command(node, "ha-manager", "remove", service()).run();
         // Without HA, the stop takes effect directly; it fails for a stopped guest.
-        var stopped = shell.command(node, "qm", "stop", "" + VMID).within(COMMAND_LIMIT).run();
-        run(node, "qm", "destroy", "" + VMID);
+        var stopped = shell.command(node, "qm", "stop", "" + vmid).within(COMMAND_LIMIT).run();
+        run(node, "qm", "destroy", "" + vmid);
       }
     }
   }
@@ -65,20 +107,21 @@ public final class HeartbeatGuest {
   /** The same with its disk on another storage, which {@link #disk} does not find. */
   public void create(LabNode node, String storage) {
     String heartbeat =
-        "%s console=ttyS0 quiet panic=1 hb.name=%s hb.ip=%s/24 hb.udp=%s:%d"
+        "%s console=ttyS0 quiet panic=1 hb.name=%s hb.ip=%s/24 hb.udp=%s:%d%s"
             .formatted(
                 GuestImages.FAST_BOOT,
-                NAME,
-                Network.MANAGEMENT.address(GUEST_HOST_ADDRESS),
+                name(),
+                Network.MANAGEMENT.address(address),
                 LabPlan.SWITCH_ADDRESS,
-                LabPlan.HEARTBEAT_PORT);
+                LabPlan.HEARTBEAT_PORT,
+                pauseMs == 0 ? "" : " hb.pause=" + pauseMs);
     run(
         node,
         "qm",
         "create",
-        "" + VMID,
+        "" + vmid,
         "--name",
-        NAME,
+        name(),
         "--memory",
         "96",
         "--cores",
@@ -100,12 +143,12 @@ public final class HeartbeatGuest {
 
   /** Its disk, as the host sees it. */
   public Path disk() throws IOException {
-    Path directory = paths.shared().resolve("images/" + VMID);
+    Path directory = paths.shared().resolve("images/" + vmid);
     try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.of()) {
       return files
           .findFirst()
           .orElseThrow(
-              () -> new LabFailure("Guest %d has no disk in %s.".formatted(VMID, directory)));
+              () -> new LabFailure("Guest %d has no disk in %s.".formatted(vmid, directory)));
     }
   }
 
@@ -113,7 +156,7 @@ public final class HeartbeatGuest {
   public String firstBeat(LabNode node) throws IOException {
     Path disk = disk();
     return new Waiting(
-            "the heartbeat of guest " + VMID,
+            "the heartbeat of guest " + vmid,
             "'./lab logs %s quorate-ha' and './lab exec %s -- ha-manager status'"
                 .formatted(node.name(), node.name()),
             BOOT_LIMIT)
@@ -129,7 +172,7 @@ public final class HeartbeatGuest {
 
   /** The node that runs it now, not a migration target; empty while it is not running. */
   public Optional<LabNode> host() {
-    String run = "/run/qemu-server/" + VMID;
+    String run = "/run/qemu-server/" + vmid;
     String runs = "test ! -e " + run + ".incoming && kill -0 $(cat " + run + ".pid)";
     return plan.nodes().stream()
         .filter(shell::on)

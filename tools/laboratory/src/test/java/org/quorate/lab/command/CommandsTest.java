@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.lab.plan.LabPaths;
 
@@ -52,6 +53,25 @@ class CommandsTest {
       })
   void everyCommandExplainsItselfWithAnExample(String command) {
     assertThat(run(0, command, "--help")).contains("Usage: ./lab " + command, "Example");
+  }
+
+  @Test
+  void theClusterNemesisListsItsFaults() {
+    assertThat(run(0, "nemesis", "cluster", "--help")).contains("hung-disk", "master", "Examples");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--nodes 2, --nodes 2 --qdevice",
+    "--nodes 3 --qdevice, --nodes 2 --qdevice",
+    "--faults fire, There is no fault 'fire'",
+    "--seconds 0, at least 1 second",
+    "--minutes NaN, --minutes must be positive",
+    "--rounds 0, --rounds at least 1"
+  })
+  void theClusterNemesisRefusesBadOptionsBeforeItMakesALab(String options, String remedy) {
+    assertThat(run(1, ("nemesis cluster " + options).split(" "))).contains(remedy).hasLineCount(1);
+    assertThat(state).isEmptyDirectory();
   }
 
   @Test
