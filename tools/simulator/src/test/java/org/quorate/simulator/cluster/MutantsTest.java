@@ -21,6 +21,7 @@ import org.quorate.model.config.Sites;
 import org.quorate.simulator.cluster.ClusterRun.Rules;
 import org.quorate.simulator.cluster.fault.HungDisk;
 import org.quorate.simulator.cluster.fault.IsolatedNode;
+import org.quorate.simulator.cluster.fault.PausedCorosync;
 import org.quorate.simulator.cluster.fault.PausedFileSystem;
 import org.quorate.simulator.cluster.fault.ReplacedNode;
 import org.quorate.simulator.cluster.fault.StoppedFileSystem;
@@ -237,6 +238,29 @@ class MutantsTest {
         Rules.ALL,
         unchecked,
         "OneManager .* of node1 took effect while the manager lock was held by node[23]");
+  }
+
+  /** node2's membership never changes, although node3 returns and is cut off again meanwhile. */
+  @Test
+  void aNodeWhoseCorosyncIsPausedMissesAReturnUnlessItWatchesTheLocks() {
+    Rules untied =
+        ha(
+            Rules.ALL,
+            new BrokenRules() {
+              @Override
+              public boolean tiesProofsToLocks() {
+                return false;
+              }
+            });
+    Plan plan =
+        Plans.plan(
+            plan(3, List.of(NODE3), 0).shape(),
+            List.of(
+                new Trouble(70_000, 76_000, new IsolatedNode(NODE3)),
+                new Trouble(75_000, 92_000, new PausedCorosync(NODE2)),
+                new Trouble(91_900, 130_000, new IsolatedNode(NODE3))));
+
+    assertNeeded(plan, Rules.ALL, untied, "(NoStartBeforeProof|OneManager) .*");
   }
 
   @Test

@@ -1,12 +1,16 @@
 package org.quorate.simulator.cluster.invariant;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.quorate.model.NodeName;
+import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
 /** Which nodes have a fault, or may still be recovering from one. */
@@ -20,12 +24,20 @@ public final class FaultyNodes {
   /** A fault on these nodes. */
   public record Period(Set<NodeName> nodes, long fromMs, long untilMs) {}
 
+  private final List<Period> planned;
+
+  /** Those, and one for each time that a node was off. */
   private final List<Period> periods;
+
+  /** The index of the period of each node that is off now. */
+  private final Map<NodeName, Integer> off = new HashMap<>();
+
   private final int minority;
   private final boolean leases;
 
   public FaultyNodes(World.Shape shape, List<Period> periods) {
-    this.periods = List.copyOf(periods);
+    this.periods = new ArrayList<>(periods);
+    this.planned = List.copyOf(periods);
     this.minority = minority(shape.nodes());
     this.leases = !shape.around().witness() || shape.nodes() % 2 == 0;
   }
@@ -38,6 +50,15 @@ public final class FaultyNodes {
   /** Whether the nodes promise leases, which they do not with a QDevice that uses lms. */
   boolean promiseLeases() {
     return leases;
+  }
+
+  /** A fenced node stays off after its fault has ended, and is faulty for that long. */
+  void observe(SimNode node) {
+    if (!node.powered() && off.putIfAbsent(node.name, periods.size()) == null) {
+      periods.add(new Period(Set.of(node.name), node.nowMs(), Integer.MAX_VALUE));
+    } else if (node.powered() && off.remove(node.name) instanceof Integer index) {
+      periods.set(index, new Period(Set.of(node.name), periods.get(index).fromMs(), node.nowMs()));
+    }
   }
 
   /** The faulty nodes; empty if they are no minority, or were not a moment ago. */
@@ -53,7 +74,7 @@ public final class FaultyNodes {
 
   /** When a fault last began or ended on a node; 0 before the first. */
   long changedMs(long nowMs) {
-    return periods.stream()
+    return planned.stream()
         .filter(period -> !period.nodes().isEmpty())
         .flatMapToLong(period -> LongStream.of(period.fromMs(), period.untilMs()))
         .filter(ms -> ms <= nowMs)

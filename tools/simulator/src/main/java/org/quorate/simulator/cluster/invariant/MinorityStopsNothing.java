@@ -31,6 +31,7 @@ public final class MinorityStopsNothing extends Invariant {
         lostPowerMs.put(node.name, node.lostPowerMs());
         requireFaulty(node, node.name + " was reset or powered off");
       }
+      faulty.observe(node);
     }
   }
 

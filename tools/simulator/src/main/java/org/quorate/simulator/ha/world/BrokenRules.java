@@ -87,6 +87,11 @@ public interface BrokenRules {
     return true;
   }
 
+  /** Whether a refresh of an absent node's lock voids what is known about its absence. */
+  default boolean tiesProofsToLocks() {
+    return true;
+  }
+
   /** Whether a master relies on the watchdog. */
   default boolean masterNeedsWatchdog(boolean really) {
     return really;

@@ -29,6 +29,7 @@ import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.fencing.LeaseStart;
 import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.StorageFencing;
+import org.quorate.ha.round.AbsentLocks;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
@@ -48,6 +49,7 @@ final class FencingLoop {
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
   private FencingDuty.Memory duty = FencingDuty.Memory.initial();
   private Set<NodeName> provenBefore = Set.of();
+  private AbsentLocks absentLocks = AbsentLocks.NONE;
   private LeaseStart leaseStart = LeaseStart.NONE;
   private long wakeAtMs = Long.MAX_VALUE;
 
@@ -81,11 +83,25 @@ final class FencingLoop {
     return proven;
   }
 
+  /** Whether a proof that its holder is off applies to this state of the lock. */
+  boolean covers(LockName lock, Tree.Lock held) {
+    return !world.brokenRules.tiesProofsToLocks()
+        || absentLocks.covers(held.holder(), lock, Long.toString(held.digest()));
+  }
+
   void observe() {
     List<NodeReading> nodes = self.readNodes();
     boolean calm =
         nodes.stream().allMatch(NodeReading::member)
             && ledgers.values().stream().allMatch(l -> l.phase() instanceof Phase.Present);
+    absentLocks =
+        absentLocks.after(
+            absent(nodes).stream().collect(Collectors.toMap(node -> node, this::locks)));
+    if (world.brokenRules.tiesProofsToLocks()) {
+      for (NodeName node : new TreeSet<>(absentLocks.refreshed())) {
+        step(node, new LedgerInput.View(false, false, false, false));
+      }
+    }
     FencingDuty.Decision decision =
         FencingDuty.decide(
             duty,

@@ -48,7 +48,7 @@ final class HaProcess {
   final NodeLocks locks = new NodeLocks(this);
   private final CrmLoop crm;
   private final LrmLoop lrm;
-  private final FencingLoop fencing;
+  final FencingLoop fencing;
 
   private @Nullable ShutdownRequest shutdown;
   private Terms terms = Terms.COMPATIBLE;

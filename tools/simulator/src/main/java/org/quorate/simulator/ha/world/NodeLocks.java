@@ -70,9 +70,11 @@ final class NodeLocks {
       process.write(take, answer);
       return;
     }
-    // The ledger is read after the digest, because a node that has returned has refreshed its lock.
+
     boolean proven =
-        breakIfHeldBy.contains(now.holder()) && process.provenOff().contains(now.holder());
+        breakIfHeldBy.contains(now.holder())
+            && process.provenOff().contains(now.holder())
+            && process.fencing.covers(lock, now);
     boolean expired = !proven && process.world.cluster.hasExpired(self, lock);
     if (!process.world.brokenRules.mayBreak(proven, expired)) {
       answer.accept(false);
