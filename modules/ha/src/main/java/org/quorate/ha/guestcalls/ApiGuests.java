@@ -141,8 +141,8 @@ public final class ApiGuests implements Guests {
 
   @Override
   public Set<ServiceId> attached(Set<ServiceId> services) {
-    Set<ServiceId> attached = new HashSet<>();
-    services.stream().filter(this::mayWrite).forEach(attached::add);
+    Set<ServiceId> attached = new HashSet<>(processes.writing(services));
+    services.stream().filter(sid -> isContainer(sid) && mayWrite(sid)).forEach(attached::add);
     return attached;
   }
 

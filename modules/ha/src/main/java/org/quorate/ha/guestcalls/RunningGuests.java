@@ -1,11 +1,15 @@
 package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
@@ -86,6 +90,20 @@ public final class RunningGuests {
       LOG.warn("{}: cannot record its open disks: {}", sid, failed.getMessage());
     }
     return !Files.exists(mark(sid));
+  }
+
+  /** Those for which {@link #mayWrite} holds; most VMs of a cluster have no file on this node. */
+  public Set<ServiceId> writing(Set<ServiceId> services) {
+    Set<ServiceId> writing = new HashSet<>(services);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(run)) {
+      Set<String> here = new HashSet<>();
+      files.forEach(file -> here.add(String.valueOf(file.getFileName()).split("\\.", 2)[0]));
+      writing.removeIf(sid -> !here.contains(sid.name()));
+    } catch (IOException | DirectoryIteratorException unlisted) {
+      // Each VM is looked up by itself.
+    }
+    writing.removeIf(sid -> !mayWrite(sid));
+    return writing;
   }
 
   /** Records the disks of the VM's QEMU now; call before another program may kill it. */

@@ -28,11 +28,7 @@ public final class PendingWrites {
   public static final String REMEDY = "Restore the node's access to the storage, or reset the node";
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(1);
-
-  /** Of a caller that waits. */
-  private static final Duration POLL_MAX = Duration.ofMillis(50);
-
-  private static final Duration RETRY_MAX = Duration.ofMillis(500);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
   /** Why each record whose proof is in progress still exists; its thread removes the entry. */
   private static final Map<Path, String> PROVING = new ConcurrentHashMap<>();
@@ -82,12 +78,13 @@ public final class PendingWrites {
   public Optional<String> await(VmId vmid, Scope scope, Duration limit)
       throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
-    for (Duration pause = PAUSE_MIN; ; pause = longer(pause, POLL_MAX)) {
+    for (Duration pause = PAUSE_MIN; ; pause = longer(pause)) {
       Optional<String> pending = of(vmid, scope);
-      if (pending.isEmpty() || System.nanoTime() - end >= 0) {
+      long leftNanos = end - System.nanoTime();
+      if (pending.isEmpty() || leftNanos <= 0) {
         return pending;
       }
-      Thread.sleep(pause);
+      Thread.sleep(Duration.ofNanos(Math.min(pause.toNanos(), leftNanos)));
     }
   }
 
@@ -159,7 +156,7 @@ public final class PendingWrites {
 
   private static void drain(Path file, Target target) {
     try {
-      for (Duration pause = PAUSE_MIN; Files.exists(file); pause = longer(pause, RETRY_MAX)) {
+      for (Duration pause = PAUSE_MIN; Files.exists(file); pause = longer(pause)) {
         try {
           target.requireDrained();
           Files.deleteIfExists(file);
@@ -175,7 +172,7 @@ public final class PendingWrites {
     }
   }
 
-  private static Duration longer(Duration pause, Duration max) {
-    return Duration.ofNanos(Math.min(pause.toNanos() * 3 / 2, max.toNanos()));
+  private static Duration longer(Duration pause) {
+    return Duration.ofNanos(Math.min(pause.toNanos() * 5 / 4, PAUSE_MAX.toNanos()));
   }
 }

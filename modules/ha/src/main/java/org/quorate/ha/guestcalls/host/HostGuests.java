@@ -97,9 +97,7 @@ public final class HostGuests implements Guests {
 
   @Override
   public Set<ServiceId> attached(Set<ServiceId> services) {
-    Set<ServiceId> attached = new HashSet<>();
-    services.stream().filter(processes::mayWrite).forEach(attached::add);
-    return attached;
+    return processes.writing(services);
   }
 
   /** Proxmox VE's programs would start the VM regardless. */
