@@ -30,6 +30,9 @@ final class Jobs {
   /** The guest types; fa is the failing resource used by test scenarios. */
   private static final Set<String> TYPES = Set.of("vm", "ct", "fa");
 
+  private static final Set<ServiceState> MOVES =
+      Set.of(ServiceState.MIGRATE, ServiceState.RELOCATE, ServiceState.REQUEST_START_BALANCE);
+
   /** The start that follows the stop of an unhealthy guest does not count as a retry. */
   private static final int BEFORE_THE_FIRST_TRY = -1;
 
@@ -262,6 +265,9 @@ final class Jobs {
     if (job.command() == ServiceState.ERROR) {
       report(HaEvent.problem("error_state_reminder", "service", sid));
       return ExitCode.SUCCESS;
+    }
+    if (MOVES.contains(job.command()) && config.home().equals(job.target())) {
+      return ExitCode.SUCCESS; // an earlier process has moved it, and ended before it said so
     }
     if (!config.home().equals(reading.self())) {
       report(HaEvent.problem("service_not_on_node", "service", sid));
