@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.LockName;
@@ -13,6 +13,7 @@ import org.quorate.ha.fencing.driver.Fencer;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
+import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
@@ -56,11 +57,11 @@ record Node(
     if (info.isEmpty()) {
       return false;
     }
-    IntPredicate provenOff =
-        id ->
-            Cluster.name(info.get(), id)
+    Predicate<LockStore.Owner> provenOff =
+        owner ->
+            Cluster.name(info.get(), owner.nodeid())
                 .filter(breakIfHeldBy::contains)
-                .filter(fencer.provenOff()::contains)
+                .filter(holder -> fencer.mayBreak(holder, lock, owner.digest()))
                 .isPresent();
     return locks.take(lock, info.get().nodeid(), provenOff);
   }

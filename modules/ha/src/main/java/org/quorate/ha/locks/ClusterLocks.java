@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.quorate.ha.LockName;
 import org.quorate.model.io.ReadFailure;
 import org.slf4j.Logger;
@@ -65,17 +65,17 @@ public final class ClusterLocks {
    * Takes the lock, or refreshes it when this node holds it.
    *
    * @param self this node's id
-   * @param provenOff whether the node of that id is proven off, so that its lock may be broken
+   * @param provenOff whether a holder is proven off, so that this state of its lock may be broken
    * @return whether this node holds the lock now
    */
-  public boolean take(LockName lock, int self, IntPredicate provenOff) {
+  public boolean take(LockName lock, int self, Predicate<LockStore.Owner> provenOff) {
     // Each lock has its own monitor, so that one that hangs does not block the others.
     synchronized (turns.computeIfAbsent(lock, name -> new Object())) {
       return takeInTurn(lock, self, provenOff);
     }
   }
 
-  private boolean takeInTurn(LockName lock, int self, IntPredicate provenOff) {
+  private boolean takeInTurn(LockName lock, int self, Predicate<LockStore.Owner> provenOff) {
     takenNs.put(lock, monotonicNs.getAsLong());
     if (isFresh(lock)) {
       return true;
@@ -169,7 +169,7 @@ public final class ClusterLocks {
     return store.owner(path(lock));
   }
 
-  private boolean takeOrRefresh(LockName lock, int self, IntPredicate provenOff)
+  private boolean takeOrRefresh(LockName lock, int self, Predicate<LockStore.Owner> provenOff)
       throws IOException {
     Optional<LockStore.Owner> owner = store.owner(path(lock));
     if (owner.isPresent() && owner.get().nodeid() == self) {
@@ -182,9 +182,10 @@ public final class ClusterLocks {
     return store.create(path(lock));
   }
 
-  private boolean mayTakeFrom(LockName lock, LockStore.Owner owner, IntPredicate provenOff)
+  private boolean mayTakeFrom(
+      LockName lock, LockStore.Owner owner, Predicate<LockStore.Owner> provenOff)
       throws IOException {
-    if (provenOff.test(owner.nodeid())) {
+    if (provenOff.test(owner)) {
       boolean broken = store.breakLock(path(lock), owner.digest());
       LOG.info(
           "lock {} of fenced node {} {}",

@@ -169,10 +169,10 @@ final class FakeCluster implements AutoCloseable {
     daemons.values().forEach(HaNode::membership);
   }
 
-  /** Lets a node take a lock that it never releases. */
-  void abandonLock(int id, String path) throws IOException {
-    if (!locksOf(id).create(path)) {
-      throw new IllegalStateException(path + " is taken");
+  /** Gives a node a lock that it never releases. */
+  void abandonLock(int id, String path) {
+    synchronized (locks) {
+      locks.put(path, new LockStore.Owner(id, Long.toString(++lockVersion)));
     }
   }
 

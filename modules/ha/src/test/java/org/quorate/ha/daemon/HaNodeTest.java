@@ -147,7 +147,20 @@ class HaNodeTest {
 
   @Test
   @Execution(CONCURRENT)
-  void aNodeThatFailsWhileItQueuesACommandDoesNotDelayTheFailover() throws Exception {
+  void aNodeThatWasBackUnnoticedIsFencedAgainBeforeItsLockIsBroken() throws Exception {
+    startWithTheGuestOnNode1AndTheMasterOnNode2();
+    write("ha/rules.cfg", "node-affinity: only\n\tnodes node1\n\tresources vm:100\n\tstrict 1\n");
+    cluster.cutPower(1);
+    until(
+        "vm:100 waits for a node",
+        () -> files.managerStatus().services().get(VM).state() == ServiceState.RECOVERY);
+    cluster.abandonLock(1, "priv/lock/ha_manager_lock");
+    until(
+        "a second power-off",
+        () -> cluster.agentRuns.stream().filter("bmc1 OFF"::equals).count() == 2);
+  }
+
+  private void startWithTheGuestOnNode1AndTheMasterOnNode2() throws Exception {
     cluster.start(2);
     until("node2 is master", () -> files.managerStatus().masterNode() != null);
     cluster.start(1);
@@ -155,6 +168,12 @@ class HaNodeTest {
     until("vm:100 runs on node1", () -> Integer.valueOf(1).equals(cluster.running.get(VM)));
     until("the start is confirmed", () -> files.managerStatus().services().get(VM).running());
     until("bmc1 is verified", () -> FenceStates.read(files).canFence(NODE1));
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void aNodeThatFailsWhileItQueuesACommandDoesNotDelayTheFailover() throws Exception {
+    startWithTheGuestOnNode1AndTheMasterOnNode2();
     cluster.abandonLock(1, "priv/lock/domain-ha");
     write(HaFiles.COMMANDS, "disable-node-maintenance node3\n");
     cluster.cutPower(1);

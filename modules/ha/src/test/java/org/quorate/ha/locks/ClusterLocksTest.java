@@ -60,8 +60,8 @@ class ClusterLocksTest {
   void onlyTheLockOfANodeProvenOffIsBroken() {
     of(NODE1).take(LockName.MANAGER, NODE1, id -> false);
     ClusterLocks two = of(NODE2);
-    assertThat(two.take(LockName.MANAGER, NODE2, id -> id == 3)).isFalse();
-    assertThat(two.take(LockName.MANAGER, NODE2, id -> id == NODE1)).isTrue();
+    assertThat(two.take(LockName.MANAGER, NODE2, owner -> owner.nodeid() == 3)).isFalse();
+    assertThat(two.take(LockName.MANAGER, NODE2, owner -> owner.nodeid() == NODE1)).isTrue();
   }
 
   @Test

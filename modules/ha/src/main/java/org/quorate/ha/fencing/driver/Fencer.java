@@ -37,6 +37,7 @@ import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.device.DeviceQueue;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.round.AbsentLocks;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.model.NodeName;
@@ -172,8 +173,11 @@ public final class Fencer implements AutoCloseable {
   /** From when leases count if there is a quorum device; replaced at the start of each round. */
   private LeaseStart leaseStart = LeaseStart.NONE;
 
-  /** Nodes proven off, for other threads. Replaced at the end of a round if the set changed. */
-  private volatile Set<NodeName> provenOff = Set.of();
+  /** The nodes that are proven off, and the states of their locks to which that applies. */
+  private record Proofs(Set<NodeName> off, AbsentLocks locks) {}
+
+  /** For other threads; replaced at the end of each round. */
+  private volatile Proofs proofs = new Proofs(Set.of(), AbsentLocks.NONE);
 
   /**
    * @param wake asks for a round soon
@@ -201,7 +205,13 @@ public final class Fencer implements AutoCloseable {
 
   /** Nodes known here to be proven off for their current absence. May be called at any time. */
   public Set<NodeName> provenOff() {
-    return provenOff;
+    return proofs.off();
+  }
+
+  /** Whether the holder is proven off since its lock has had this digest. */
+  public boolean mayBreak(NodeName holder, LockName lock, String digest) {
+    Proofs now = proofs;
+    return now.off().contains(holder) && now.locks().covers(holder, lock, digest);
   }
 
   /** Inspects the agents of these devices before they are needed; may take seconds. */
@@ -245,6 +255,10 @@ public final class Fencer implements AutoCloseable {
     Timestamp now = clock.get();
     Optional<ClusterInfo> info = reading.info();
     boolean quorate = info.isPresent() && info.get().quorate();
+    AbsentLocks absent = proofs.locks().after(reading.locks());
+    for (NodeName returned : absent.refreshed()) { // unnoticed, so its absence begins again
+      step(returned, new LedgerInput.View(false, false, false, false), now);
+    }
     duty =
         FencingDuty.decide(
             duty.memory(),
@@ -293,7 +307,7 @@ public final class Fencer implements AutoCloseable {
     }
     ledgers.keySet().stream().toList().forEach(node -> step(node, new LedgerInput.Tick(), now));
     run(reading.devices());
-    publishProofs(quorate);
+    publishProofs(quorate, absent);
     if (quorate) {
       writer.catchUp();
     }
@@ -455,14 +469,15 @@ public final class Fencer implements AutoCloseable {
   }
 
   /** Without quorum nothing is decided: a node that was proven off may have returned unnoticed. */
-  private void publishProofs(boolean quorate) {
+  private void publishProofs(boolean quorate, AbsentLocks absent) {
     Set<NodeName> proven = new HashSet<>(provenHere());
     if (quorate) {
       proven.addAll(duty.provenBefore());
     }
-    if (!proven.equals(provenOff)) {
+    boolean changed = !proven.equals(proofs.off());
+    proofs = new Proofs(Set.copyOf(proven), absent);
+    if (changed) {
       LOG.info("nodes confirmed as fenced: {}", proven);
-      provenOff = Set.copyOf(proven);
       proofChanged.run();
     }
   }
