@@ -32,7 +32,7 @@ public record Durability(
           0,
           new TreeSet<>(),
           "the disk of /var/lib/pve-cluster has not completed a write for seconds: check that disk"
-              + " and its load; the node rejoins when it responds");
+              + " and its load; the node rejoins within a minute after it responds");
 
   /** For a node that failed to write a change to its disk. */
   public static Durability unwritable(String reason) {

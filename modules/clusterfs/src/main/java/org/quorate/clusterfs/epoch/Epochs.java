@@ -167,6 +167,11 @@ public final class Epochs implements RequestOutcomes {
     return device;
   }
 
+  /** Whether this node could continue its last epoch with the quorum device's vote. */
+  public boolean isUnbroken() {
+    return unbroken;
+  }
+
   public Absentees absentees() {
     return absentees;
   }

@@ -32,7 +32,7 @@ record TreeRank(long strong, long held, long changed, long version, long last)
     Set<Integer> successors = Set.of();
     for (Era era : eras.reversed()) {
       if (era.strong()) {
-        boolean complete = hasAllOf(era, successors);
+        boolean complete = changed != 0 && hasAllOf(era, successors);
         return new TreeRank(era.number(), complete ? ALL : end, changed, version, record.last());
       }
       if (changed == 0 && end > era.start()) {

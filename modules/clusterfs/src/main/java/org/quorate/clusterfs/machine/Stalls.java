@@ -22,6 +22,15 @@ final class Stalls {
   /** A change can wait for two transactions and an epoch for three, within a lease of 19 s. */
   static final long TRANSACTION_MAX_MILLIS = 3_000;
 
+  /** A node that could not take part for this long has lost its lease, or is about to. */
+  private static final long RETRYING_MAX_MILLIS = 15_000;
+
+  /**
+   * The others take over its guests once they have seen its lock unchanged for 33 s, during which
+   * the members must not change.
+   */
+  private static final long STAYING_OUT_MILLIS = 45_000;
+
   private final Member self;
   private final Epochs epochs;
   private final GroupMachine dcdb;
@@ -35,6 +44,12 @@ final class Stalls {
 
   /** Whether this process has left the group until that transaction ends. */
   private boolean withdrawn;
+
+  /** When it first withdrew; empty once it has taken part in an epoch again. */
+  private OptionalLong withdrawnSinceMillis = OptionalLong.empty();
+
+  /** Set while it stays out although its disk has responded. */
+  private OptionalLong stayOutUntilMillis = OptionalLong.empty();
 
   Stalls(
       Member self,
@@ -57,11 +72,17 @@ final class Stalls {
   }
 
   boolean isWithdrawn() {
-    return withdrawn;
+    return withdrawn || stayOutUntilMillis.isPresent();
   }
 
   /** To be called before anything else in each step, since the process may have been paused. */
   void stepBegins(Now now) {
+    if (epochs.isUnbroken()) {
+      withdrawnSinceMillis = OptionalLong.empty();
+    }
+    if (stayOutUntilMillis.isPresent() && now.monotonicMillis() >= stayOutUntilMillis.getAsLong()) {
+      stayOutUntilMillis = OptionalLong.empty();
+    }
     if (own.lapsed(now) && epochs.rules().has(Safeguard.SILENCE_DISCONTINUES)) {
       epochs.discontinue();
       if (epochs.device().hasDevice() && epochs.awaitsAcks() && dcdb.size() > 1) {
@@ -126,6 +147,11 @@ final class Stalls {
     long tookMillis = now.monotonicMillis() - storingSinceMillis.orElse(now.monotonicMillis());
     if (tookMillis >= TRANSACTION_MAX_MILLIS && epochs.othersWaitNeedlessly()) {
       withdrawn = true;
+      long sinceMillis = withdrawnSinceMillis.orElse(now.monotonicMillis());
+      withdrawnSinceMillis = OptionalLong.of(sinceMillis);
+      if (now.monotonicMillis() - sinceMillis >= RETRYING_MAX_MILLIS) {
+        stayOutUntilMillis = OptionalLong.of(now.monotonicMillis() + STAYING_OUT_MILLIS);
+      }
       dcdb.withdraw(
           "its disk has not stored a change within "
               + tookMillis / 1000
