@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.cluster.Members;
+import org.quorate.lab.cluster.PreloadedFaults;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
@@ -152,14 +153,14 @@ final class LabFaults {
 
   /** Sends SIGKILL to a daemon, and waits until another process has replaced it. */
   void kill(LabNode node, String daemon) {
-    String killed = pid(node, daemon).orElseThrow();
+    String killed = lab.shell.pid(node, daemon).orElseThrow();
     lab.run(node, "kill", "-KILL", killed);
     awaitReplacement(node, daemon, killed);
   }
 
   /** Stops a daemon with SIGSTOP while the action runs. */
   void whilePaused(LabNode node, String daemon, Runnable action) {
-    String paused = pid(node, daemon).orElseThrow();
+    String paused = lab.shell.pid(node, daemon).orElseThrow();
     lab.run(node, "kill", "-STOP", paused);
     try {
       action.run();
@@ -168,9 +169,32 @@ final class LabFaults {
     }
   }
 
+  /** Stops a daemon's service while the action runs. */
+  void whileStopped(LabNode node, String daemon, Runnable action) {
+    lab.run(node, "systemctl", "stop", daemon);
+    try {
+      action.run();
+    } finally {
+      lab.run(node, "systemctl", "start", daemon);
+    }
+  }
+
+  /** Lets the database's disk hang while the action runs, which must change /etc/pve. */
+  void whileDiskHangs(LabNode node, Runnable action) {
+    PreloadedFaults faults = new PreloadedFaults(lab.paths, node);
+    int hits = faults.diskHits();
+    faults.setDisk(PreloadedFaults.Disk.HUNG);
+    try {
+      action.run();
+    } finally {
+      faults.setDisk(PreloadedFaults.Disk.HEALTHY);
+    }
+    assertThat(faults.diskHits()).as("calls that the disk delayed").isGreaterThan(hits);
+  }
+
   /** Restarts a daemon's service, and waits until another process has replaced it. */
   void restart(LabNode node, String daemon) {
-    String stopped = pid(node, daemon).orElseThrow();
+    String stopped = lab.shell.pid(node, daemon).orElseThrow();
     lab.run(node, "systemctl", "restart", daemon);
     awaitReplacement(node, daemon, stopped);
   }
@@ -199,12 +223,7 @@ final class LabFaults {
     lab.waitFor(
         "a new process of " + daemon,
         node,
-        () -> pid(node, daemon).filter(now -> !now.equals(old)).isPresent());
-  }
-
-  private Optional<String> pid(LabNode node, String daemon) {
-    String pid = lab.shell.command(node, "cat", "/run/lab/" + daemon + ".pid").run().out().strip();
-    return pid.isEmpty() ? Optional.empty() : Optional.of(pid);
+        () -> lab.shell.pid(node, daemon).filter(now -> !now.equals(old)).isPresent());
   }
 
   /** How many peers {@code corosync-cfgtool -s} lists in that state for one link. */

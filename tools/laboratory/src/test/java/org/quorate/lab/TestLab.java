@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.quorate.lab.cluster.NodeShell;
+import org.quorate.lab.cluster.PreloadedFaults;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.network.Cuts;
@@ -59,6 +60,9 @@ public final class TestLab
   /** Set by {@link #withContainers}, before the lab starts. */
   private boolean containers;
 
+  /** Set by {@link #withPreloadedFaults}, before the lab starts. */
+  private boolean preloadedFaults;
+
   /** Whether the next scenario gets a fresh cluster; reset when it got one. */
   private boolean discarded;
 
@@ -92,6 +96,12 @@ public final class TestLab
     return this;
   }
 
+  /** Lets the scenarios use {@link PreloadedFaults}. */
+  TestLab withPreloadedFaults() {
+    preloadedFaults = true;
+    return this;
+  }
+
   /** Forms the cluster and uses it as it is: for a lab that runs alone, this saves one boot. */
   TestLab formedFromScratch() {
     fromScratch = true;
@@ -105,6 +115,9 @@ public final class TestLab
         .exists();
     if (containers) {
       paths.enableContainers();
+    }
+    if (preloadedFaults) {
+      PreloadedFaults.install(paths);
     }
     if (Boolean.getBoolean(AGAIN)) {
       var unused = new BringUp(paths, progress).up(Optional.of(plan.size()), false, false);

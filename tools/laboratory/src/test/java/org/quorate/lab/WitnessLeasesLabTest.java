@@ -14,9 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.lab.cluster.FenceDevices;
 import org.quorate.lab.cluster.Witness;
 import org.quorate.lab.demo.Failover;
+import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.demo.HostFault;
 import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
@@ -33,12 +36,14 @@ import org.quorate.testing.Suite;
 @Tag(Suite.WITNESS)
 class WitnessLeasesLabTest {
   @RegisterExtension
-  static final TestLab LAB = new TestLab("witness-leases-state", 3, Duration.ofSeconds(90));
+  static final TestLab LAB =
+      new TestLab("witness-leases-state", 3, Duration.ofSeconds(90)).withPreloadedFaults();
 
   private static final LabPlan TWO = new LabPlan(2);
   private static final Witness WITNESS =
       new Witness(LAB.paths, LAB.node("node1"), LAB.node("node3"));
   private static final Failover FAILOVER = new Failover(TWO, LAB.paths, LAB.progress);
+  private static final LabFaults FAULTS = new LabFaults(LAB);
   private static final HaGuest GUEST = new HaGuest(LAB);
 
   /** Longer than the other node waits for a lease. */
@@ -157,6 +162,48 @@ class WitnessLeasesLabTest {
     LAB.waitFor("the other node's write", host, () -> isFile(host, "/etc/pve/meanwhile"));
   }
 
+  /** The node stays a Corosync member, so the QDevice has no partition to choose by itself. */
+  @ParameterizedTest
+  @EnumSource
+  void aNodeThatCannotStoreChangesLeavesTheOtherRunning(StoreFault fault) throws IOException {
+    HeartbeatGuest bystander = HeartbeatGuest.ofNode(TWO, LAB.paths, other);
+    LAB.startHighlyAvailable(bystander, other);
+    String bystanderBoot = LAB.record(bystander).boot();
+    Optional<ProcessId> healthy = ProcessId.read(LAB.paths.pid1(other));
+    try {
+      during(
+          fault,
+          () -> {
+            LAB.waitFor("a write of the healthy node", other, () -> writes(other, "before"));
+            assertThat(GUEST.awaitRestart(boot)).isEqualTo(other);
+            assertThat(writes(other, fault.name())).as("a write after the failover").isTrue();
+          });
+      FAILOVER.rejoin(host);
+      LAB.waitFor("the sick node to catch up", host, () -> isFile(host, "/etc/pve/" + fault));
+      LAB.waitFor("a write of the sick node", host, () -> writes(host, "after"));
+      LAB.awaitBeats(bystander, other);
+      assertThat(LAB.record(bystander).boot()).isEqualTo(bystanderBoot);
+      assertThat(ProcessId.read(LAB.paths.pid1(other))).as("the healthy host").isEqualTo(healthy);
+    } finally {
+      FAILOVER.rejoin(host);
+      bystander.remove();
+    }
+  }
+
+  enum StoreFault {
+    STOPPED_DAEMON,
+    PAUSED_DAEMON,
+    HUNG_DISK
+  }
+
+  private void during(StoreFault fault, Runnable action) {
+    switch (fault) {
+      case STOPPED_DAEMON -> FAULTS.whileStopped(host, "quorate-clusterfs", action);
+      case PAUSED_DAEMON -> FAULTS.whilePaused(host, "quorate-clusterfs", action);
+      case HUNG_DISK -> FAULTS.whileDiskHangs(host, action);
+    }
+  }
+
   private void assertRecoveredByLease() {
     assertThat(GUEST.awaitRestart(boot)).isEqualTo(other);
     assertThat(LAB.run(other, "cat", "/etc/pve/ha/ledger/" + host.name() + ".json"))
@@ -185,7 +232,7 @@ class WitnessLeasesLabTest {
   }
 
   private static boolean isQuorate(LabNode node) {
-    return new LabFaults(LAB).members(node).quorate();
+    return FAULTS.members(node).quorate();
   }
 
   private static boolean writes(LabNode node, String file) {
