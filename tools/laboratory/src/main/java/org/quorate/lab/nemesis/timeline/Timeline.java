@@ -92,7 +92,7 @@ public record Timeline(List<Sample> samples) {
           .ifPresent(
               guest ->
                   effects.add(
-                      "%s restarted on %s after %s"
+                      "%s restarted on %s, downtime %s"
                           .formatted(service, names(guest), seconds(downtimeMs(service)))));
     }
     return effects;

@@ -59,7 +59,8 @@ class TimelineCheckerTest {
     assertThat(check("node1")).isEmpty();
     assertThat(new Timeline(samples).effects())
         .containsExactly(
-            "node1 was reset or powered off at 2.0 s", "vm:101 restarted on node2 after 35.0 s");
+            "node1 was reset or powered off at 2.0 s",
+            "vm:101 restarted on node2, downtime 35.0 s");
   }
 
   @Test
