@@ -260,6 +260,11 @@ public final class FencingDuty {
       }
     }
     toSwitchOff.removeIf(lost -> !needed.contains(lost) || !now.isUrgent(lost));
+    // The groups can report a node's return before quorum does, and it may run guests by then.
+    now.nodes().stream()
+        .filter(NodeReading::online)
+        .map(NodeReading::name)
+        .forEach(toSwitchOff::remove);
     Set<NodeName> leased = leased(memory, now);
     Set<NodeName> byLease = new TreeSet<>(lostSince.keySet());
     byLease.retainAll(leased);

@@ -104,6 +104,19 @@ class FencingDutyTest {
   }
 
   @Test
+  void aNodeThatIsOnlineBeforeItsMembershipIsReportedIsNotPoweredOff() {
+    Situation lost = at(1000, TWO, TWO, true, true, false);
+    List<NodeReading> nodes =
+        List.of(lost.nodes().get(0), lost.nodes().get(1), new NodeReading(THREE, 3, true, false));
+
+    Decision joining =
+        decide(new Situation(1000, TWO, true, nodes, lost.status(), Set.of(), lost.losses(), true));
+
+    assertThat(joining.toSwitchOff()).isEmpty();
+    assertThat(FencingDuty.decide(joining.memory(), lost).toSwitchOff()).containsExactly(THREE);
+  }
+
+  @Test
   void aLostMasterIsFencedByTheLowestMember() {
     assertThat(FencingDuty.decide(Memory.initial(), at(0, TWO, ONE, false, true, true)).onDuty())
         .containsExactly(ONE);
