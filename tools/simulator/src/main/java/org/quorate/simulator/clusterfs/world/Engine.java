@@ -85,6 +85,9 @@ public final class Engine {
   private boolean tickDue;
   private boolean storesFirst;
 
+  /** Whether a transaction has failed; as with {@code FailStopStore}, all later ones do too. */
+  private boolean storeStopped;
+
   /** The state of the transaction in the background. */
   private enum Background {
     NONE,
@@ -537,7 +540,8 @@ public final class Engine {
       return;
     }
     int slow = disk.slowMs() == 0 ? 0 : world.between(0, disk.slowMs());
-    if (disk.isFailing()) {
+    if (disk.isFailing() || storeStopped) {
+      storeStopped = true;
       world.schedule.after(world.between(0, WRITE_MAX_MS) + slow, () -> ended.accept(false));
       return;
     }
