@@ -21,6 +21,9 @@
 #ifndef RESIZE
 #define RESIZE 0 /* nodes are added and removed, beginning with this many */
 #endif
+#ifndef REMOVED
+#define REMOVED 0 /* votes that were removed from the configuration during epoch 1 */
+#endif
 #ifndef ABSENCES
 #define ABSENCES 0 /* 1: the group may lack nodes that Corosync counts */
 #endif
@@ -94,7 +97,7 @@ inline choose(subset, set) {
 typedef Tree {
   byte strong;     /* the last majority epoch */
   byte majorityOf; /* the configured votes at that time */
-  byte held;       /* how much of it: 0, WITH_CHANGE or COMPLETE */
+  byte held;       /* how much of it: the flags WITH_CHANGE and COMPLETE */
   byte weak;       /* the last weak epoch after it; 0 without one */
   byte changed;    /* the last of those that has a change */
   byte nodes;      /* the members of the last epoch of any kind */
@@ -142,7 +145,8 @@ int best;
 #if FAULT == RANK_BY_EPOCH
 #define KEYS(t) (32 * t.strong + 2 * t.weak + t.has)
 #else
-#define KEYS(t) (128 * t.strong + 32 * t.held + 2 * t.changed + (t.changed && t.has))
+#define HELD(t) (t.changed && t.held >= COMPLETE -> COMPLETE : t.held & WITH_CHANGE)
+#define KEYS(t) (128 * t.strong + 32 * HELD(t) + 2 * t.changed + (t.changed && t.has))
 #endif
 #define RANK(n)  (REPLAY -> 64 * KEYS(tree[n]) + 4 * tree[n].weak + 3 - n : KEYS(tree[n]))
 #define LEADS(n) (IN(n, members) && RANK(n) == best)
@@ -294,7 +298,7 @@ inline enter() {
          tree[n].held = 0; tree[n].weak = 0; tree[n].changed = 0
       :: else ->
          tree[n].weak = (ROUNDS -> number : 1); /* the number only breaks ties */
-         tree[n].held = (!past.weak && HAS_ALL -> COMPLETE : past.held)
+         tree[n].held = (!past.weak && HAS_ALL -> past.held | COMPLETE : past.held)
       fi
     END
   }
@@ -337,6 +341,12 @@ inline change() {
   fi
 }
 
+/* An untracked change. Its epoch's number matters only if the tracked one can be in a weak epoch. */
+inline changeWeakEpoch() {
+  choose(some, got);
+  d_step { SHOW("untracked", some); EACH(some) tree[n].changed = (LOWERED -> 1 : number) END }
+}
+
 /*
  * An operator adds an empty node, or removes one that is permanently off. Members store the new
  * corosync.conf one by one, and the next such change waits until this one is acknowledged.
@@ -376,9 +386,8 @@ inline open() {
   if :: got :: else -> goto ended fi;
   enter();
   if :: !strong && expected < total && acknowledged -> REACHED("lowered") :: else fi;
+  if :: skip :: !strong -> changeWeakEpoch() fi;
 #if RESIZE
-  /* After a removal, an epoch can be weak although no votes were lowered. */
-  if :: !strong -> choose(some, got); d_step { EACH(some) tree[n].changed = number END } :: else fi;
   if :: skip :: SAFE(got) -> resize() fi;
 #endif
   if
@@ -479,12 +488,13 @@ active proctype world() {
     EACH(cluster)
       configured[n] = VOTES(cluster) + DEVICE;
       promised[n] = 1;
-      tree[n].strong = 1; tree[n].majorityOf = configured[n]; tree[n].nodes = cluster;
+      tree[n].strong = 1; tree[n].nodes = cluster;
+      tree[n].majorityOf = configured[n] + REMOVED;
 #if DISKS
       copy(disk[n], tree[n])
 #endif
     END;
-    printf("cluster %d %d %d\n", NODES, DEVICE, HEAVY)
+    printf("cluster %d %d %d %d\n", NODES, DEVICE, HEAVY, REMOVED)
   }
   do
   :: atomic { !ROUNDS || rounds < ROUNDS -> rounds = (ROUNDS -> rounds + 1 : 0); round() }

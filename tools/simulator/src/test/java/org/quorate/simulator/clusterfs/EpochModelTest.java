@@ -12,6 +12,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.Group;
@@ -29,7 +30,8 @@ class EpochModelTest {
   /** A seed decides the delays, and a few let a process rejoin before the trail continues. */
   private static final int SEEDS_TO_LOSE = 20;
 
-  private static final String LIMIT = "one-node-majority";
+  /** The trails that lose a change although no rule is broken. */
+  private static final List<String> LIMITS = List.of("one-node-majority", "removed-node");
 
   /** The rule that each trail needs to be broken. */
   private static final Map<String, BrokenRules> FAULTS = new TreeMap<>();
@@ -105,10 +107,11 @@ class EpochModelTest {
         .isEmpty();
   }
 
-  /** Design note 0006 states this limit; remove it there when this test fails. */
-  @Test
-  void aWeakEpochCanBeatANodeThatHasAMajorityByItself() {
-    assertThat(losses(LIMIT, BrokenRules.NONE, SEEDS_TO_LOSE).findFirst()).isPresent();
+  /** When this fails, the limit is gone: remove it from the documents. */
+  @ParameterizedTest
+  @FieldSource("LIMITS")
+  void aKnownLimitLosesAChange(String trail) {
+    assertThat(losses(trail, BrokenRules.NONE, SEEDS_TO_LOSE).findFirst()).isPresent();
   }
 
   @Test
@@ -118,6 +121,6 @@ class EpochModelTest {
             searches.stream()
                 .filter(line -> line.startsWith("fails "))
                 .map(line -> line.split(" +")[1]))
-        .containsExactlyInAnyOrderElementsOf(Stream.concat(faults(), Stream.of(LIMIT)).toList());
+        .containsExactlyInAnyOrderElementsOf(Stream.concat(faults(), LIMITS.stream()).toList());
   }
 }

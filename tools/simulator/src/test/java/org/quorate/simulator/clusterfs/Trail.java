@@ -16,12 +16,14 @@ import java.util.stream.Stream;
 
 /**
  * A counterexample of the Spin model, as bin/test-epoch-model stores it: the line "cluster" with
- * the three numbers below, then lines of a {@link Step} and its hosts.
+ * the four numbers below, then lines of a {@link Step} and its hosts.
  *
  * @param deviceVotes 0 without a quorum device
  * @param firstVotes the votes of host 1; each other host has one
+ * @param removedVotes those that were removed from the configuration before the first round
  */
-record Trail(int hosts, int deviceVotes, int firstVotes, List<Trail.Round> rounds) {
+record Trail(
+    int hosts, int deviceVotes, int firstVotes, int removedVotes, List<Trail.Round> rounds) {
   enum Step {
     /** A round begins with these members. */
     ROUND,
@@ -41,6 +43,8 @@ record Trail(int hosts, int deviceVotes, int firstVotes, List<Trail.Round> round
     ADOPT,
     /** The epoch opens, and these members store it. */
     ENTER,
+    /** These members store a change that may be lost. */
+    UNTRACKED,
     /** These members store a change, which is acknowledged. */
     CHANGE,
     /** Their processes crash at the end of the round. */
@@ -78,7 +82,7 @@ record Trail(int hosts, int deviceVotes, int firstVotes, List<Trail.Round> round
       rounds.getLast().steps().put(step, new TreeSet<>(numbers(line)));
     }
     List<Integer> cluster = numbers(lines.getFirst());
-    return new Trail(cluster.get(0), cluster.get(1), cluster.get(2), rounds);
+    return new Trail(cluster.get(0), cluster.get(1), cluster.get(2), cluster.get(3), rounds);
   }
 
   private static List<Integer> numbers(String line) {

@@ -63,6 +63,9 @@ final class TrailPlayer {
   /** The hosts whose process crashes before the next round. */
   private Set<Integer> crashing = Set.of();
 
+  /** Whether {@link Trail#removedVotes} are gone; set after the first epoch. */
+  private boolean removed;
+
   private TrailPlayer(Trail trail, BrokenRules broken, long seed) {
     this.trail = trail;
     IntStream.rangeClosed(1, trail.hosts()).forEach(all::add);
@@ -78,8 +81,12 @@ final class TrailPlayer {
 
   private List<String> play() {
     merge();
+    removed = true;
     for (Round round : trail.rounds().subList(0, trail.rounds().size() - 1)) {
       boolean open = play(round, round.hosts(Step.ENTER));
+      if (open && round.has(Step.UNTRACKED)) {
+        create("untracked", round.hosts(Step.UNTRACKED));
+      }
       if (open && round.has(Step.CHANGE) && create("tracked", round.hosts(Step.CHANGE))) {
         acknowledged.add("tracked");
       }
@@ -241,7 +248,7 @@ final class TrailPlayer {
   }
 
   private int configured() {
-    return votesOf(all) + trail.deviceVotes();
+    return votesOf(all) + trail.deviceVotes() + (removed ? 0 : trail.removedVotes());
   }
 
   /** The host's open epoch; 0 without one. */
