@@ -1,19 +1,24 @@
 package org.quorate.lab;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
+import org.quorate.testing.QueuedFile;
 import org.quorate.testing.Suite;
 
 /**
@@ -102,6 +107,76 @@ class BlinkingNetworkTest {
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
     GUEST.assertNoForeignWrites();
     aGuestThatWasMovedMeanwhileIsTold(host, survivor);
+  }
+
+  /**
+   * The lab's nodes share one kernel, so the test plays the reset's effect on the queue: it is
+   * discarded if the host was reset before the failover, and reaches the disk otherwise.
+   */
+  @Test
+  @DiscardsLab("it has no fence devices any more")
+  void anIsolatedNodeThatHoldsAWriteOfItsKilledGuestIsReset(@TempDir Path directory)
+      throws Exception {
+    LAB.run(host, "rm", "/etc/pve/ha/fence.cfg");
+    FAULTS.others(host).forEach(this::awaitNoFenceDevice);
+    Path file = directory.resolve("path");
+    try (QueuedFile path = new QueuedFile(LAB.guest().disk(), file)) {
+      String loop = losetup("--find", "--show", file.toString());
+      try {
+        restartOnSan(loop);
+        String boot = GUEST.boot();
+        Optional<ProcessId> before = ProcessId.read(LAB.paths.pid1(host));
+        path.stall();
+        path.awaitQueued();
+        FAULTS.isolate(host);
+        LabNode survivor = GUEST.awaitRestart(boot);
+        boolean wasReset = !ProcessId.read(LAB.paths.pid1(host)).equals(before);
+        if (!wasReset) {
+          LAB.run(survivor, "qm", "suspend", "100"); // its next write would hide the late one
+          path.resume();
+          assertThat(GUEST.boot()).as("the disk's last writer").isNotEqualTo(boot);
+        }
+        LAB.awaitBeats(LAB.guest(), survivor);
+        GUEST.assertNoForeignWrites();
+        assertThat(wasReset).as("the host was reset").isTrue();
+        LAB.waitFor("the host's boot", host, () -> haLog(host).contains("may be pending"));
+        assertThat(haLog(host)).contains("VM 100 was killed, but writes to '/dev/san'");
+      } finally {
+        var unused = losetup("--detach", loop);
+      }
+    }
+  }
+
+  /** The guest's disk becomes {@code /dev/san}: the device on its node, the image on the others. */
+  private void restartOnSan(String loop) throws IOException {
+    LAB.run(host, "ha-manager", "set", "vm:100", "--state", "stopped");
+    LAB.waitFor("the guest to stop", host, () -> !GUEST.hasQemuOn(host));
+    LAB.run(host, "mknod", "/dev/san", "b", "7", loop.substring("/dev/loop".length()));
+    String image = "/mnt/shared/images/100/" + LAB.guest().disk().getFileName();
+    FAULTS.others(host).forEach(node -> LAB.run(node, "ln", "-s", image, "/dev/san"));
+    String args =
+        LAB.run(host, "sed", "-n", "s/^args: //p", config(host, 100)).strip()
+            + " -drive file=/dev/san,if=none,id=san,format=raw,cache=none,aio=io_uring"
+            + " -device virtio-blk-pci,drive=san,addr=0xa";
+    LAB.run(host, "qm", "set", "100", "--delete", "virtio0", "--args", args);
+    LAB.run(host, "ha-manager", "set", "vm:100", "--state", "started");
+    GUEST.awaitStartedOn(host);
+  }
+
+  private static String losetup(String... arguments) throws Exception {
+    Process losetup =
+        new ProcessBuilder(Stream.concat(Stream.of("losetup"), Stream.of(arguments)).toList())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(losetup.getInputStream().readAllBytes(), UTF_8).strip();
+    assertThat(losetup.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  private static String haLog(LabNode node) {
+    return LAB.shell.on(node)
+        ? LAB.shell.command(node, "cat", "/var/log/quorate/quorate-ha.log").run().out()
+        : "";
   }
 
   /** The HA manager rereads fence.cfg periodically, and logs what changed. */
