@@ -275,7 +275,7 @@ suite_seeds() {
   [ -z "$seed" ] || stage "properties and random tests with seed $seed" seeded_tests # the gate has the fixed seed
   simulate ha "$(usual_or_soak 1000 20000)"
   simulate ha "$(usual_or_soak 3 40)" --nodes 32
-  simulate cluster "$(usual_or_soak 200 1500)"
+  simulate cluster "$(usual_or_soak 500 3000)"
   simulate update "$(usual_or_soak 1000 20000)"
 }
 

@@ -99,6 +99,30 @@ class MutantsTest {
   }
 
   @Test
+  void aLateChangeThatDoesNotDependOnTheLockFollowsTheTakeover() {
+    assertNoticed(
+        OneManager::new,
+        new BrokenRules() {
+          @Override
+          public boolean writesDependOnLocks() {
+            return false;
+          }
+        });
+  }
+
+  @Test
+  void aMasterWhoseChangesAreNotCheckedNeedsTheWatchdog() {
+    assertNoticed(
+        WatchdogArmedWhileActive::new,
+        new BrokenRules() {
+          @Override
+          public boolean masterNeedsWatchdog(boolean really) {
+            return false;
+          }
+        });
+  }
+
+  @Test
   void recoveringBeforeTheEvidenceIsNoticedBeforeAnythingStarts() {
     assertNoticed(
         NoStartBeforeProof::new,
