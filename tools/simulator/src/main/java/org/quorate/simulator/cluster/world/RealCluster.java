@@ -102,7 +102,7 @@ public final class RealCluster implements Cluster {
             new Observer(),
             tracer);
     world.nodes().forEach(node -> hosts.host(node.id).useWallClock(node.clock::wallSeconds));
-    hosts.votes.alwaysWait();
+    hosts.votes.useDefaults();
     install();
     recover();
   }

@@ -140,6 +140,7 @@ public final class Totem {
 
   void stopped(Corosync corosync) {
     frozen.remove(corosync.host);
+    world.votes.stopped(corosync.host);
     lose(corosync.ring);
     reform(world.between(DETECT_MIN_MS, DETECT_MAX_MS));
   }

@@ -68,8 +68,11 @@ public final class Votes {
 
   private @Nullable Ring owner;
 
-  /** How many of the rings that need the witness wait for it; raised by {@link #alwaysWait}. */
-  private int waitsPercent = WAITS_PERCENT;
+  /** Set once, by {@link #useDefaults}. */
+  private boolean defaults;
+
+  /** The hosts that last had the witness's vote; each is removed when it disconnects. */
+  private final Set<Integer> active = new HashSet<>();
 
   /** Whether a script has taken over from votequorum and the witness; never reset. */
   private boolean dictated;
@@ -90,9 +93,8 @@ public final class Votes {
     waiting.removeIf(this::isOver);
     if (!dictated
         && device > 0
-        && !quorate(ring)
         && reaching(ring) == present
-        && world.chance(waitsPercent)) {
+        && (defaults || !quorate(ring) && world.chance(WAITS_PERCENT))) {
       waiting.add(ring);
     } else {
       tell(ring);
@@ -101,11 +103,24 @@ public final class Votes {
   }
 
   /**
-   * Every ring waits for the witness, as Corosync's does while corosync-qdevice works. A survivor
-   * that sees a loss of quorum stays read-only, which is safe but prevents a failover.
+   * Leaves out what is safe but may prevent a failover. As with a working corosync-qdevice and a
+   * corosync-qnetd that has not restarted, every ring waits for the witness, and a tie goes to the
+   * partition that had its vote.
    */
-  public void alwaysWait() {
-    waitsPercent = 100;
+  public void useDefaults() {
+    defaults = true;
+  }
+
+  /** The host's Corosync has ended. */
+  void stopped(int host) {
+    active.remove(host);
+  }
+
+  private boolean winsTie(Ring ring, Ring other) {
+    boolean had = ring.hosts.stream().anyMatch(active::contains);
+    return defaults && had != other.hosts.stream().anyMatch(active::contains)
+        ? had
+        : ring.hosts.first() < other.hosts.first();
   }
 
   /** {@code pvecm expected}: an operator sets the expected votes. */
@@ -190,6 +205,7 @@ public final class Votes {
   /** The host does not reach the witness any more. */
   public void loseWitness(int host) {
     withoutWitness.add(host);
+    active.remove(host);
     Ring ring = world.corosync(host).ring;
     if (waiting.contains(ring)) {
       tell(ring);
@@ -237,8 +253,7 @@ public final class Votes {
       if (hosts > 0 && isOver(ring)) {
         return; // the hosts' reports contradict each other until the next ring forms
       }
-      boolean lower = best != null && hosts == bestHosts && ring.hosts.first() < best.hosts.first();
-      if (hosts > bestHosts || lower) {
+      if (hosts > bestHosts || best != null && hosts == bestHosts && winsTie(ring, best)) {
         best = ring;
         bestHosts = hosts;
       }
@@ -258,6 +273,9 @@ public final class Votes {
       decide();
     } else if (best != null) {
       owner = best;
+      active.clear();
+      active.addAll(best.hosts);
+      active.removeAll(withoutWitness);
       tell(best);
     }
   }
