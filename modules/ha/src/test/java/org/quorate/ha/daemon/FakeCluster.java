@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
@@ -159,6 +160,13 @@ final class FakeCluster implements AutoCloseable {
     daemons.values().forEach(HaNode::membership);
   }
 
+  private volatile OpenEpoch epoch = OpenEpoch.NONE;
+
+  void report(OpenEpoch now) {
+    epoch = now;
+    daemons.values().forEach(HaNode::membership);
+  }
+
   private volatile boolean mounted = true;
 
   /** As when quorate-clusterfs stops: there is no membership, and the directory is empty. */
@@ -245,7 +253,7 @@ final class FakeCluster implements AutoCloseable {
             .toList();
     return Optional.of(
         new ClusterInfo(
-            name(id), id, true, alive.size() > NODES / 2, true, false, "test", 1, 1, nodes));
+            name(id), id, true, alive.size() > NODES / 2, true, false, "test", 1, 1, nodes, epoch));
   }
 
   private final Map<Integer, Integer> feeds = new ConcurrentHashMap<>();

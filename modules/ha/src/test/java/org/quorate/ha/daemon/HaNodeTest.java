@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
@@ -158,6 +159,19 @@ class HaNodeTest {
     until(
         "a second power-off",
         () -> cluster.agentRuns.stream().filter("bmc1 OFF"::equals).count() == 2);
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void withAQuorumDeviceNoNodeIsPoweredOffUntilAnEpochIsOpen() throws Exception {
+    startWithTheGuestOnNode1AndTheMasterOnNode2();
+    cluster.report(new OpenEpoch(0, 0, true, true));
+    cluster.cutPower(1);
+    until("the loss is recorded", () -> !files.ledger(NODE1).open().isEmpty());
+    await().during(Duration.ofSeconds(2)).until(() -> !cluster.agentRuns.contains("bmc1 OFF"));
+    cluster.report(new OpenEpoch(7, 0, true, true));
+    until("vm:100 runs again", () -> cluster.running.containsKey(VM));
+    assertThat(cluster.agentRuns).contains("bmc1 OFF");
   }
 
   private void startWithTheGuestOnNode1AndTheMasterOnNode2() throws Exception {

@@ -237,7 +237,15 @@ public final class Fencer implements AutoCloseable {
 
   /** Lost nodes that this node must power off. May be called at any time. */
   public Set<NodeName> switchingOff() {
-    return duty.toSwitchOff();
+    return read.info().filter(Fencer::mayBeOutdated).isPresent() ? Set.of() : duty.toSwitchOff();
+  }
+
+  /**
+   * The QDevice's vote also gives quorum to a node with an outdated tree. It could recover nothing,
+   * and would power off the only node that can.
+   */
+  private static boolean mayBeOutdated(ClusterInfo info) {
+    return info.epoch().device() && info.epoch().number() == 0 && !info.foreign();
   }
 
   /** Records that this node acquired the expired agent lock of a lost node. */
@@ -290,7 +298,7 @@ public final class Fencer implements AutoCloseable {
           new LedgerInput.View(
               quorate && known,
               member,
-              duty.toSwitchOff().contains(node),
+              switchingOff().contains(node),
               duty.needed().contains(node),
               reading.reach(node),
               reading.states().delayMs(node)),
