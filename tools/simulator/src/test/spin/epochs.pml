@@ -53,6 +53,7 @@
 #define ABSENCE_SUFFICES  9 /* a node that is not in the group is taken to be unable to continue */
 #define ANY_OUTSIDER     10 /* so is a node outside the leader's last epoch */
 #define STALE_EVIDENCE   11 /* so is a node that was seen to leave in an earlier ring */
+#define WEAK_AFTER_REMOVAL 12 /* a majority is measured against a vote that was removed */
 #ifndef FAULT
 #define FAULT 0
 #endif
@@ -161,7 +162,8 @@ int best;
 #define MAY_ACT   (SUFFICE(members) && (MAJORITY(members) || INHERITS || CONTINUES))
 
 /* Round.majorityOf */
-#define IS_STRONG (2 * (VOTES(members) + witness) > MAX(total, past.majorityOf) && \
+#define KNOWN     MAX(total, past.majorityOf - (FAULT != WEAK_AFTER_REMOVAL))
+#define IS_STRONG (2 * (VOTES(members) + witness) > KNOWN && \
   (OUTRIGHT(members) || (MAJORITY(members) -> FAULT == LOWERED_IS_STRONG : !past.weak)))
 
 /* Epochs.mayContinueEpoch and Epochs.hasTakenPart */

@@ -75,10 +75,11 @@ record Round(
 
   /**
    * The configured votes of which these members hold a majority; 0 if they hold none. The majority
-   * is measured against at least the votes of the last majority epoch, so removing votes from the
-   * configuration does not create one. The quorum device's vote completes a majority only if
-   * neither this epoch nor the previous one relies on lowered expected votes, with which members
-   * act even if they have missed a change.
+   * is measured against at least the votes of the last majority epoch less one, so removing several
+   * votes from the configuration does not create one; half of the old votes meets each of their
+   * majorities. The quorum device's vote completes a majority only if neither this epoch nor the
+   * previous one relies on lowered expected votes, with which members act even if they have missed
+   * a change.
    */
   int majorityOf(Votes votes) {
     Set<Integer> nodeids = nodeids(members);
@@ -86,9 +87,10 @@ record Round(
         Math.max(
             votes.configured(),
             past.eras().stream()
-                .filter(Era::strong)
-                .mapToInt(Era::majorityOf)
-                .reduce(0, (a, b) -> b));
+                    .filter(Era::strong)
+                    .mapToInt(Era::majorityOf)
+                    .reduce(0, (a, b) -> b)
+                - (rules.has(Safeguard.ONE_VOTE_MAY_GO) ? 1 : 0));
     boolean unbrokenLine = past.eras().isEmpty() || past.eras().getLast().strong();
     boolean configured = votes.isMajorityOfConfigured(nodeids);
     boolean lowered =

@@ -1,8 +1,8 @@
 package org.quorate.clusterfs.epoch;
 
 /**
- * A rule without which the quorum device's vote can start a second history. Each has a fault in the
- * model of the epochs, whose counterexample a test replays (docs/internals/epoch-model.md).
+ * A rule without which a second history can begin and win. Each has a fault in the model of the
+ * epochs, whose counterexample a test replays (docs/internals/epoch-model.md).
  */
 public enum Safeguard {
   /** A node may continue an epoch only once a majority has stored it. */
@@ -20,5 +20,7 @@ public enum Safeguard {
   /** That a node was not in the last epoch is no such evidence. */
   OUTSIDERS_NEED_EVIDENCE,
   /** Evidence is valid only in the ring in which it was found. */
-  EVIDENCE_ENDS_WITH_RING
+  EVIDENCE_ENDS_WITH_RING,
+  /** A majority of the votes that remain after one was removed opens a majority epoch. */
+  ONE_VOTE_MAY_GO
 }

@@ -31,7 +31,7 @@ class EpochModelTest {
   private static final int SEEDS_TO_LOSE = 20;
 
   /** The trails that lose a change although no rule is broken. */
-  private static final List<String> LIMITS = List.of("one-node-majority", "removed-node");
+  private static final List<String> LIMITS = List.of("one-node-majority", "two-removed-votes");
 
   /** The rule that each trail needs to be broken. */
   private static final Map<String, BrokenRules> FAULTS = new TreeMap<>();
@@ -45,6 +45,7 @@ class EpochModelTest {
     omit("absence-suffices", Safeguard.ABSENCE_NEEDS_EVIDENCE);
     omit("any-outsider", Safeguard.OUTSIDERS_NEED_EVIDENCE);
     omit("stale-evidence", Safeguard.EVIDENCE_ENDS_WITH_RING);
+    omit("removed-node", Safeguard.ONE_VOTE_MAY_GO);
     FAULTS.put(
         "no-device-guard",
         new BrokenRules() {
