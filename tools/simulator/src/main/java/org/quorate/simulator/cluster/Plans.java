@@ -59,6 +59,9 @@ final class Plans {
   private static final int CONFINED_PERCENT = 70;
   private static final int STEP_MAX_MS = 7_200_000;
 
+  /** After a shorter absence, a node may be back before the others have formed a ring. */
+  private static final int BLIP_MS = 5_000;
+
   private enum Kind {
     POWER_CUT,
     ISOLATED_NODE,
@@ -87,7 +90,7 @@ final class Plans {
 
   private Plans(SplittableRandom random, int count) {
     this.random = random;
-    this.nodes = IntStream.rangeClosed(1, count).mapToObj(id -> new NodeName("node" + id)).toList();
+    this.nodes = names(count);
   }
 
   /** Without a number of nodes, the seed draws one. */
@@ -173,14 +176,47 @@ final class Plans {
 
   /** The nodes that the plan's faults hit. */
   static FaultyNodes faultyNodes(Plan plan) {
-    return new FaultyNodes(
-        plan.shape(),
-        plan.troubles().stream()
-            .map(
-                trouble ->
-                    new FaultyNodes.Period(
-                        hit(trouble.fault(), plan.shape()), trouble.atMs(), trouble.untilMs()))
-            .toList());
+    List<FaultyNodes.Period> periods = new ArrayList<>();
+    for (Plan.Trouble trouble : plan.troubles()) {
+      Set<NodeName> nodes =
+          blocksTheQDevice(trouble, plan)
+              ? Set.copyOf(names(plan.shape().nodes()))
+              : hit(trouble.fault(), plan.shape());
+      periods.add(new FaultyNodes.Period(nodes, trouble.atMs(), trouble.untilMs()));
+    }
+    return new FaultyNodes(plan.shape(), periods);
+  }
+
+  /**
+   * A limit of the product: if a sick node leaves the ring and is back before the others had an
+   * epoch of their own, they cannot know that it did not get the QDevice's vote, and wait for it.
+   */
+  private static boolean blocksTheQDevice(Plan.Trouble sickness, Plan plan) {
+    Fault fault = sickness.fault();
+    boolean sick =
+        fault instanceof PausedFileSystem || fault instanceof HungDisk || fault instanceof SlowDisk;
+    return sick
+        && plan.shape().around().witness()
+        && plan.shape().nodes() < 4
+        && plan.troubles().stream()
+            .anyMatch(
+                other ->
+                    isBlip(other)
+                        && sickness.atMs() - BLIP_MS <= other.atMs()
+                        && other.atMs() <= sickness.untilMs());
+  }
+
+  private static boolean isBlip(Plan.Trouble trouble) {
+    return switch (trouble.fault()) {
+      case CorosyncCrash _ -> true;
+      case PausedCorosync _, IsolatedNode _, Partition _ ->
+          trouble.untilMs() - trouble.atMs() < BLIP_MS;
+      default -> false;
+    };
+  }
+
+  private static List<NodeName> names(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(id -> new NodeName("node" + id)).toList();
   }
 
   /** A clock step is no excuse even on its own node. */
@@ -188,8 +224,7 @@ final class Plans {
     return switch (fault) {
       case ClockStep _, MovedGuest _ -> Set.of();
       case DropOneWay(NodeName from, NodeName to) -> Set.of(from, to);
-      case Partition _ when shape.nodes() == 2 ->
-          Set.of(new NodeName("node1"), new NodeName("node2")); // either may get the vote
+      case Partition _ when shape.nodes() == 2 -> Set.copyOf(names(2)); // either may get the vote
       case Partition(Set<NodeName> apart) -> apart;
       case NodeFault one -> Set.of(one.node());
       default -> throw new IllegalArgumentException("unknown which nodes " + fault + " hits");

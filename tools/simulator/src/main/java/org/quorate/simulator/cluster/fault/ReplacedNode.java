@@ -7,8 +7,8 @@ import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * A node fails for good. Once its guests have failed over, an operator removes it from the cluster,
- * and later adds a newly installed host of the same name.
+ * A node fails permanently. Once its guests have failed over, an operator removes it from the
+ * cluster, and later adds a newly installed host of the same name.
  */
 public final class ReplacedNode implements NodeFault {
   private static final long LOOK_MS = 1_000;

@@ -151,7 +151,7 @@ public final class Host {
     retired = true;
   }
 
-  /** The host is installed anew: its database has nothing but this corosync.conf. */
+  /** The host is reinstalled: its database has nothing but this corosync.conf. */
   void reinstall(NodeList.Version list) {
     retired = false;
     nodeList = list;

@@ -61,7 +61,7 @@ public final class NodeList {
     this.world = world;
   }
 
-  /** Powers the host off for good, and removes it as soon as the others can write. */
+  /** Powers the host off permanently, and removes it as soon as the others can write. */
   public void remove(int host) {
     world.host(host).retire();
     Version without = next();

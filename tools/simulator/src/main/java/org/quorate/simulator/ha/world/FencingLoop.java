@@ -142,7 +142,7 @@ final class FencingLoop {
             new LedgerInput.View(
                 self.quorate(),
                 node.member(),
-                decision.toSwitchOff().contains(node.name()),
+                decision.toSwitchOff().contains(node.name()) && mayPowerOff(),
                 decision.needed().contains(node.name()),
                 reach()));
         if (!world.around.witness() && self.synced()) {
@@ -152,6 +152,11 @@ final class FencingLoop {
       }
     }
     decision.askAgainAtMs().ifPresent(this::wakeAt);
+  }
+
+  /** With a QDevice, a quorate partition may be read-only, and could then recover nothing. */
+  private boolean mayPowerOff() {
+    return !world.around.witness() || (self.membership != null && self.membership.epoch() != 0);
   }
 
   /** Varies by membership, so that nodes are waited for in some memberships and not in others. */
