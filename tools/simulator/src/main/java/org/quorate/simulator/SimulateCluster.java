@@ -15,9 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cluster",
     description = {
-      "Runs the cluster file system, the leases and the HA manager together in simulated clusters",
-      "of 2 to 5 nodes with faults. Checks that no guest runs twice, and that faults on a minority",
-      "of the nodes stop nothing elsewhere and prevent no failover."
+      "Runs the cluster file system, the leases and the HA manager together in",
+      "simulated clusters of 2 to 5 nodes with faults. Checks that no guest runs",
+      "twice, and that faults on a minority of the nodes stop nothing elsewhere and",
+      "prevent no failover."
     },
     footer = {
       "",
