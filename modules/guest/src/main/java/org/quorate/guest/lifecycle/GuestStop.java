@@ -97,7 +97,7 @@ public final class GuestStop {
     }
     QemuProcess process = found.get();
     sayBefore(vmid, progress);
-    processes.tryRecordDisks(vmid);
+    processes.beforeEnd(vmid, process);
     Duration usual = settings.quitLimit();
     Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
     boolean ended =

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.writes.WriteRecorder;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
 
@@ -107,6 +108,7 @@ final class TpmExport {
           }
           Optional<ProcessHandle> daemon = PidFile.end(pid(file), pid(file).toString());
           if (daemon.isPresent()) {
+            WriteRecorder.discardOnExit(daemon.get().pid()); // a write must not arrive later
             awaitEnd(daemon.get());
           }
           // A daemon that was killed leaves its mount behind; otherwise this fails harmlessly.

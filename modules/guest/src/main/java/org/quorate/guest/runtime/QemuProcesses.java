@@ -35,6 +35,9 @@ public final class QemuProcesses {
   /** For {@link #awaitWrites}: a storage that responds proves a guest's end within milliseconds. */
   public static final Duration PROOF_LIMIT = Duration.ofSeconds(1);
 
+  /** The guest is paused meanwhile. */
+  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(30);
+
   private final GuestSettings settings;
   private final RunFiles files;
   private final VmConfigStore store;
@@ -146,13 +149,18 @@ public final class QemuProcesses {
   }
 
   /** Writes what the guest's paused QEMU has left in this node's page cache to shared storage. */
-  public void flushPageCache(VmId vmid) throws IOException {
-    writes.flush(vmid);
+  public void flushPageCache(VmId vmid) throws IOException, InterruptedException {
+    writes.flush(vmid, FLUSH_LIMIT);
   }
 
-  /** Sends SIGKILL, after recording the last state of the process's disks. */
-  public void sendKill(VmId vmid, QemuProcess process) {
+  /** Records the last state of the process's disks, so that its exit leaves no unsent data. */
+  public void beforeEnd(VmId vmid, QemuProcess process) {
     logFailure(vmid, () -> recorder.beforeKill(vmid, process.pid()));
+  }
+
+  /** Sends SIGKILL, after {@link #beforeEnd}. */
+  public void sendKill(VmId vmid, QemuProcess process) {
+    beforeEnd(vmid, process);
     process.kill();
   }
 

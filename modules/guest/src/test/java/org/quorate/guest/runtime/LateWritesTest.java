@@ -358,7 +358,7 @@ class LateWritesTest {
       vm.write();
       await().atMost(LIMIT).until(() -> vm.printed("wrote 8192"));
       assertThat(vm.content(0)).as(vm.name).isZero();
-      writes.flush(vm.id);
+      writes.flush(vm.id, LIMIT);
       assertThat(vm.content(0)).as(vm.name).isEqualTo(OLD);
     }
   }

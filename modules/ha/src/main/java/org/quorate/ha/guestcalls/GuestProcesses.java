@@ -49,7 +49,7 @@ public final class GuestProcesses implements AutoCloseable {
   /** Open handles of killed processes by pid; each is closed when its process is proven gone. */
   private final Map<Long, Integer> held = new TreeMap<>();
 
-  /** VMs that were killed with unknown disks; their end cannot be proven any more. */
+  /** VMs that were last killed with unknown disks, so that their end cannot be proven. */
   private final Set<VmId> unrecorded = new HashSet<>();
 
   /** The last message about each VM's pending writes; removed on proof. */
@@ -116,6 +116,7 @@ public final class GuestProcesses implements AutoCloseable {
     if (vmid != null && !held.containsKey(pid)) {
       try {
         recorder.beforeKill(vmid, pid);
+        unrecorded.remove(vmid);
       } catch (IOException failed) {
         unrecorded.add(vmid);
         LOG.error("cannot record the open disks of VM {}: {}", vmid, failed.getMessage());

@@ -91,11 +91,21 @@ final class Descriptors {
       throw new IOException("cannot list the files of process " + writer.pid(), failed);
     }
     if (!connections.isEmpty()) {
-      for (TcpTarget.Socket socket : TcpTarget.sockets()) {
-        Integer descriptor = connections.get(socket.inode());
-        if (descriptor != null) {
-          found.add(new Open(descriptor, new TcpTarget(socket.peer(), socket.inode())));
-        }
+      readConnections();
+    }
+  }
+
+  /** An accepted connection leads to a client, such as a console, and to no storage. */
+  private void readConnections() throws IOException {
+    List<TcpTarget.Socket> own =
+        TcpTarget.sockets().stream().filter(one -> connections.containsKey(one.inode())).toList();
+    List<String> served =
+        own.stream().filter(TcpTarget.Socket::listens).map(TcpTarget.Socket::port).toList();
+    for (TcpTarget.Socket socket : own) {
+      Integer descriptor = connections.get(socket.inode());
+      if (descriptor != null && !served.contains(socket.port())) {
+        Target target = new TcpTarget(socket.local(), socket.peer(), socket.inode());
+        found.add(new Open(descriptor, target));
       }
     }
   }

@@ -63,7 +63,7 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
 
   @Override
   public void flush() throws IOException {
-    if (cached) {
+    if (cached && !device.isGone()) {
       try (OpenFile file = open()) {
         flush(file);
       }

@@ -29,6 +29,9 @@ enum FileSystemKind {
           "overlay",
           "tmpfs",
           "devtmpfs",
+          "devpts",
+          "proc",
+          "sysfs",
           "ramfs",
           "rootfs",
           "hugetlbfs");

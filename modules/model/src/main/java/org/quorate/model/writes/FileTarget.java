@@ -55,10 +55,26 @@ record FileTarget(
     try {
       reach(this::drain);
     } catch (KernelException failed) {
-      // The kernel has failed all requests of a FUSE daemon that is gone.
-      if (kind() != FileSystemKind.FUSE || !failed.is(KernelException.ENOTCONN)) {
+      if (!isDaemonGone(failed)) {
         throw failed;
       }
+    }
+  }
+
+  /** The kernel has failed all requests of a FUSE daemon that is gone. */
+  private boolean isDaemonGone(KernelException failed) {
+    return kind() == FileSystemKind.FUSE && failed.is(KernelException.ENOTCONN);
+  }
+
+  /** Whether the server answers with errors, as for a withdrawn export; there is no proof then. */
+  boolean isRefused() {
+    try {
+      reach(_ -> {});
+      return false;
+    } catch (KernelException failed) {
+      return !isDaemonGone(failed);
+    } catch (IOException unmounted) {
+      return false; // the VM itself may be the last user
     }
   }
 

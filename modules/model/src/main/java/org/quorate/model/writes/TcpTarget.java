@@ -14,11 +14,12 @@ import org.quorate.model.io.ReadLimit;
 
 /**
  * A TCP connection, as QEMU's own RBD, iSCSI, NBD and NFS clients have. The kernel retransmits the
- * data of a closed socket for minutes. Such an orphan has no inode, and is recognized by its peer.
+ * data of a closed socket for minutes. Such an orphan has no inode, and is recognized by its
+ * addresses.
  *
- * @param peer address and port as in /proc/net/tcp
+ * @param local address and port as in /proc/net/tcp, like {@code peer}
  */
-record TcpTarget(String peer, long inode) implements Target {
+record TcpTarget(String local, String peer, long inode) implements Target {
   private static final ReadLimit TABLE = ReadLimit.mebibytes(64);
 
   /** FIN_WAIT1, LAST_ACK and CLOSING, in which the FIN counts as a byte of the queue. */
@@ -28,9 +29,13 @@ record TcpTarget(String peer, long inode) implements Target {
   private static final String LISTEN = "0A";
 
   /** A line of /proc/net/tcp or tcp6; see the kernel's Documentation/networking/proc_net_tcp. */
-  record Socket(String peer, long inode, boolean hasData) {}
+  record Socket(String local, String peer, long inode, boolean listens, boolean hasData) {
+    String port() {
+      return local.substring(local.indexOf(':'));
+    }
+  }
 
-  /** The sockets of this network namespace that have a peer. */
+  /** The sockets of this network namespace. */
   static List<Socket> sockets() throws IOException {
     List<Socket> sockets = new ArrayList<>();
     for (String table : List.of("tcp", "tcp6")) {
@@ -50,9 +55,9 @@ record TcpTarget(String peer, long inode) implements Target {
       String state = fields[3];
       long queued = Long.parseLong(fields[4].substring(0, fields[4].indexOf(':')), 16);
       long control = CLOSING.contains(state) || state.equals(SYN_SENT) ? 1 : 0;
-      if (!state.equals(LISTEN)) {
-        sockets.add(new Socket(fields[2], Long.parseLong(fields[9]), queued > control));
-      }
+      boolean listens = state.equals(LISTEN);
+      long inode = Long.parseLong(fields[9]);
+      sockets.add(new Socket(fields[1], fields[2], inode, listens, !listens && queued > control));
     }
     return sockets;
   }
@@ -78,15 +83,18 @@ record TcpTarget(String peer, long inode) implements Target {
     return true;
   }
 
-  /** io_uring keeps a polled socket open for a moment after the exit, so it still has its inode. */
   @Override
   public void requireDrained() throws IOException {
-    for (Socket socket : sockets()) {
-      boolean its = socket.peer().equals(peer) && (socket.inode() == 0 || socket.inode() == inode);
-      if (its && socket.hasData()) {
-        throw new IOException("a closed TCP connection has unacknowledged data");
-      }
+    if (hasData()) {
+      throw new IOException("a closed TCP connection has unacknowledged data");
     }
+  }
+
+  /** io_uring keeps a polled socket open for a moment after the exit, so it still has its inode. */
+  boolean hasData() throws IOException {
+    return sockets().stream()
+        .filter(socket -> socket.local().equals(local) && socket.peer().equals(peer))
+        .anyMatch(socket -> socket.hasData() && (socket.inode() == 0 || socket.inode() == inode));
   }
 
   @Override

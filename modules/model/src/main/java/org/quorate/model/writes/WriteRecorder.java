@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
@@ -47,7 +48,9 @@ public final class WriteRecorder {
 
   /** Records the targets of a VM's QEMU and TPM; call whenever QEMU has opened a disk. */
   public void record(VmId vmid, long pid) throws IOException {
-    var unused = recordAll(vmid, pid);
+    for (long process : processes(vmid, pid)) {
+      var unused = recordProcess(vmid, process);
+    }
   }
 
   /** As {@link #record}, unless that was done recently; call every few seconds. */
@@ -60,9 +63,23 @@ public final class WriteRecorder {
     }
   }
 
-  /** As {@link #record}, and makes the kill discard what QEMU's TCP connections have not sent. */
+  /** As {@link #record}, and makes the exit discard what the TCP connections have not sent. */
   public void beforeKill(VmId vmid, long pid) throws IOException {
-    for (Open open : recordAll(vmid, pid)) {
+    for (long process : processes(vmid, pid)) {
+      discardOnExit(process, recordProcess(vmid, process));
+    }
+  }
+
+  /** The latter alone, for a helper that holds writes only while a recorded process waits. */
+  public static void discardOnExit(long pid) throws IOException {
+    Optional<Writer> writer = Writer.of(pid);
+    if (writer.isPresent()) {
+      discardOnExit(pid, Descriptors.of(writer.get(), Set.of()));
+    }
+  }
+
+  private static void discardOnExit(long pid, List<Open> targets) throws IOException {
+    for (Open open : targets) {
       if (open.target() instanceof TcpTarget) {
         try (OpenFile socket = OpenFile.of(pid, open.descriptor())) {
           socket.discardOnClose();
@@ -73,16 +90,13 @@ public final class WriteRecorder {
     }
   }
 
-  private List<Open> recordAll(VmId vmid, long pid) throws IOException {
-    for (long tpm : tpm(vmid).stream().toList()) {
-      var unused = recordProcess(vmid, tpm);
-    }
-    return recordProcess(vmid, pid);
+  /** swtpm writes the TPM's state volume itself, and exits with QEMU. */
+  private List<Long> processes(VmId vmid, long qemu) {
+    return Stream.concat(named(run.resolve(vmid + ".swtpm.pid")).stream(), Stream.of(qemu))
+        .toList();
   }
 
-  /** swtpm writes the TPM's state volume itself, and exits with QEMU. */
-  private Optional<Long> tpm(VmId vmid) {
-    Path file = run.resolve(vmid + ".swtpm.pid");
+  private static Optional<Long> named(Path file) {
     try {
       long pid = Long.parseLong(ReadLimit.DEFAULT.readString(file).strip());
       boolean its =
@@ -101,7 +115,8 @@ public final class WriteRecorder {
 
   /**
    * The records are read before the descriptors, so one that another daemon adds meanwhile is not
-   * removed. QEMU drains and flushes a disk before it closes it, so that needs no further proof.
+   * removed. QEMU drains and flushes a disk before it closes it, so that needs no further proof. A
+   * client that reconnects closes its socket whatever is queued in it.
    */
   private List<Open> update(VmId vmid, Writer writer, boolean marks) throws IOException {
     Map<Path, Target> before = recorded(vmid, writer);
@@ -130,7 +145,8 @@ public final class WriteRecorder {
     }
     if (writer.isIntact()) {
       for (Map.Entry<Path, Target> old : before.entrySet()) {
-        if (!now.contains(old.getValue())) {
+        if (!now.contains(old.getValue())
+            && !(old.getValue() instanceof TcpTarget closed && closed.hasData())) {
           Files.deleteIfExists(old.getKey());
         }
       }

@@ -82,7 +82,8 @@ record WriteRecords(Path directory) {
                   file.number(),
                   file.marker(),
                   file.cached());
-          case TcpTarget(String peer, long inode) -> Stream.of("tcp", peer, inode);
+          case TcpTarget(String local, String peer, long inode) ->
+              Stream.of("tcp", local, peer, inode);
         };
     String line =
         Stream.concat(Stream.of(entry.writer().pid(), entry.writer().startTicks()), target)
@@ -124,7 +125,7 @@ record WriteRecords(Path directory) {
               f.get(4),
               Long.parseLong(f.get(5)),
               Boolean.parseBoolean(f.get(6)));
-      case "tcp" -> new TcpTarget(f.get(1), Long.parseLong(f.get(2)));
+      case "tcp" -> new TcpTarget(f.get(1), f.get(2), Long.parseLong(f.get(3)));
       default -> throw new IllegalArgumentException(f.get(0));
     };
   }

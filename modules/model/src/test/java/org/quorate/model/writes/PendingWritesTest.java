@@ -102,6 +102,29 @@ class PendingWritesTest {
   }
 
   @Test
+  void aConnectionThatWasClosedWithUnsentDataStaysRecorded() throws Exception {
+    try (LingeringWriter qemu = LingeringWriter.overTcp(run.resolve("100.pid"))) {
+      new WriteRecorder(run).record(VM, qemu.pid());
+      qemu.unplug();
+      new WriteRecorder(run).beforeKill(VM, qemu.pid());
+      qemu.crash();
+      assertThat(pending(Scope.SHARED, A_WHILE)).isPresent();
+
+      assertThat(qemu.complete()).as("the data arrives after the exit").isTrue();
+      assertThat(pending(Scope.ALL, Patience.LIMIT)).isEmpty();
+    }
+  }
+
+  @Test
+  void aHelperThatIsKilledLeavesNoUnsentData() throws Exception {
+    try (LingeringWriter export = LingeringWriter.overTcp(run.resolve("100.tpmstate.pid"))) {
+      WriteRecorder.discardOnExit(export.pid());
+      export.crash();
+      assertThat(export.complete()).as("the data arrives after the exit").isFalse();
+    }
+  }
+
+  @Test
   void aKillDiscardsUnsentDataAndNeedsNoServer() throws Exception {
     try (LingeringWriter qemu = LingeringWriter.overTcp(run.resolve("100.pid"))) {
       new WriteRecorder(run).beforeKill(VM, qemu.pid());
@@ -126,7 +149,7 @@ class PendingWritesTest {
         List.of(
             new DeviceTarget(new BlockDevice(Path.of("/dev/dm-3"), "253:3", 17), 1L << 62, false),
             new FileTarget("/mnt/a b+%2F\nc", "/a b+%2F\nc", "", "0:51", Target.UNMARKED, true),
-            new TcpTarget("0100007F:1A90", 4711));
+            new TcpTarget("0100007F:9C40", "0100007F:1A90", 4711));
     for (Target target : targets) {
       Entry entry = new Entry(new Writer(7, 9), target);
       records.add(VM, entry);
@@ -147,7 +170,7 @@ class PendingWritesTest {
                     line.formatted("04", "00000002"),
                     line.formatted("01", "00000001"))))
         .extracting(TcpTarget.Socket::hasData)
-        .containsExactly(false, false, true, true);
+        .containsExactly(false, false, false, true, true);
   }
 
   @Test

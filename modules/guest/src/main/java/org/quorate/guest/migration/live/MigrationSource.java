@@ -216,7 +216,7 @@ public final class MigrationSource {
     return StageResult.of(StageOutcome.DONE);
   }
 
-  private StageResult commit() {
+  private StageResult commit() throws InterruptedException {
     if (!quorum.isPresent()) {
       return new StageResult(
           StageOutcome.NOT_DONE,
