@@ -154,6 +154,10 @@ final class CrmRounds implements Rounds.Round {
     } catch (IOException failed) {
       once.warn(
           "round", "the CRM aborted its current work cycle and will retry: " + failed.getMessage());
+      if (watchdog.hasFailed()) { // every round would fail, and keep the lock from other nodes
+        memory = CrmMemory.initial();
+        rewriting.writing();
+      }
       if (locks.failed(memory.state(), node.monotonicMs().getAsLong())) {
         watchdog.close();
         node.locks().release(LockName.MANAGER, node.id());

@@ -11,6 +11,9 @@ final class MasterWatchdog implements LockHolding.Holder {
   private final Node node;
   private final MasterHold hold = new MasterHold();
 
+  /** Whether the watchdog was needed in this round, and could not be armed or fed. */
+  private boolean failed;
+
   MasterWatchdog(Node node) {
     this.node = node;
   }
@@ -21,6 +24,11 @@ final class MasterWatchdog implements LockHolding.Holder {
 
   void roundBegins() {
     hold.roundBegins();
+    failed = false;
+  }
+
+  boolean hasFailed() {
+    return failed;
   }
 
   /** The CRM has acquired or refreshed the manager lock. */
@@ -54,7 +62,12 @@ final class MasterWatchdog implements LockHolding.Holder {
 
   private void follow() throws IOException {
     if (hold.needsWatchdog()) {
-      node.renewed(Holder.CRM, LockName.MANAGER);
+      try {
+        node.renewed(Holder.CRM, LockName.MANAGER);
+      } catch (IOException unarmed) {
+        failed = true;
+        throw unarmed;
+      }
     } else if (node.watchdog().armedBy(Holder.CRM)) {
       node.watchdog().release(Holder.CRM);
     }
