@@ -31,6 +31,9 @@ public final class ClusterFsDaemon {
 
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
 
+  /** For the shutdown hook, which also runs after {@link System#exit}. */
+  private volatile int exitCode;
+
   private ClusterFsDaemon() {}
 
   public static void main(String[] args) throws InterruptedException {
@@ -57,6 +60,7 @@ public final class ClusterFsDaemon {
     mount.awaitEnd();
     if (!mount.isClosing()) {
       LOG.error("the file system was unmounted: exiting so that the service is restarted");
+      daemon.exitCode = FAILED;
       System.exit(FAILED);
     }
   }
@@ -103,7 +107,7 @@ public final class ClusterFsDaemon {
     LOG.info("stopping");
     ServiceManager.stopping();
     close();
-    halt(0);
+    halt(exitCode);
   }
 
   static void halt(int exitCode) {
