@@ -60,11 +60,10 @@ final class AckGroup implements Participant {
 
   @Override
   public void deliver(Member sender, byte[] message, Now now) {
-    if (Heartbeat.matches(message)) {
-      stalls.heartbeat(sender, now);
-    } else {
-      epochs.acknowledged(sender, message, now);
-    }
+    Heartbeat.parse(message)
+        .ifPresentOrElse(
+            said -> stalls.heartbeat(sender, said, now),
+            () -> epochs.acknowledged(sender, message, now));
   }
 
   @Override
@@ -103,7 +102,7 @@ final class AckGroup implements Participant {
 
   private void beat(Now now) {
     if (member && epochs.rules().speaks() && stalls.own().send(now)) {
-      out.accept(new Command.Multicast(Group.ACK, Heartbeat.encode()));
+      out.accept(new Command.Multicast(Group.ACK, stalls.nextHeartbeat(now).encode()));
     }
   }
 }

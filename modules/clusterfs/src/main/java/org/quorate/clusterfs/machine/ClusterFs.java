@@ -220,7 +220,7 @@ public final class ClusterFs implements Machine {
         tree.epochs().storing();
       }
       case Input.Stored stored -> {
-        stalls.stored();
+        stalls.stored(now);
         tree.epochs().stored(now);
       }
       case Input.PersistFailed failed -> {

@@ -13,6 +13,7 @@ import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.epoch.Epochs;
 import org.quorate.clusterfs.epoch.Safeguard;
 import org.quorate.clusterfs.sync.GroupMachine;
+import org.quorate.clusterfs.wire.Heartbeat;
 
 /**
  * Keeps one stalled member from blocking the others: excludes another member that is silent, and
@@ -39,10 +40,9 @@ final class Stalls {
   private final StalledMembers stalled;
   private final OwnHeartbeats own;
 
-  /** When the transaction in progress began. */
-  private OptionalLong storingSinceMillis = OptionalLong.empty();
+  private final TransactionTimes disk = new TransactionTimes();
 
-  /** Whether this process has left the group until that transaction ends. */
+  /** Whether this process has left the group until its transaction ends. */
   private boolean withdrawn;
 
   /** When it first withdrew; empty once it has taken part in an epoch again. */
@@ -107,10 +107,14 @@ final class Stalls {
     stalled.spoke(sender);
   }
 
-  void heartbeat(Member sender, Now now) {
+  Heartbeat nextHeartbeat(Now now) {
+    return new Heartbeat(disk.recentMillis(now));
+  }
+
+  void heartbeat(Member sender, Heartbeat said, Now now) {
     if (!sender.equals(self)) {
       stalled.heartbeat(sender);
-      withdrawIfDiskHangs(now); // only now, since a member that has just failed cannot take over
+      withdrawIfDiskHangs(said, now); // only now: a member that has just failed cannot take over
     } else if (own.cameBack()) {
       stalled.heartbeat(sender);
       exclude(now);
@@ -135,17 +139,20 @@ final class Stalls {
   }
 
   void storing(Now now) {
-    storingSinceMillis = OptionalLong.of(now.monotonicMillis());
+    disk.begin(now);
   }
 
-  void stored() {
-    storingSinceMillis = OptionalLong.empty();
+  void stored(Now now) {
+    disk.end(now);
     withdrawn = false;
   }
 
-  private void withdrawIfDiskHangs(Now now) {
-    long tookMillis = now.monotonicMillis() - storingSinceMillis.orElse(now.monotonicMillis());
-    if (tookMillis >= TRANSACTION_MAX_MILLIS && epochs.othersWaitNeedlessly()) {
+  /** If the other's disk is about as slow, leaving would gain nothing, and both would leave. */
+  private void withdrawIfDiskHangs(Heartbeat other, Now now) {
+    long tookMillis = disk.currentMillis(now);
+    if (tookMillis >= TRANSACTION_MAX_MILLIS
+        && tookMillis / 2 >= other.diskMillis()
+        && epochs.othersWaitNeedlessly()) {
       withdrawn = true;
       long sinceMillis = withdrawnSinceMillis.orElse(now.monotonicMillis());
       withdrawnSinceMillis = OptionalLong.of(sinceMillis);

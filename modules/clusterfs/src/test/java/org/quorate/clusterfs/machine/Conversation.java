@@ -217,7 +217,8 @@ final class Conversation {
     Input input =
         switch (next) {
           case Delivery.Said said -> {
-            if (said.group() != Group.KVSTORE && !Heartbeat.matches(said.message())) {
+            boolean beat = said.group() == Group.ACK && Heartbeat.matches(said.message());
+            if (said.group() != Group.KVSTORE && !beat) {
               told.append(said.sender().nodeid()).append(": ");
               told.append(Words.of(said.group(), said.message())).append('\n');
             }

@@ -3,6 +3,7 @@ package org.quorate.simulator.clusterfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -133,6 +134,32 @@ class StallsTest {
       assertThat(report.violation()).as("seed %d", seed).isEmpty();
       assertThat(report.checks().get("WitnessCarriesTheHealthy")).as("seed %d", seed).isPositive();
     }
+  }
+
+  @Test
+  void neitherOfTwoHostsLeavesIfBothDisksAreSlow() {
+    Fault backups =
+        new Fault() {
+          @Override
+          public void strike(World world) {
+            world.hosts().forEach(host -> host.disk().setSlow(3_500, 4_500));
+          }
+
+          @Override
+          public void heal(World world) {
+            world.hosts().forEach(host -> host.disk().setSlow(0));
+          }
+        };
+    Plan plan =
+        new Plan(
+            new World.Shape(2, true),
+            List.of(new Trouble(8_000, 60_000, backups)),
+            60_000,
+            90,
+            true);
+    List<String> trace = new ArrayList<>();
+    assertThat(Run.of(1, plan, Run.Terms.usual().traced(trace::add)).violation()).isEmpty();
+    assertThat(trace).filteredOn(line -> line.contains("its disk has not stored")).isEmpty();
   }
 
   /** The paused host boots first after a power failure, and an operator lowers its votes. */

@@ -14,6 +14,7 @@ public final class Disk {
   private final List<List<RowChange>> unsynced = new ArrayList<>();
 
   private int slowMs;
+  private int leastMs;
   private boolean failing;
   private boolean hung;
 
@@ -42,7 +43,7 @@ public final class Disk {
   /** The disk after a power loss, without unsynced transactions. */
   Disk afterPowerCut() {
     Disk disk = new Disk(synced);
-    disk.slowMs = slowMs;
+    disk.setSlow(leastMs, slowMs);
     disk.failing = failing;
     disk.hung = hung;
     return disk;
@@ -60,7 +61,17 @@ public final class Disk {
 
   /** Each sync takes up to this much longer. */
   public void setSlow(int milliseconds) {
-    slowMs = milliseconds;
+    setSlow(0, milliseconds);
+  }
+
+  /** Each sync takes between these two times longer. */
+  public void setSlow(int fromMs, int toMs) {
+    leastMs = fromMs;
+    slowMs = toMs;
+  }
+
+  int leastMs() {
+    return leastMs;
   }
 
   int slowMs() {

@@ -539,7 +539,7 @@ public final class Engine {
       }
       return;
     }
-    int slow = disk.slowMs() == 0 ? 0 : world.between(0, disk.slowMs());
+    int slow = disk.slowMs() == 0 ? 0 : world.between(disk.leastMs(), disk.slowMs());
     if (disk.isFailing() || storeStopped) {
       storeStopped = true;
       world.schedule.after(world.between(0, WRITE_MAX_MS) + slow, () -> ended.accept(false));
