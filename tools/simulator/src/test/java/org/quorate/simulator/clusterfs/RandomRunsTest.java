@@ -46,6 +46,9 @@ class RandomRunsTest {
                 .findFirst()
                 .map(Run.Report::replay))
         .isEmpty();
+    // Few seeds have a sick host beside a witness; StallsTest makes sure that it is checked.
+    checks.remove("WitnessCarriesTheHealthy");
+    faults.remove("StoppedProcess");
     assertThat(checks).as(Seeds.replay(getClass())).hasSize(9);
     assertThat(checks.values())
         .as(Seeds.replay(getClass()))
