@@ -35,7 +35,9 @@ public final class ReadOnlyWithoutQuorum extends Invariant {
     if (cause instanceof Input.QuorumChanged told) {
       return told.quorate();
     }
+    // The loss of members is delivered in the ring that has ended; quorum may come with the next.
+    int since = process.configuration().phase().ring();
     return world.votes.wasQuorate(process.phase().ring())
-        || (process.isQuorate() && world.votes.wasQuorate(process.configuration().phase().ring()));
+        || (process.isQuorate() && world.votes.hadQuorumSince(process.host().id, since));
   }
 }

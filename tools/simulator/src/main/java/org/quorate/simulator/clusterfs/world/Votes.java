@@ -60,6 +60,9 @@ public final class Votes {
   private final Set<Integer> withoutWitness = new HashSet<>();
   private final Set<Integer> quorateOnce = new HashSet<>();
 
+  /** The number of each host's last ring with quorum. */
+  private final Map<Integer, Integer> lastQuorate = new HashMap<>();
+
   /** Rings whose hosts have not been told their quorum yet. */
   private final Set<Ring> waiting = new LinkedHashSet<>();
 
@@ -306,6 +309,11 @@ public final class Votes {
     return quorateOnce.contains(ring);
   }
 
+  /** Whether the host has been in a ring with quorum, from this ring on. */
+  public boolean hadQuorumSince(int host, int ring) {
+    return lastQuorate.getOrDefault(host, -1) >= ring;
+  }
+
   private void tell(Ring ring) {
     if (waiting.remove(ring)) {
       ring.hosts.forEach(host -> world.totem.wantToken(world.corosync(host)));
@@ -315,6 +323,7 @@ public final class Votes {
     }
     if (quorate(ring)) {
       quorateOnce.add(ring.number);
+      ring.hosts.forEach(host -> lastQuorate.merge(host, ring.number, Math::max));
     }
     for (int host : ring.hosts) {
       if (world.corosync(host).ring == ring) {
