@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -119,7 +120,7 @@ public final class StartOrder {
         (node, voice) -> {
           Word word = now.words().get(node);
           if (voice.counts(now.nowMs()) && word != null) {
-            everywhere.addAll(word.ready());
+            word.ready().stream().filter(sid -> mayBeOn(node, sid, now)).forEach(everywhere::add);
           }
         });
     StartGate.Decision gate =
@@ -133,6 +134,13 @@ public final class StartOrder {
         here.toLook(),
         gate.waiting(),
         gate.events());
+  }
+
+  /** The report of a member that stalled can arrive after its services have failed over. */
+  private static boolean mayBeOn(NodeName node, ServiceId sid, Reading now) {
+    ManagerStatus status = now.status();
+    ServiceRecord service = status == null ? null : status.services().get(sid);
+    return service == null || service.node().equals(node) || node.equals(service.target());
   }
 
   private static Map<NodeName, Voice> listen(Map<NodeName, Voice> before, Reading now) {

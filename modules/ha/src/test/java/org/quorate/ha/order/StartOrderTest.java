@@ -28,6 +28,7 @@ class StartOrderTest {
 
   private StartOrder.Memory memory = StartOrder.Memory.initial();
   private long nowMs;
+  private NodeName dbNode = THERE;
 
   private Set<ServiceId> waiting(Map<NodeName, StartOrder.Word> words, Set<NodeName> left) {
     ManagerStatus status =
@@ -35,7 +36,11 @@ class StartOrderTest {
             HERE,
             0,
             Map.of(),
-            Map.of(WEB, ServiceRecord.of(ServiceState.STARTED, HERE, "u")),
+            Map.of(
+                WEB,
+                ServiceRecord.of(ServiceState.STARTED, HERE, "u"),
+                DB,
+                ServiceRecord.of(ServiceState.STARTED, dbNode, "v")),
             Set.of(),
             null,
             Map.of());
@@ -69,6 +74,13 @@ class StartOrderTest {
     assertThat(waiting(word(100), Set.of())).containsExactly(WEB);
     assertThat(waiting(word(109), Set.of())).isEmpty();
     assertThat(waiting(word(109), Set.of())).isEmpty();
+  }
+
+  @Test
+  void aLateReportAboutAServiceThatHasFailedOverDoesNotCount() {
+    dbNode = new NodeName("node3");
+    waiting(word(100), Set.of());
+    assertThat(waiting(word(109), Set.of())).containsExactly(WEB);
   }
 
   @Test
