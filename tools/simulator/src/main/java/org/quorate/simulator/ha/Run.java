@@ -37,6 +37,7 @@ import org.quorate.simulator.ha.world.Administrator;
 import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.BrokenRules;
 import org.quorate.simulator.ha.world.Cluster;
+import org.quorate.simulator.ha.world.Line;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Storage;
 import org.quorate.simulator.ha.world.Tree;
@@ -245,6 +246,11 @@ public final class Run {
       @Override
       public void managed(World world, Management round) {
         invariants.forEach(invariant -> invariant.managed(world, round));
+      }
+
+      @Override
+      public void discarded(List<Line> orders) {
+        invariants.forEach(invariant -> invariant.discarded(orders));
       }
 
       @Override

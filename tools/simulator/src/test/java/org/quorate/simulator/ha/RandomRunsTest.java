@@ -60,6 +60,12 @@ class RandomRunsTest {
     assertThat(Run.of(1_900_724_154_930L).violation()).isEmpty();
   }
 
+  /** All nodes lose power when only one has the master's status, and that one boots last. */
+  @Test
+  void aCommandIsExecutedAgainIfTheClusterDiscardedItsRound() {
+    assertThat(Run.of(1_002_750_276L).violation()).isEmpty();
+  }
+
   /** With a QDevice, HA is disarmed between a node's loss and the end of its settle time. */
   @Test
   void aNodeIsNotPoweredOffForGuestsThatWereFrozenMeanwhile() {

@@ -23,6 +23,11 @@ public final class ExactlyOnceCommand extends Invariant {
   }
 
   @Override
+  public void discarded(List<Line> orders) {
+    orders.forEach(order -> done.remove(order.order()));
+  }
+
+  @Override
   public void settled(World world, List<String> unsettled) {
     if (unsettled.isEmpty()) {
       world

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.simulator.ha.world.Line;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Tree;
 import org.quorate.simulator.ha.world.Watchdog;
@@ -54,6 +55,9 @@ public abstract class Invariant {
 
   /** A master's round took effect. */
   public void managed(World world, Witnesses.Management round) {}
+
+  /** A round was undone; see {@link Witnesses#discarded}. */
+  public void discarded(List<Line> orders) {}
 
   /** A guest's configuration was moved to another node after a failure. */
   public void recovered(World.Recovery recovery) {}

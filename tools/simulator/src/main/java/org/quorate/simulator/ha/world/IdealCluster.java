@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -51,6 +52,9 @@ final class IdealCluster implements Cluster {
 
   /** How many messages of its ring each node has delivered. */
   private final Map<SimNode, Integer> delivered = new HashMap<>();
+
+  /** The commands that the last quorate ring executed, by the tree version before their round. */
+  private final SortedMap<Long, List<Line>> executed = new TreeMap<>();
 
   private long ringId;
 
@@ -239,6 +243,7 @@ final class IdealCluster implements Cluster {
     Tree tree = newest.tree;
     if (ring.quorate()) {
       this.quorate = ring;
+      discardRoundsAfter(tree);
     }
     Set<NodeName> all = world.nodes().stream().map(node -> node.name).collect(Collectors.toSet());
     Membership membership =
@@ -262,6 +267,14 @@ final class IdealCluster implements Cluster {
       node.setTree(tree);
     }
     group.forEach(SimNode::membershipChanged);
+  }
+
+  private void discardRoundsAfter(Tree kept) {
+    for (List<Line> orders : executed.tailMap(kept.version()).values()) {
+      world.tell(() -> "no member has the round that executed " + orders);
+      world.witnesses.discarded(orders);
+    }
+    executed.clear();
   }
 
   /** Members that survive together deliver the same messages of the old membership. */
@@ -342,6 +355,9 @@ final class IdealCluster implements Cluster {
       case Tree.Write.SetManagerStatus round when told.add(message.number()) -> {
         world.applied(message.sender(), round, before.holder(LockName.MANAGER));
         world.managed(message.sender(), before.managerStatus(), round);
+        if (!round.orders().isEmpty()) {
+          executed.put(before.version(), round.orders());
+        }
       }
       default -> {}
     }

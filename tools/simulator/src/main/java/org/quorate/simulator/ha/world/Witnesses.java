@@ -46,6 +46,9 @@ public interface Witnesses {
   /** A master's round took effect. */
   void managed(World world, Management round);
 
+  /** The cluster continues without a round that executed these commands: only a minority had it. */
+  void discarded(List<Line> orders);
+
   /** A guest's configuration was moved to another node after a failure. */
   void recovered(World world, World.Recovery recovery);
 
