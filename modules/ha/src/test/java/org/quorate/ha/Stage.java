@@ -229,7 +229,8 @@ final class Stage {
             provenOff,
             placement,
             node.crmShutdown,
-            attendance);
+            attendance,
+            false);
     var done =
         Step.untilDone(
             answers -> Crm.step(node.crm, reading, answers),

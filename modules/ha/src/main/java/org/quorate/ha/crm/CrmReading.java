@@ -28,6 +28,7 @@ import org.quorate.model.ServiceId;
  * @param placement the inputs of service placement
  * @param shutdownRequested this daemon was asked to shut down
  * @param attendance this node's observations of the other nodes before this round
+ * @param configLocked another task holds the lock of the HA configuration, so edits must wait
  */
 public record CrmReading(
     long nowMs,
@@ -44,7 +45,8 @@ public record CrmReading(
     Set<NodeName> provenOff,
     PlacementReading placement,
     boolean shutdownRequested,
-    PresenceHistory attendance) {
+    PresenceHistory attendance,
+    boolean configLocked) {
 
   public CrmReading {
     nodes = List.copyOf(nodes);
@@ -84,6 +86,28 @@ public record CrmReading(
         provenOff,
         placement,
         shutdownRequested,
-        PresenceHistory.UNKNOWN);
+        PresenceHistory.UNKNOWN,
+        false);
+  }
+
+  /** The same reading, for a round that must not edit the HA configuration. */
+  public CrmReading withConfigLocked() {
+    return new CrmReading(
+        nowMs,
+        wallSeconds,
+        entropy,
+        self,
+        quorate,
+        fresh,
+        nodes,
+        managerStatus,
+        lrmStatuses,
+        services,
+        commandsPending,
+        provenOff,
+        placement,
+        shutdownRequested,
+        attendance,
+        true);
   }
 }

@@ -32,7 +32,7 @@ final class GroupMigration {
 
   /** Counts down the rounds until the next attempt; no attempt is needed without groups. */
   void countDown() {
-    if (round.rules.groups().groups().isEmpty()) {
+    if (round.rules.groups().groups().isEmpty() || round.reading.configLocked()) {
       return;
     }
     round.groupMigrationRounds--;

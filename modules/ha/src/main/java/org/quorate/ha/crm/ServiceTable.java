@@ -325,6 +325,9 @@ final class ServiceTable {
   private void startedAsWanted(ServiceId sid) {
     ServiceRecord service = round.record(sid);
     if (!service.command().isEmpty()) {
+      if (round.reading.configLocked() && service.command().getFirst().equals("stop")) {
+        return; // it changes the requested state, so it stays stored until the lock is free
+      }
       round.put(sid, service.withCommand(List.of()));
       commandOfAStartedService(sid, service);
       return;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -72,7 +73,7 @@ final class CrmRounds implements Rounds.Round {
   /** Commands taken from the queue in this round; discarded from the queue when the round ends. */
   private CommandBatch commands = CommandBatch.NONE;
 
-  /** Whether this round had to leave the commands in the queue. */
+  /** Whether this round had to leave commands for a later one. */
   private boolean commandsWait;
 
   /** Read by the fencer's rounds; kept while the file cannot be read. */
@@ -169,9 +170,36 @@ final class CrmRounds implements Rounds.Round {
 
   private void round(CrmReading reading) throws Exception {
     var done = Step.untilDone(answers -> Crm.step(memory, reading, answers), this::answer);
-    carryOut(done.commands());
+    if (!tryToCarryOut(done.commands())) {
+      CrmReading locked = reading.withConfigLocked();
+      done = Step.untilDone(answers -> Crm.step(memory, locked, answers), this::answer);
+      carryOut(done.commands());
+      commandsWait = true;
+    }
     memory = done.memory();
     finish();
+  }
+
+  /**
+   * A round never waits for the lock of the HA configuration: its holder may be the node whose
+   * guests wait for this round.
+   *
+   * @return false if the commands need that lock and it is taken; none was executed then
+   */
+  private boolean tryToCarryOut(List<CrmCommand> commands) throws Exception {
+    Callable<Boolean> all =
+        () -> {
+          carryOut(commands);
+          return true;
+        };
+    return commands.stream().anyMatch(CrmRounds::editsConfig)
+        ? node.edits().holdIfFree(node.id(), all).isPresent()
+        : all.call();
+  }
+
+  private static boolean editsConfig(CrmCommand command) {
+    return command instanceof CrmCommand.RequestState
+        || command instanceof CrmCommand.MigrateGroups;
   }
 
   private CrmReading read() {
@@ -221,7 +249,8 @@ final class CrmRounds implements Rounds.Round {
         node.fencer().provenOff(),
         placement,
         shutdown,
-        watched.attendance(known));
+        watched.attendance(known),
+        false);
   }
 
   private Answers answer(Answers answers, Question question) throws Exception {
@@ -236,7 +265,6 @@ final class CrmRounds implements Rounds.Round {
       case Question.TakeCommandLines ignored -> {
         if (node.files().commandsPending()) {
           String id = "%016x".formatted(ThreadLocalRandom.current().nextLong());
-          // The lock's holder may be the node whose guests wait for this round.
           commands =
               node.edits()
                   .holdIfFree(node.id(), () -> node.files().takeCommands(id))
@@ -275,14 +303,9 @@ final class CrmRounds implements Rounds.Round {
         case CrmCommand.CloseWatchdog ignored -> watchdog.close();
         case CrmCommand.MoveConfig move -> moves.move(move.service(), move.from(), move.to());
         case CrmCommand.RequestState request ->
-            node.edits()
-                .hold(
-                    node.id(),
-                    () -> {
-                      node.files().requestState(request.service(), request.state());
-                      return request;
-                    });
-        case CrmCommand.MigrateGroups groups -> migrate(groups);
+            node.files().requestState(request.service(), request.state());
+        case CrmCommand.MigrateGroups groups ->
+            placementFiles.migrateGroups(groups.rules(), groups.staying());
         case CrmCommand.Report(HaEvent event) -> report(event);
         case CrmCommand.Exit ignored -> ended = true;
       }
@@ -306,16 +329,6 @@ final class CrmRounds implements Rounds.Round {
         || !LeaseRules.isYoung(node.watchdog().terms().map(WatchdogSettings::lease), ageMs)) {
       throw new IOException("the manager lock was not renewed in time");
     }
-  }
-
-  private void migrate(CrmCommand.MigrateGroups groups) throws Exception {
-    node.edits()
-        .hold(
-            node.id(),
-            () -> {
-              placementFiles.migrateGroups(groups.rules(), groups.staying());
-              return groups;
-            });
   }
 
   private void write(RecoveryBatch moves, ManagerStatus status) throws IOException {

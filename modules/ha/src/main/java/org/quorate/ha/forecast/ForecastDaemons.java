@@ -137,7 +137,8 @@ final class ForecastDaemons {
             world.provenOff,
             world.placement,
             false,
-            world.attendance());
+            world.attendance(),
+            false);
     var done = Step.untilDone(answers -> Crm.step(crm, reading, answers), this::answer);
     crm = done.memory();
     done.commands().forEach(this::carryOut);

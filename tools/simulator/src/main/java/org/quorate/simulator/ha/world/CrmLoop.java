@@ -151,7 +151,8 @@ final class CrmLoop {
         process.provenOff(),
         placement(rules, tree, self),
         process.shutdown() != null,
-        watch.attendance());
+        watch.attendance(),
+        false);
   }
 
   /**
