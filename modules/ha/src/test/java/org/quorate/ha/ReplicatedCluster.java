@@ -220,6 +220,7 @@ final class ReplicatedCluster implements AutoCloseable {
             Optional.empty(),
             "",
             now(),
+            Optional.empty(),
             Optional.empty());
     Explanation why = Explainer.of(situation(), sid("vm:" + vmid), facts);
     List<String> lines = new ArrayList<>(why.because());

@@ -15,6 +15,7 @@ import org.quorate.ha.CommandBatch;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.LockAnswer;
 import org.quorate.ha.LockName;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.JobResult;
@@ -240,6 +241,14 @@ final class ManagerRound {
   boolean isMember(NodeName node) {
     NodeReading seen = seen(node);
     return seen != null && seen.member();
+  }
+
+  NodePresence presence(NodeName node) {
+    NodeReading seen = seen(node);
+    if (seen == null || !seen.member()) {
+      return NodePresence.OFFLINE;
+    }
+    return seen.up() ? NodePresence.ONLINE : NodePresence.WITHOUT_CLUSTERFS;
   }
 
   /** Whether the ledger proves this node off and it has not come back. */

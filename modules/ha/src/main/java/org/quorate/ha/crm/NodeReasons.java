@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
@@ -24,21 +26,20 @@ public record NodeReasons(
     Compilation rules,
     PlacementReading placement,
     Map<NodeName, NodeState> nodes,
-    Map<ServiceId, ServiceRecord> services) {
+    Map<ServiceId, ServiceRecord> services,
+    Function<NodeName, NodePresence> presence) {
   /**
    * Event with {@code service}, {@code at} and {@code why}: recovery skipped a newer replica on
    * that node.
    */
   public static final String REPLICA_PASSED_OVER = "replica_passed_over";
 
-  /** Describes a node that cannot be given work, and that Corosync may still count. */
-  public static String absence(boolean member) {
-    return member ? "is up, but its quorate-clusterfs does not respond" : "is offline";
-  }
-
   /** A phrase whose subject is the verdict's node. */
   public String of(ServiceId sid, ServiceRecord record, Ranking.Verdict verdict) {
     NodeName node = verdict.node();
+    if (presence.apply(node) == NodePresence.WITHOUT_CLUSTERFS) {
+      return NodePresence.WITHOUT_CLUSTERFS.phrase();
+    }
     ReplicaPlacement replicas = placement.replicas();
     return switch (verdict.finding()) {
       case OFFLINE -> offline(node);
@@ -113,7 +114,7 @@ public record NodeReasons(
       case MAINTENANCE -> "is in maintenance";
       case FENCE -> "is being fenced";
       case GONE -> "is no longer a cluster member";
-      case UNKNOWN, ONLINE -> absence(false);
+      case UNKNOWN, ONLINE -> NodePresence.OFFLINE.phrase();
     };
   }
 

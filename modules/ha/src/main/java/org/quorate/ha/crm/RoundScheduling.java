@@ -172,7 +172,8 @@ final class RoundScheduling {
       return;
     }
     NodeReasons reasons =
-        new NodeReasons(round.rules.named(), placement, round.nodes, round.services);
+        new NodeReasons(
+            round.rules.named(), placement, round.nodes, round.services, round::presence);
     ServiceRecord service = round.record(sid);
     Ranking ranking =
         Ranking.of(selection(sid), sid, service, true, Preference.BEST_SCORE, Set.copyOf(newer));

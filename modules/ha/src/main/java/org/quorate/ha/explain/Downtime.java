@@ -1,7 +1,7 @@
 package org.quorate.ha.explain;
 
 import java.util.Optional;
-import org.quorate.ha.crm.NodeReasons;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -23,18 +23,19 @@ public record Downtime(String state, String why) {
   /**
    * The observed state on the service's node.
    *
-   * @param online the node is a member, and its cluster file system runs
-   * @param unresponsive it is a member, and its cluster file system does not run
    * @param lrmSilent its LRM has sent no recent heartbeat
    * @param running as its API reports; empty = unknown
    * @param paused why the guest is not running although its process exists
    */
   public record Observed(
-      boolean online,
-      boolean unresponsive,
+      NodePresence presence,
       boolean lrmSilent,
       Optional<Boolean> running,
-      Optional<String> paused) {}
+      Optional<String> paused) {
+    public boolean online() {
+      return presence == NodePresence.ONLINE;
+    }
+  }
 
   /** Empty if the guest is running, is not requested to run, or is in a self-explanatory state. */
   public static Optional<Downtime> of(
@@ -66,9 +67,7 @@ public record Downtime(String state, String why) {
     }
     if (!observed.online()) {
       return Optional.of(
-          new Downtime(
-              "unknown",
-              "may be down: " + node + " " + NodeReasons.absence(observed.unresponsive())));
+          new Downtime("unknown", "may be down: " + node + " " + observed.presence().phrase()));
     }
     if (observed.running().orElse(false)) {
       return observed

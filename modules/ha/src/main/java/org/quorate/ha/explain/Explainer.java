@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
-import org.quorate.ha.crm.NodeReasons;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.StartConstraints;
@@ -52,6 +52,7 @@ public final class Explainer {
    * @param lock the operation that has locked the guest, from its configuration; empty = none
    * @param nowSeconds wall time
    * @param downtime why its guest is not running as the record says
+   * @param caveat why all of this may be wrong
    */
   public record Facts(
       boolean managed,
@@ -62,7 +63,8 @@ public final class Explainer {
       Optional<ProbeText.Facts> probe,
       String lock,
       long nowSeconds,
-      Optional<Downtime> downtime) {
+      Optional<Downtime> downtime,
+      Optional<String> caveat) {
     public Facts {
       lostForSeconds = Map.copyOf(lostForSeconds);
       past = List.copyOf(past);
@@ -104,6 +106,7 @@ public final class Explainer {
   private Explanation explained() {
     ServiceConfig config = situation.services().get(sid);
     ServiceRecord record = situation.status().services().get(sid);
+    facts.caveat().ifPresent(because::add);
     if (!facts.masterIsActive()) {
       waitsFor.add("no HA master is active, so HA takes no action; see 'ha-manager status'");
     }
@@ -220,7 +223,7 @@ public final class Explainer {
       }
       case RECOVERY -> {
         if (pin().isPresent() && !situation.online().contains(node)) {
-          because.add("its node " + node + " is off, and " + pin().get());
+          because.add(absent(node, "is off") + ", and " + pin().get());
           waitsFor.add(node + " to return");
           next.add("it is started again when " + node + " is back");
           return;
@@ -230,7 +233,7 @@ public final class Explainer {
                     && situation.placement().replicas().guest(sid).isPresent()
                 ? "its node " + node + " failed and has rejoined"
                 : cannotFailOver
-                    ? "its node " + node + " is off, and no other node can start it from a replica"
+                    ? absent(node, "is off") + ", and no other node can start it from a replica"
                     : "its node " + node + " is fenced, so it can fail over");
         recovery(ranking);
       }
@@ -305,7 +308,7 @@ public final class Explainer {
       return;
     }
     if (facts.lostForSeconds().containsKey(node) || !situation.online().contains(node)) {
-      because.add("its node " + node + " " + NodeReasons.absence(situation.isUnresponsive(node)));
+      because.add(absent(node, NodePresence.OFFLINE.phrase()));
       lost(node);
       return;
     }
@@ -457,6 +460,15 @@ public final class Explainer {
             });
   }
 
+  /** Says what is wrong with the service's node, which is not {@code gone} if it is a member. */
+  private String absent(NodeName node, String gone) {
+    NodePresence presence = situation.presence(node);
+    return "its node "
+        + node
+        + " "
+        + (presence == NodePresence.WITHOUT_CLUSTERFS ? presence.phrase() : gone);
+  }
+
   private void lost(NodeName node) {
     if (facts.lostForSeconds().containsKey(node) || !situation.online().contains(node)) {
       fenced(node);
@@ -471,7 +483,8 @@ public final class Explainer {
       return;
     }
     Situation.Member member = situation.members().get(node);
-    boolean device = member != null && member.fenceable() && !member.unresponsive();
+    boolean device =
+        member != null && member.fenceable() && member.presence() != NodePresence.WITHOUT_CLUSTERFS;
     if (member != null) {
       because.addAll(member.fenceWarnings());
     }

@@ -107,16 +107,15 @@ public final class NodeText {
             situation.rules(),
             situation.placement(),
             situation.status().nodes(),
-            situation.status().services());
+            situation.status().services(),
+            situation::presence);
     List<Line> lines = new ArrayList<>();
     for (Ranking.Verdict verdict : ranking.verdicts()) {
       lines.add(
           new Line(
               verdict.node(),
               verdict.node().equals(record.node()),
-              situation.isUnresponsive(verdict.node())
-                  ? NodeReasons.absence(true)
-                  : reasons.of(sid, record, verdict),
+              reasons.of(sid, record, verdict),
               verdict.score()));
     }
     return lines;

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.forecast.FailoverTarget;
 import org.quorate.ha.order.OrderFile;
@@ -41,9 +42,9 @@ public final class SituationFiles {
     /** Whether the node is online; empty = as the HA manager last saw it. */
     Optional<Boolean> online(NodeName node);
 
-    /** Whether the node is a member whose cluster file system does not take part. */
-    default boolean isUnresponsive(NodeName node) {
-      return false;
+    /** As {@link #online}; a source that knows Corosync's members can tell more. */
+    default Optional<NodePresence> presence(NodeName node) {
+      return online(node).map(NodePresence::of);
     }
 
     /** The node's capacity, and its usage if known. */
@@ -153,8 +154,7 @@ public final class SituationFiles {
                 node,
                 new Situation.Member(
                     count,
-                    live.online(node).orElseGet(() -> seemsOnline(node, status)),
-                    live.isUnresponsive(node),
+                    live.presence(node).orElseGet(() -> NodePresence.of(seemsOnline(node, status))),
                     fence.canFence(node),
                     live.load(node).map(NodeLoad::maxMemoryBytes).orElse(null),
                     voteWaitMs + fence.delayMs(node),

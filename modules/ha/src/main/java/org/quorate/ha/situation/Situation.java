@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.QuorumRules;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.probe.HealthCheck;
@@ -54,8 +55,6 @@ public record Situation(
    * A node.
    *
    * @param votes its quorum votes
-   * @param online it is currently online
-   * @param unresponsive it is not online, but still a member of Corosync, so nobody powers it off
    * @param fenceable it can be powered off, which proves it off within seconds
    * @param memoryBytes its total memory; null = unknown
    * @param fenceDelayMs from its loss until it is powered off, with the wait for a QDevice's vote
@@ -63,8 +62,7 @@ public record Situation(
    */
   public record Member(
       int votes,
-      boolean online,
-      boolean unresponsive,
+      NodePresence presence,
       boolean fenceable,
       @Nullable Long memoryBytes,
       long fenceDelayMs,
@@ -75,7 +73,11 @@ public record Situation(
 
     /** A node without a fence delay. */
     public Member(int votes, boolean online, boolean fenceable, @Nullable Long memoryBytes) {
-      this(votes, online, false, fenceable, memoryBytes, 0, List.of());
+      this(votes, NodePresence.of(online), fenceable, memoryBytes, 0, List.of());
+    }
+
+    public boolean online() {
+      return presence == NodePresence.ONLINE;
     }
   }
 
@@ -168,10 +170,9 @@ public record Situation(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** See {@link Member#unresponsive}. */
-  public boolean isUnresponsive(NodeName node) {
+  public NodePresence presence(NodeName node) {
     Member member = members.get(node);
-    return member != null && member.unresponsive();
+    return member == null ? NodePresence.OFFLINE : member.presence();
   }
 
   /** Whether these nodes, of those currently online, keep quorum when the others are lost. */

@@ -329,6 +329,7 @@ class ExplainerTest {
             Optional.empty(),
             lock,
             NOW_SECONDS,
+            Optional.empty(),
             Optional.empty());
     return Explainer.of(cluster.now(), vm(100), facts);
   }
@@ -355,6 +356,15 @@ class ExplainerTest {
       List<StartWait> waits,
       Optional<ProbeText.Facts> probe) {
     return new Explainer.Facts(
-        well, well, lost, List.of(), waits, probe, "", NOW_SECONDS, Optional.empty());
+        well,
+        well,
+        lost,
+        List.of(),
+        waits,
+        probe,
+        "",
+        NOW_SECONDS,
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.QuorumRules;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.placement.HostConstraints;
@@ -123,7 +124,9 @@ public final class Cluster {
 
   /** The node stays a member of Corosync, without its cluster file system. */
   public Cluster unresponsive(int node) {
-    members.put(node(node), new Situation.Member(1, false, true, true, null, 0, List.of()));
+    members.put(
+        node(node),
+        new Situation.Member(1, NodePresence.WITHOUT_CLUSTERFS, true, null, 0, List.of()));
     return this;
   }
 

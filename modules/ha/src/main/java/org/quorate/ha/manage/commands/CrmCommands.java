@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.config.RearmTimer;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.report.ServiceObservation;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.status.Disarm;
@@ -336,7 +336,6 @@ public final class CrmCommands implements HaRequests {
   }
 
   private boolean isThere(NodeName node) {
-    return cluster.info().node(node).map(ClusterNode::online).orElse(false)
-        && cluster.info().node(node).map(ClusterNode::member).orElse(false);
+    return new LiveCluster(cluster).online(node).orElse(false);
   }
 }

@@ -11,6 +11,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.files.StartReportJson;
@@ -43,14 +44,14 @@ public final class LiveCluster implements SituationFiles.Live {
 
   @Override
   public Optional<Boolean> online(NodeName node) {
-    return cluster
-        .node(node)
-        .map(there -> there.member() && there.online() && !isUnresponsive(node));
+    return presence(node).map(presence -> presence == NodePresence.ONLINE);
   }
 
   @Override
-  public boolean isUnresponsive(NodeName node) {
-    return unresponsive.contains(node);
+  public Optional<NodePresence> presence(NodeName node) {
+    return unresponsive.contains(node)
+        ? Optional.of(NodePresence.WITHOUT_CLUSTERFS)
+        : cluster.node(node).map(there -> NodePresence.of(there.member() && there.online()));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.ha.NodePresence;
 import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.TieFiles;
@@ -63,8 +64,7 @@ final class Downtimes {
     Optional<GuestState> state = live.state(sid, node);
     Downtime.Observed observed =
         new Downtime.Observed(
-            live.online(node).orElse(false),
-            live.isUnresponsive(node),
+            live.presence(node).orElse(NodePresence.OFFLINE),
             isSilent(node),
             state.map(guest -> guest.status().equals("running")),
             state

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -88,15 +87,11 @@ public final class HaInsights {
             lock(situation, sid),
             now(),
             new Downtimes(files, cluster, clock.instant())
-                .of(sid, situation.status().services().get(sid), situation.services().get(sid)));
+                .of(sid, situation.status().services().get(sid), situation.services().get(sid)),
+            Optional.of(HaStatus.OUTDATED).filter(_ -> HaStatus.mayBeOutdated(cluster)));
     Explanation explanation =
         Explainer.of(situation, sid, facts, target -> obstacles(evacuation, sid, target));
     Map<String, Object> data = data(explanation);
-    if (HaStatus.mayBeOutdated(cluster)) {
-      data.put(
-          "because",
-          Stream.concat(Stream.of(HaStatus.OUTDATED), explanation.because().stream()).toList());
-    }
     FailoverLimits.of(situation, sid).ifPresent(why -> data.put("no-failover", why));
     return data;
   }
