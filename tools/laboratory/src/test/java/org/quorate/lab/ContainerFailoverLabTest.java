@@ -80,7 +80,7 @@ class ContainerFailoverLabTest {
   @Test
   @Tag(Suite.CONTAINER_NETWORK)
   @DiscardsLab("it leaves its container, and no fence devices")
-  void survivesPartitionsWithoutFenceDevicesAndWithoutAReset() {
+  void survivesPartitionsAndAStallWithoutFenceDevicesAndWithoutAReset() {
     fenceDevices.removeAll();
     List<Optional<ProcessId>> hosts = LAB.hosts();
     for (int round = 1; round <= ROUNDS; round++) {
@@ -93,6 +93,10 @@ class ContainerFailoverLabTest {
       FAULTS.healLinks();
       FAULTS.awaitAllMembers();
     }
+    LabNode stalled = container.host().orElseThrow();
+    FAULTS.whilePaused(stalled, "quorate-clusterfs", () -> awaitFailover(ROUNDS + 1, stalled));
+    FAULTS.awaitAllMembers();
+    assertThat(LAB.hosts()).as("the stalled node released the volume in time").isEqualTo(hosts);
     verifyTheVolume();
   }
 
