@@ -2,12 +2,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { changed, inverse } from '../src/guests/changes';
-import type { Guest } from '../src/guests/guests';
+import { nodeSign, onlineIn, type Guest, type NodeRow } from '../src/guests/guests';
 import { freeId, idFlaw, nameFlaw } from '../src/guests/names';
 import { nested } from '../src/guests/snapshots';
 import { doubts, way } from '../src/guests/ways';
 
 const guests = [100, 101, 103].map(vmid => ({ vmid, name: `vm${vmid}` }) as Guest);
+
+test('a member that does not respond is neither shown as healthy nor offered for guests', () => {
+  const nodes = [{ status: 'online' }, { status: 'online', unresponsive: 1 }, { status: 'offline' }].map((row, i) => ({ type: 'node', node: `node${i}`, ...row }) as NodeRow);
+  assert.deepEqual(nodes.map(node => `${nodeSign(node).tone} ${nodeSign(node).word}`), ['ok online', 'bad not responding', 'bad offline']);
+  assert.deepEqual(onlineIn(nodes), [nodes[0]]);
+});
 
 test('a wrong name comes with the right one', () => {
   assert.equal(nameFlaw('erp-app.example'), undefined);

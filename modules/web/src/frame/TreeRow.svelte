@@ -22,7 +22,7 @@
   const TAGS_SHOWN = 3;
 
   const { guest, node, storage } = $derived(row);
-  const off = $derived(!['running', 'online', 'available', undefined].includes((guest ?? node ?? storage)?.status));
+  const off = $derived(!!node?.unresponsive || !['running', 'online', 'available', undefined].includes((guest ?? node ?? storage)?.status));
   const common = $derived({ 'data-index': index, tabindex: tabbable ? 0 : -1, 'aria-expanded': row.expanded });
 </script>
 

@@ -1,5 +1,5 @@
 // The rows of the resource tree: the cluster, and below it the guests by node, type, pool or tag.
-import { find, guestsIn, nodesIn, storagesIn, tagsOf, type Guest, type NodeRow, type Resource, type StorageRow } from '../guests/guests';
+import { find, guestsIn, nodeSign, nodesIn, storagesIn, tagsOf, type Guest, type NodeRow, type Resource, type StorageRow } from '../guests/guests';
 import { grouped } from '../ui/grouped';
 import { n, t } from '../ui/words';
 
@@ -51,7 +51,7 @@ function branches(view: View, resources: Resource[], all: Guest[], wanted: strin
   const guests = find(all, wanted);
   const storages = storagesIn(resources).filter(row => matches(row.storage)).sort((a, b) => a.storage.localeCompare(b.storage));
   const [allOn, foundOn] = [grouped(all, guest => guest.node), grouped(guests, guest => guest.node)];
-  const nodes = nodesIn(resources).map((node): Item => ({ key: node.id, name: node.node, href: `#/node/${node.node}`, summary: node.status === 'online' ? running(allOn.get(node.node) ?? []) : t('offline'), node, hit: matches(node.node) }));
+  const nodes = nodesIn(resources).map((node): Item => ({ key: node.id, name: node.node, href: `#/node/${node.node}`, summary: node.status === 'online' && !node.unresponsive ? running(allOn.get(node.node) ?? []) : nodeSign(node).word, node, hit: matches(node.node) }));
   switch (view) {
     case 'node':
       return nodes

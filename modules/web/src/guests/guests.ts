@@ -7,6 +7,8 @@ export interface NodeRow {
   type: 'node';
   node: string;
   status: string;
+  /** Set for a member whose cluster file system does not respond. */
+  unresponsive?: number;
   cpu: number;
   maxcpu: number;
   mem: number;
@@ -75,7 +77,14 @@ export const guestsIn = (rows: Resource[] | undefined): Guest[] =>
 /** By name. */
 export const nodesIn = (rows: Resource[] | undefined): NodeRow[] => (rows ?? []).filter((row): row is NodeRow => row.type === 'node').sort((a, b) => a.node.localeCompare(b.node));
 
-export const onlineIn = (rows: Resource[] | undefined): NodeRow[] => nodesIn(rows).filter(node => node.status === 'online');
+export function nodeSign({ status, unresponsive }: NodeRow): Sign {
+  if (status === 'online' && !unresponsive) {
+    return { shape: 'ok', tone: 'ok', word: t('online') };
+  }
+  return { shape: 'warn', tone: 'bad', word: unresponsive ? t('not responding') : t('offline') };
+}
+
+export const onlineIn = (rows: Resource[] | undefined): NodeRow[] => nodesIn(rows).filter(node => node.status === 'online' && !node.unresponsive);
 
 export const storagesIn = (rows: Resource[] | undefined): StorageRow[] => (rows ?? []).filter((row): row is StorageRow => row.type === 'storage');
 

@@ -4,7 +4,7 @@
   import { mayOn } from '../api/session.svelte';
   import { fenceChoices, FENCING, mayPower, type Connection } from '../fencing/power';
   import { cluster } from '../frame/clusterState.svelte';
-  import { nodesIn, type Resource } from '../guests/guests';
+  import { nodeSign, nodesIn, type Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Lazy, { type Loader } from '../ui/Lazy.svelte';
@@ -38,10 +38,10 @@
   const load = $derived(shown?.load as Loader<NodeProperties> | undefined);
 
   const state = $derived.by(() => {
-    if (resources.error || resources.stale) {
+    if (!row || resources.error || resources.stale) {
       return { shape: 'unknown', tone: 'warn', word: t('unknown') } as const;
     }
-    return online ? ({ shape: 'ok', tone: 'ok', word: t('online') } as const) : ({ shape: 'warn', tone: 'bad', word: t('offline') } as const);
+    return nodeSign(row);
   });
 </script>
 

@@ -2,7 +2,7 @@
   // The nodes, and the effect of each one's failure.
   import { live, type Answer } from '../api/live.svelte';
   import { cluster } from '../frame/clusterState.svelte';
-  import { guestsIn, nodesIn, type NodeRow, type Resource } from '../guests/guests';
+  import { guestsIn, nodeSign, nodesIn, type NodeRow, type Resource } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
   import Meter from '../ui/Meter.svelte';
   import { percent, sizeOf } from '../ui/units';
@@ -29,7 +29,7 @@
 
   // HA's state of a node changes only after the request, which the finding reports at once.
   const inMaintenance = ({ node }: NodeRow) => cluster().maintenance.includes(node) || checked.findings({ node }).some(finding => finding.id === `ha/maintenance:${node}`);
-  const standsOut = (node: NodeRow) => node.status !== 'online' || inMaintenance(node) || impactOf(node)?.wrong;
+  const standsOut = (node: NodeRow) => node.status !== 'online' || node.unresponsive || inMaintenance(node) || impactOf(node)?.wrong;
 
   let all = $state(false);
   const shown = $derived(all || nodes.length <= LISTED ? nodes : [...nodes.filter(standsOut), ...nodes.filter(node => !standsOut(node))].slice(0, LISTED));
@@ -39,12 +39,12 @@
   <thead><tr><th>{t('Node')}</th><th>{t('Running')}</th><th>{t('CPU')}</th><th>{t('Memory')}</th><th>{t('Impact of a failure')}</th></tr></thead>
   <tbody>
     {#each shown as node (node.id)}
-      {@const online = node.status === 'online'}
+      {@const online = node.status === 'online' && !node.unresponsive}
       {@const impact = impactOf(node)}
       <tr>
         <td>
           <span class="nowrap">
-            {#if resources.stale}<Icon shape="unknown" tone="off" word={t('status unknown')} />{:else}<Icon shape={online ? 'ok' : 'warn'} tone={online ? 'ok' : 'bad'} word={online ? t('online') : t('offline')} />{/if}
+            {#if resources.stale}<Icon shape="unknown" tone="off" word={t('status unknown')} />{:else}<Icon {...nodeSign(node)} />{/if}
             <a class="name" href="#/node/{node.node}">{node.node}</a>
           </span>
           {#if inMaintenance(node)}<span class="badge is-warn">{t('maintenance')}</span>{/if}
@@ -54,7 +54,7 @@
         <td class="num" data-label={online ? t('Memory') : undefined}>{#if online && node.maxmem}<Meter share={node.mem / node.maxmem} text={sizeOf(node.mem, node.maxmem)} />{/if}</td>
         <td class="wide" data-label={online && impact ? t('Impact of a failure:') : undefined}>
           {#if !online}
-            {t('currently offline')}
+            {node.unresponsive ? t('not responding') : t('currently offline')}
           {:else if impact}
             <a href="#/what-if?lose={node.node}">{#if impact.wrong}<Icon shape="warn" tone="warn" />{/if} {impact.text}</a>
           {:else if forecasts.error}

@@ -10,7 +10,9 @@ import java.util.Set;
  * @param device a quorum device is configured
  * @param guarded this node never continues on the device's vote after another partition did
  * @param nodes the IDs of the nodes in it; empty while none is open
+ * @param hungDisks the IDs of the nodes whose disk hangs, or has just hung
  */
-public record Continuity(long formingMs, boolean device, boolean guarded, Set<Integer> nodes) {
-  public static final Continuity NONE = new Continuity(0, false, false, Set.of());
+public record Continuity(
+    long formingMs, boolean device, boolean guarded, Set<Integer> nodes, Set<Integer> hungDisks) {
+  public static final Continuity NONE = new Continuity(0, false, false, Set.of(), Set.of());
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,7 +29,8 @@ class FailoverLabTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @RegisterExtension
-  static final TestLab LAB = new TestLab("failover-state", 3, LIMIT).freshAfterFailure();
+  static final TestLab LAB =
+      new TestLab("failover-state", 3, LIMIT).withPreloadedFaults().freshAfterFailure();
 
   private static final Duration LINK_OUTAGE = Duration.ofSeconds(5);
   private static final Duration LEASE = Duration.ofSeconds(12);
@@ -101,6 +103,25 @@ class FailoverLabTest {
         () -> SHELL.command(leader, "rmdir", "/etc/pve/meanwhile").run().ok());
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(hosts);
     GUEST.assertNoForeignWrites();
+  }
+
+  @Test
+  void aHungDiskStopsNoGuestButIsReportedByTheOtherNodes() throws IOException {
+    LabNode host = GUEST.ensureRunning();
+    LabNode other = FAULTS.others(host).getFirst();
+    String guest = GUEST.qemuPid(host);
+    String finding = "the disk that stores /etc/pve hangs on node " + host.name();
+    BooleanSupplier reported =
+        () -> SHELL.command(other, "quorate", "doctor").run().out().contains(finding);
+    FAULTS.whileDiskHangs(
+        host,
+        () -> {
+          LAB.run(host, "mkdir", "/etc/pve/unstored");
+          LAB.waitFor("the finding", other, reported::getAsBoolean);
+          LAB.run(other, "rmdir", "/etc/pve/unstored");
+        });
+    LAB.waitFor("the end of the finding", other, () -> !reported.getAsBoolean());
+    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
   }
 
   @Test

@@ -14,7 +14,8 @@ import org.quorate.model.VmId;
 /** Filters the cluster's lists by what a caller may see. */
 public final class ResourceVisibility {
   /** The fields that are shown of a node that the caller may not audit. */
-  private static final Set<String> NODE = Set.of("id", "type", "node", "status", "level");
+  private static final Set<String> NODE =
+      Set.of("id", "type", "node", "status", "level", "unresponsive");
 
   private ResourceVisibility() {}
 

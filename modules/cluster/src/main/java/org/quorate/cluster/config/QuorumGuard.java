@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
@@ -18,7 +19,8 @@ import org.quorate.model.tree.Tree;
 
 /**
  * Writes every change of a running cluster's corosync.conf, and refuses one after which the nodes
- * that are online have no quorum. A witness counts only if it votes now and is kept.
+ * that are online have no quorum. A witness counts only if it votes now and is kept, and a node
+ * only if it stores changes.
  *
  * <p>Two changes cannot be made without losing quorum for a while: adding a node that votes before
  * it has joined, when no other node is missing, and any change while quorum rests on 'pvecm
@@ -55,17 +57,25 @@ public final class QuorumGuard {
   }
 
   private Optional<String> check(CorosyncConf before, CorosyncConf after) throws IOException {
+    ClusterInfo info = state.now();
     List<NodeName> online =
-        state.now().nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
+        info.nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
     Votes votes = Votes.parse(after.text());
-    if (votes.count(online, false).isQuorate()) {
+    List<NodeName> storing = info.storing();
+    if (votes.count(storing, false).isQuorate()) {
       return Optional.empty();
     }
     boolean voting = before.deviceVotes() > 0 && qdeviceVotes.getAsBoolean();
     boolean counted = voting && before.witness().equals(after.witness());
+    if (votes.count(storing, counted).isQuorate()) {
+      return Optional.empty();
+    }
     QuorumRules.Count count = votes.count(online, counted);
     if (count.isQuorate()) {
-      return Optional.empty();
+      throw new Refused(
+          ("cannot change corosync.conf: quorum would depend on %s, where quorate-clusterfs or its"
+                  + " disk does not respond. Run 'quorate doctor', and repair that first")
+              .formatted(names(online.stream().filter(node -> !storing.contains(node)).toList())));
     }
     String loss =
         "the nodes that are online (%s) would have %d of the %d votes needed for quorum"

@@ -4,18 +4,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
 /** The cluster's name and current members, as this node sees them. */
 public final class ClusterMembers {
-  private final ClusterFsView cluster;
+  private final ClusterView cluster;
   private final NodeName node;
 
-  public ClusterMembers(ClusterFsView cluster, NodeName node) {
+  public ClusterMembers(ClusterView cluster, NodeName node) {
     this.cluster = cluster;
     this.node = node;
   }

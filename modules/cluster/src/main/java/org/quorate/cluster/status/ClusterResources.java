@@ -180,14 +180,19 @@ public final class ClusterResources {
   public List<Map<String, Object>> nodeRows() {
     List<Map<String, Object>> out = new ArrayList<>();
     Map<?, ?> haStates = managerField("node_status");
-    for (ClusterNode node : cluster.info().nodes()) {
+    ClusterInfo info = cluster.info();
+    List<NodeName> unresponsive = info.unresponsive();
+    for (ClusterNode node : info.nodes()) {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("id", "node/" + node.name());
       row.put("type", "node");
       row.put("node", node.name().value());
-      boolean online = isOnline(cluster.info(), node);
+      boolean online = isOnline(info, node);
       row.put("status", online ? "online" : "offline");
       row.put("level", "");
+      if (unresponsive.contains(node.name())) {
+        row.put("unresponsive", 1);
+      }
       if (online) {
         row.putAll(published.node(node.name()));
       }

@@ -43,6 +43,9 @@ class QuorumGuardTest {
   private ClusterFiles files;
   private int online;
 
+  /** The ID of a member whose cluster file system is stopped; 0 for none. */
+  private int sick;
+
   @BeforeEach
   void directories() throws IOException {
     files =
@@ -71,7 +74,7 @@ class QuorumGuardTest {
   private ClusterState state() {
     List<ClusterNode> members =
         IntStream.rangeClosed(1, online)
-            .mapToObj(id -> new ClusterNode(node(id), id, true, true, ""))
+            .mapToObj(id -> new ClusterNode(node(id), id, true, id != sick, ""))
             .toList();
     return new ClusterState(
         () -> new ClusterInfo(node(1), 1, true, true, true, false, "demo", 1, 1, members),
@@ -120,6 +123,17 @@ class QuorumGuardTest {
     online = 2;
     change(CorosyncConf::withoutWitness);
     assertThat(files.conf().orElseThrow().witness()).isEmpty();
+  }
+
+  @Test
+  void theVoteOfAMemberThatStoresNoChangesIsNotReliedOn() throws Exception {
+    sick = 2;
+    cluster(2, 2, true);
+    assertRefused(() -> change(CorosyncConf::withoutWitness), "node2", "quorate doctor");
+    cluster(3, 3, false);
+    assertRefused(() -> add(4), "node2", "quorate doctor");
+    cluster(4, 4, false);
+    assertThat(add(5)).asString().contains("warnings=[]");
   }
 
   @Test

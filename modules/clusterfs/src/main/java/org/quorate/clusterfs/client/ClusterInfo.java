@@ -82,7 +82,7 @@ public record ClusterInfo(
             .toList();
   }
 
-  /** The members that can store changes, take guests and do the cluster's work. */
+  /** The members that can make changes, take guests and do the cluster's work. */
   public List<NodeName> working() {
     List<NodeName> unresponsive = unresponsive();
     return nodes.stream()
@@ -90,5 +90,19 @@ public record ClusterInfo(
         .map(ClusterNode::name)
         .filter(name -> !unresponsive.contains(name))
         .toList();
+  }
+
+  /** The members whose disk hangs. They work as long as the others are a majority without them. */
+  public List<NodeName> withHungDisk() {
+    return nodes.stream()
+        .filter(one -> one.member() && epoch.hungDisks().contains(one.nodeid()))
+        .map(ClusterNode::name)
+        .toList();
+  }
+
+  /** The members whose votes may be relied on: a change needs their disks to be acknowledged. */
+  public List<NodeName> storing() {
+    List<NodeName> hung = withHungDisk();
+    return working().stream().filter(name -> !hung.contains(name)).toList();
   }
 }

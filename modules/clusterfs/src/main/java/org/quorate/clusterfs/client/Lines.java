@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -70,6 +71,7 @@ public final class Lines {
         .put("device", info.epoch().device())
         .put("deviceGuarded", info.epoch().guarded());
     info.epoch().nodes().stream().sorted().forEach(out.putArray("epochNodes")::add);
+    info.epoch().hungDisks().stream().sorted().forEach(out.putArray("hungDisks")::add);
     ArrayNode nodes = out.putArray("nodes");
     for (ClusterNode node : info.nodes()) {
       nodes
@@ -135,10 +137,15 @@ public final class Lines {
             number(line, "formingMs"),
             flag(line, "device"),
             flag(line, "deviceGuarded"),
-            line.path("epochNodes")
-                .valueStream()
-                .map(nodeid -> nodeid.asInt(0))
-                .collect(Collectors.toSet())));
+            nodeids(line, "epochNodes"),
+            nodeids(line, "hungDisks")));
+  }
+
+  private static Set<Integer> nodeids(JsonNode line, String field) {
+    return line.path(field)
+        .valueStream()
+        .map(nodeid -> nodeid.asInt(0))
+        .collect(Collectors.toSet());
   }
 
   static Durability durability(JsonNode answer) {

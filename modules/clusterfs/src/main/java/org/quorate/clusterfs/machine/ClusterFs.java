@@ -460,7 +460,8 @@ public final class ClusterFs implements Machine {
             forming.of(dcdb.regroupings(), cluster.quorate(), durability.epoch(), now),
             device.hasDevice(),
             device.isEffective(),
-            durability.epoch() == 0 ? Set.of() : tree.epochs().record().eras().getLast().nodeids());
+            durability.epoch() == 0 ? Set.of() : tree.epochs().record().eras().getLast().nodeids(),
+            stalls.hungDisks());
     InfoParts next =
         new InfoParts(cluster, synced, durability, continuity, status.online(), status.table());
     if (!next.isSame(parts)) {

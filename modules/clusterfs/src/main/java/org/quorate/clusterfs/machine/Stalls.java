@@ -2,6 +2,7 @@ package org.quorate.clusterfs.machine;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.Group;
@@ -32,6 +33,7 @@ final class Stalls {
 
   private final TransactionTimes disk = new TransactionTimes();
   private final Withdrawal withdrawal = new Withdrawal();
+  private final HungDisks hung = new HungDisks();
 
   Stalls(
       Member self,
@@ -81,6 +83,11 @@ final class Stalls {
 
   void ackMembers(List<Member> members) {
     stalled.ackMembers(members);
+    hung.ackMembers(members);
+  }
+
+  Set<Integer> hungDisks() {
+    return hung.nodeids();
   }
 
   void spoke(Member sender) {
@@ -92,6 +99,7 @@ final class Stalls {
   }
 
   void heartbeat(Member sender, Heartbeat said, Now now) {
+    hung.heartbeat(sender, said);
     if (!sender.equals(self)) {
       stalled.heartbeat(sender);
       withdrawIfDiskHangs(said, now); // only now: a member that has just failed cannot take over

@@ -6,13 +6,13 @@ import org.quorate.clusterfs.Now;
 /** How long this node stays out of the group after it has left because of its disk. */
 final class Withdrawal {
   /** A node that could not take part for this long has lost its lease, or is about to. */
-  static final long RETRYING_MAX_MILLIS = 15_000;
+  private static final long RETRYING_MAX_MILLIS = 15_000;
 
   /**
    * The others take over its guests once they have seen its lock unchanged for 33 s, during which
    * the members must not change.
    */
-  static final long STAYING_OUT_MILLIS = 45_000;
+  private static final long STAYING_OUT_MILLIS = 45_000;
 
   /** Whether the transaction that made it leave is still running. */
   private boolean storing;

@@ -151,7 +151,8 @@ final class SocketRequests {
             info.continuity().formingMs(),
             info.continuity().device(),
             info.continuity().guarded(),
-            info.continuity().nodes()));
+            info.continuity().nodes(),
+            info.continuity().hungDisks()));
   }
 
   private static ObjectNode holder(ObjectNode ok, Optional<LockHolder> holder) {

@@ -13,7 +13,7 @@ class ClusterInfoTest {
     return new NodeName("node" + id);
   }
 
-  /** node2's daemon is gone, node3 is off, and node4 is in the status group. */
+  /** node2's daemon is gone, node3 is off, and node4 is in the status group with a hung disk. */
   private static ClusterInfo info(boolean selfOnline, Set<Integer> inEpoch) {
     return new ClusterInfo(
         name(1),
@@ -30,7 +30,7 @@ class ClusterInfoTest {
             new ClusterNode(name(2), 2, true, false, ""),
             new ClusterNode(name(3), 3, false, false, ""),
             new ClusterNode(name(4), 4, true, true, "")),
-        new OpenEpoch(7, 0, false, false, inEpoch));
+        new OpenEpoch(7, 0, false, false, inEpoch, Set.of(4)));
   }
 
   @Test
@@ -50,5 +50,12 @@ class ClusterInfoTest {
     ClusterInfo info = info(true, Set.of(1, 4));
     assertThat(Lines.info(Lines.write(JsonMapper.shared().createObjectNode(), info)))
         .isEqualTo(info);
+  }
+
+  @Test
+  void aMemberWithAHungDiskWorksButStoresNothing() {
+    ClusterInfo info = info(true, Set.of(1, 4));
+    assertThat(info.working()).contains(name(4));
+    assertThat(info.storing()).containsExactly(name(1));
   }
 }

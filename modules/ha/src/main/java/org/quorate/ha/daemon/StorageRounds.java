@@ -3,14 +3,12 @@ package org.quorate.ha.daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.PlacementFiles;
@@ -127,9 +125,8 @@ final class StorageRounds implements Rounds.Round {
     if (last.isEmpty()) {
       return Map.of();
     }
-    List<NodeName> members =
-        info.nodes().stream().filter(ClusterNode::member).map(ClusterNode::name).toList();
-    Map<NodeName, StorageOutages> told = StorageOutages.shown(members, node.cluster()::published);
+    Map<NodeName, StorageOutages> told =
+        StorageOutages.shown(info.working(), node.cluster()::published);
     PlacementReading placement =
         placementFiles.read(
             SchedulerSettings.DEFAULTS, PlacementReading.Loads.none(), Map.of(), told);

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +25,10 @@ import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.status.LrmState;
+import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -166,11 +171,11 @@ class HaNodeTest {
   @Execution(CONCURRENT)
   void withAQuorumDeviceNoNodeIsPoweredOffUntilAnEpochIsOpen() throws Exception {
     startWithTheGuestOnNode1AndTheMasterOnNode2();
-    cluster.report(new OpenEpoch(0, 0, true, true, Set.of()));
+    cluster.report(new OpenEpoch(0, 0, true, true, Set.of(), Set.of()));
     cluster.cutPower(1);
     until("the loss is recorded", () -> !files.ledger(NODE1).open().isEmpty());
     await().during(Duration.ofSeconds(2)).until(() -> !cluster.agentRuns.contains("bmc1 OFF"));
-    cluster.report(new OpenEpoch(7, 0, true, true, Set.of()));
+    cluster.report(new OpenEpoch(7, 0, true, true, Set.of(), Set.of()));
     until("vm:100 runs again", () -> cluster.running.containsKey(VM));
     assertThat(cluster.agentRuns).contains("bmc1 OFF");
   }
@@ -196,6 +201,33 @@ class HaNodeTest {
     assertThat(files.commandsPending()).isTrue();
     cluster.dropLocks();
     until("the command is executed", () -> !files.commandsPending());
+    assertThat(cluster.violations).isEmpty();
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void anAcceptedStopThatWaitsForTheEditLockDoesNotDelayAFailover() throws Exception {
+    ServiceId other = ServiceId.parse("vm:101");
+    NodeName node2 = FakeCluster.name(2);
+    write("ha/resources.cfg", "vm: 100\n\tstate started\n\nvm: 101\n\tstate started\n");
+    write("nodes/node2/qemu-server/101.conf", "memory: 96\n");
+    ServiceRecord accepted =
+        ServiceRecord.of(ServiceState.STARTED, node2, "uid").withCommand(List.of("stop", "0"));
+    files.write(
+        new ManagerStatus(null, 0, Map.of(), Map.of(other, accepted), Set.of(), null, Map.of()));
+    cluster.abandonLock(1, "priv/lock/domain-ha");
+
+    startWithTheGuestOnNode1AndTheMasterOnNode2();
+    cluster.cutPower(1);
+    until("vm:100 runs again", () -> cluster.running.containsKey(VM));
+    assertThat(files.managerStatus().services().get(other).command()).isEqualTo(accepted.command());
+
+    cluster.dropLocks();
+    until(
+        "vm:101 is stopped",
+        () -> files.managerStatus().services().get(other).state() == ServiceState.STOPPED);
+    assertThat(files.resources().managed().get(other).requested())
+        .isEqualTo(RequestedState.STOPPED);
     assertThat(cluster.violations).isEmpty();
   }
 

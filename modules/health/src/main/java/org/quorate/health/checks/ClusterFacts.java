@@ -58,17 +58,16 @@ public record ClusterFacts(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** The members whose {@code quorate-clusterfs} takes part; the vote of any other helps nobody. */
-  SortedSet<NodeName> working() {
-    SortedSet<NodeName> working = members();
-    info().unresponsive().forEach(working::remove);
-    working.removeAll(refusals().keySet());
-    return working;
+  /** The members that store changes of {@code /etc/pve}; the vote of any other helps nobody. */
+  SortedSet<NodeName> storing() {
+    SortedSet<NodeName> storing = new TreeSet<>(info().storing());
+    storing.removeAll(refusals().keySet());
+    return storing;
   }
 
   /** Why each node that refuses changes of {@code /etc/pve} does so. */
   SortedMap<NodeName, String> refusals() {
-    return reported(report -> report.refusal().filter(_ -> report.refuses()));
+    return reported(report -> report.refuses() ? report.refusal() : Optional.empty());
   }
 
   /** The configured nodes that are not among these. */

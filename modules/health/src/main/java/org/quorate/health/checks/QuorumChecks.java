@@ -38,7 +38,7 @@ public record QuorumChecks(ClusterFacts cluster) {
     return "nodes/offline:" + node;
   }
 
-  /** The same for a member whose cluster file system does not respond, or refuses changes. */
+  /** The same for a member whose cluster file system does not respond, or stores no changes. */
   static String unresponsive(Object node) {
     return "nodes/clusterfs:" + node;
   }
@@ -127,10 +127,10 @@ public record QuorumChecks(ClusterFacts cluster) {
     Votes votes = votes();
     SortedSet<NodeName> members = cluster.members();
     boolean witness = witnessVotes();
-    SortedSet<NodeName> working = cluster.working();
-    int margin = working.size();
-    for (NodeName first : working) {
-      List<NodeName> left = new ArrayList<>(working);
+    SortedSet<NodeName> storing = cluster.storing();
+    int margin = storing.size();
+    for (NodeName first : storing) {
+      List<NodeName> left = new ArrayList<>(storing);
       left.sort(
           Comparator.comparing((NodeName node) -> !node.equals(first))
               .thenComparing(node -> -votes.nodes().getOrDefault(node, 0)));
@@ -146,7 +146,7 @@ public record QuorumChecks(ClusterFacts cluster) {
 
   /** Whether the other members keep quorum while this node is down. */
   public boolean canSpare(NodeName node) throws IOException {
-    SortedSet<NodeName> others = cluster.working();
+    SortedSet<NodeName> others = cluster.storing();
     others.remove(node);
     return votes().count(cluster.members(), others, witnessVotes()).isQuorate();
   }
@@ -172,6 +172,8 @@ public record QuorumChecks(ClusterFacts cluster) {
     ClusterInfo info = cluster.info();
     Set<NodeName> reporting = cluster.reporting().reports().keySet();
     Map<NodeName, String> refusals = cluster.refusals();
+    List<NodeName> unresponsive = info.unresponsive();
+    List<NodeName> withHungDisk = info.withHungDisk();
     List<Finding> findings = new ArrayList<>();
     for (ClusterNode node : info.nodes()) {
       if (!ClusterResources.isOnline(info, node)) {
@@ -185,7 +187,15 @@ public record QuorumChecks(ClusterFacts cluster) {
                     "Run 'pvecm status' on that node.")
                 .about(Finding.NODE, node.name())
                 .notifiedAfter(DAEMON_START));
-      } else if (info.unresponsive().contains(node.name()) && !cluster.leftOnPurpose(node.name())) {
+      } else if (withHungDisk.contains(node.name())) {
+        findings.add(
+            Finding.critical(
+                    unresponsive(node.name()),
+                    "the disk that stores /etc/pve hangs on node " + node.name(),
+                    "Check its system disk and its load.")
+                .about(Finding.NODE, node.name())
+                .notifiedAfter(DAEMON_START));
+      } else if (unresponsive.contains(node.name()) && !cluster.leftOnPurpose(node.name())) {
         findings.add(
             Finding.critical(
                     unresponsive(node.name()),

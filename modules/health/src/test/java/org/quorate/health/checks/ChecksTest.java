@@ -214,6 +214,30 @@ class ChecksTest {
   }
 
   @Test
+  void aHungDiskIsReportedAlthoughItsNodeKeepsWorking() throws Throwable {
+    QuorumChecks quorum = new QuorumChecks(cluster.module.cluster());
+    comesAndGoes(
+        "nodes/clusterfs:node2",
+        CRITICAL,
+        "the disk that stores /etc/pve hangs on node node2",
+        () -> {
+          cluster.host(2).diskHangs = true;
+          assertThat(quorum.canSpare(name(1))).isFalse();
+          assertThat(quorum.canSpare(name(2))).isTrue();
+        },
+        () -> cluster.host(2).diskHangs = false);
+    assertThat(quorum.canSpare(name(1))).isTrue();
+  }
+
+  @Test
+  void theNodeListMarksAMemberWithoutItsClusterFileSystem() {
+    cluster.host(2).fileSystemRuns = false;
+    assertThat(cluster.module.cluster().resources().nodeRows())
+        .extracting(row -> row.get("unresponsive"))
+        .containsExactly(null, 1, null);
+  }
+
+  @Test
   void aNodeThatRefusesChangesLeavesTheAlertsToAnother() throws Exception {
     cluster.host(1).refusal = "its disk hangs";
     cluster.pass(Duration.ofSeconds(5));

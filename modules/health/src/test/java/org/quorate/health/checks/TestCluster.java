@@ -27,6 +27,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.backup.job.BackupCoverage;
@@ -60,6 +61,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   static final class Host {
     boolean member = true;
     boolean fileSystemRuns = true;
+    boolean diskHangs;
     String refusal = "";
     boolean reports = true;
     List<FileNotice> notices = List.of();
@@ -284,7 +286,17 @@ final class TestCluster implements ClusterView, AutoCloseable {
                         host(id).member,
                         host(id).member && host(id).fileSystemRuns,
                         ""))
-            .toList());
+            .toList(),
+        new OpenEpoch(
+            0,
+            0,
+            false,
+            false,
+            Set.of(),
+            IntStream.rangeClosed(1, hosts.size())
+                .filter(id -> host(id).diskHangs)
+                .boxed()
+                .collect(Collectors.toSet())));
   }
 
   @Override

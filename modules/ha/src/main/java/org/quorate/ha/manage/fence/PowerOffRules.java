@@ -114,7 +114,7 @@ final class PowerOffRules {
             .filter(ClusterNode::member)
             .map(ClusterNode::name)
             .collect(Collectors.toSet());
-    Set<NodeName> left = new HashSet<>(info.working());
+    Set<NodeName> left = new HashSet<>(info.storing());
     if (!left.remove(node)) {
       return false;
     }

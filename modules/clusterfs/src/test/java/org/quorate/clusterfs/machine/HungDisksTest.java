@@ -1,0 +1,29 @@
+package org.quorate.clusterfs.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.wire.Heartbeat;
+
+class HungDisksTest {
+  private static final Member TWO = new Member(2, 20);
+  private static final Member THREE = new Member(3, 30);
+
+  private final HungDisks hung = new HungDisks();
+
+  @Test
+  void aDiskHangsUntilItsMemberReportsOtherwiseOrLeaves() {
+    hung.heartbeat(TWO, new Heartbeat(9_999));
+    assertThat(hung.nodeids()).isEmpty();
+    hung.heartbeat(TWO, new Heartbeat(10_000));
+    hung.heartbeat(THREE, new Heartbeat(60_000));
+    hung.ackMembers(List.of(TWO, THREE));
+    assertThat(hung.nodeids()).containsOnly(2, 3);
+    hung.heartbeat(TWO, new Heartbeat(5));
+    assertThat(hung.nodeids()).containsOnly(3);
+    hung.ackMembers(List.of(TWO));
+    assertThat(hung.nodeids()).isEmpty();
+  }
+}
