@@ -54,6 +54,9 @@
 #define ANY_OUTSIDER     10 /* so is a node outside the leader's last epoch */
 #define STALE_EVIDENCE   11 /* so is a node that was seen to leave in an earlier ring */
 #define WEAK_AFTER_REMOVAL 12 /* a majority is measured against a vote that was removed */
+#define RECOUNT_SUFFICES   13 /* a recount excuses a node although the last epoch is incomplete */
+#define REGAIN_UNCONFIRMED 14 /* a loss of quorum is forgotten without an acknowledged request */
+#define REGAIN_LOWERED     15 /* or after one that was acknowledged under lowered votes */
 #ifndef FAULT
 #define FAULT 0
 #endif
@@ -117,6 +120,7 @@ byte cluster;           /* the nodes that exist */
 bit resizing;           /* the last addition or removal is not acknowledged yet */
 byte unbroken;          /* Epochs.unbroken */
 byte steady;            /* DeviceGuard.isSteady, whenever the node has the vote */
+byte inEpoch;           /* RoundProgress.open: from entering until the next round or a restart */
 bit acknowledged;
 byte sawLeave[NODES];   /* only with STALE_EVIDENCE: the nodes that this one saw leave */
 byte rounds, previous;  /* only with ROUNDS: their number, and the members of the last */
@@ -125,6 +129,7 @@ byte rounds, previous;  /* only with ROUNDS: their number, and the members of th
 
 byte members;                  /* the processes in the group */
 byte counted;                  /* the nodes that Corosync counts */
+byte recounted;                /* those of them in Absentees.dropped, and no longer in lagging */
 byte witness, expected, total; /* Votes.witness, Corosync's expected votes, Votes.configured */
 byte leader, number;
 Tree past;                     /* the leader's */
@@ -169,6 +174,19 @@ int best;
 /* Epochs.mayContinueEpoch and Epochs.hasTakenPart */
 #define MAY_CONTINUE (strong || FAULT == WEAK_UNBROKEN)
 #define TOOK_PART    ((SAFE(stored) || FAULT == EARLY_UNBROKEN) && (MAY_CONTINUE || OUTRIGHT(stored)))
+
+/* The nodes that are still in this one's epoch: the last round of each included the other. */
+#define LISTS(i, x) (IN(x, tree[i % NODES].nodes) << i)
+#define PEERS(x)    (inEpoch & tree[x].nodes & (LISTS(0, x) | LISTS(1, x) | LISTS(2, x) | LISTS(3, x)))
+
+/*
+ * Epochs.confirmed and Epochs.hasRegainedQuorum, if the nodes s store the request of node x.
+ * Lowered votes would let any of them acknowledge it.
+ */
+#define MOST(x, s)     (2 * VOTES(s) > configured[x])
+#define CONFIRMS(x, s) (MOST(x, s) || (s) == tree[x].nodes || LOWERED && FAULT == REGAIN_LOWERED && (s))
+#define REGAINS(x, s)  (IN(x, inEpoch) && MOST(x, tree[x].nodes) && \
+  (CONFIRMS(x, s) || FAULT == REGAIN_UNCONFIRMED))
 
 inline copy(to, from) {
   to.strong = from.strong; to.majorityOf = from.majorityOf; to.held = from.held;
@@ -242,12 +260,26 @@ inline elect() {
 }
 
 /*
+ * Absentees.isHarmless for nodes that left the ring and are counted again. In between, they may
+ * have had any rounds. The model does not rely on the recount being current: if all nodes are
+ * counted, vote() refuses none.
+ */
+inline recount() {
+  if
+  :: skip
+  :: !REPLAY && counted != members &&
+     (WITHIN(tree[leader].nodes, members) || FAULT == RECOUNT_SUFFICES) ->
+     d_step { recounted = counted & ~members; SHOW("recount", recounted) }
+  fi
+}
+
+/*
  * Absentees. The leader needs evidence that each node that is counted but is no member cannot
  * continue. None can if all nodes of the last epoch are members. Otherwise it must have left the
  * group or been excluded for its silence, and either ends `unbroken`.
  */
 inline accountForAbsent() {
-  some = counted & ~members & ~sawLeave[leader];
+  some = counted & ~members & ~recounted & ~sawLeave[leader];
   some = (INHERITS -> 0 : (FAULT == ANY_OUTSIDER -> some & past.nodes : some));
 #if FAULT == ABSENCE_SUFFICES
   some = 0
@@ -306,6 +338,7 @@ inline enter() {
   }
   store();
   d_step {
+    inEpoch = (DEVICE && !REPLAY -> inEpoch | got : 0);
     if :: !MAY_CONTINUE -> unbroken = unbroken & ~got :: else fi;
     if :: DEVICE && TOOK_PART -> unbroken = unbroken | got :: else fi;
     if :: DEVICE && SAFE(stored) -> steady = steady | got :: else fi; /* a request is acknowledged */
@@ -336,6 +369,7 @@ inline change() {
      }
      REACHED("acknowledged");
      if :: counted != members && !INHERITS -> REACHED("absent") :: else fi;
+     if :: recounted -> REACHED("recounted") :: else fi;
      if :: witness -> REACHED("device") :: else fi;
      if :: RESIZE && COUNT(cluster) > RESIZE -> REACHED("added") :: else fi;
      if :: RESIZE && COUNT(cluster) < RESIZE -> REACHED("removed") :: else fi
@@ -411,7 +445,7 @@ inline sortNodes() {
   :: n < NODES - 1 && ORDER(n) > ORDER(n + 1) ->
      copy(past, tree[n]); copy(tree[n], tree[n + 1]); copy(tree[n + 1], past);
      SWAP(promised[n], promised[n + 1]); SWAP(configured[n], configured[n + 1]);
-     SWAP_BITS(cluster); SWAP_BITS(unbroken); SWAP_BITS(steady);
+     SWAP_BITS(cluster); SWAP_BITS(unbroken); SWAP_BITS(steady); SWAP_BITS(inEpoch);
      for (got : 0 .. NODES - 1) { SWAP_BITS(tree[got].nodes) }
      n = 0
   :: n < NODES - 1 && ORDER(n) <= ORDER(n + 1) -> n++
@@ -420,10 +454,15 @@ inline sortNodes() {
   n = 0
 }
 
+/* An open epoch matters only while enough of its nodes remain. Forgetting it then saves states. */
+inline forgetEpochs() {
+  EACH(inEpoch) inEpoch = (REGAINS(n, PEERS(n)) -> inEpoch : inEpoch & ~BIT(n)) END
+}
+
 inline round() {
   choose(members, cluster);
   if :: members == 0 -> goto ended :: else fi;
-  d_step { SHOW("round", members); counted = members }
+  d_step { SHOW("round", members); counted = members; inEpoch = inEpoch & ~members }
   countVotes();
 #if FAULT == STALE_EVIDENCE
   leaveAndRejoin();
@@ -436,6 +475,7 @@ inline round() {
   lowerVotes();
 #endif
   elect();
+  recount();
   d_step {
     copy(past, tree[leader]);
     accountForAbsent();
@@ -454,6 +494,7 @@ inline round() {
 ended:
   skip;
   d_step {
+    if :: inEpoch -> forgetEpochs() :: else fi;
 #if !ROUNDS
     steady = steady & unbroken; /* the epoch that restores one restores both */
 #endif
@@ -461,7 +502,7 @@ ended:
     sortNodes();
 #endif
     members = 0; counted = 0; witness = 0; expected = 0; total = 0; leader = 0; number = 0;
-    clear(past); may = 0; strong = 0; got = 0; stored = 0; some = 0; best = 0
+    clear(past); may = 0; strong = 0; got = 0; stored = 0; some = 0; best = 0; recounted = 0
   }
 }
 
@@ -474,11 +515,35 @@ inline flushOrRestart() {
   :: d_step {
        SHOW("restart", BIT(some));
        copy(tree[some], disk[some]);
+       inEpoch = inEpoch & ~BIT(some); forgetEpochs();
        unbroken = unbroken & ~BIT(some); steady = steady & ~BIT(some); some = 0
      }
   fi
 }
 #endif
+
+/*
+ * A node whose epoch is still open has quorum again, and makes a request. It was refused in a round
+ * of other nodes, or has just received a late report of an earlier loss. That report needs no step
+ * of its own, because a node that stays without `unbroken` can only do less.
+ */
+inline regainQuorum() {
+  select(some : 0 .. NODES - 1);
+  choose(stored, PEERS(some));
+  if
+  :: REGAINS(some, stored) ->
+     d_step {
+       SHOW("regain", BIT(some));
+#if DISKS
+       EACH(stored) copy(disk[n], tree[n]) END;
+#endif
+       unbroken = unbroken | BIT(some); steady = steady | BIT(some)
+     }
+     REACHED("regained")
+  :: else
+  fi;
+  some = 0; stored = 0
+}
 
 /* All nodes begin in epoch 1. */
 active proctype world() {
@@ -487,6 +552,7 @@ active proctype world() {
     previous = (ROUNDS -> cluster : 0);
     unbroken = (DEVICE -> ALL : 0);
     steady = unbroken;
+    inEpoch = (REPLAY -> 0 : unbroken);
     EACH(cluster)
       configured[n] = VOTES(cluster) + DEVICE;
       promised[n] = 1;
@@ -503,6 +569,7 @@ active proctype world() {
 #if DISKS
   :: atomic { flushOrRestart() }
 #endif
+  :: atomic { inEpoch -> regainQuorum() }
   :: ROUNDS && rounds == ROUNDS -> break
   od
 }

@@ -116,11 +116,11 @@ class EpochModelTest {
   }
 
   @Test
-  void everyCounterexampleIsReplayed() throws IOException {
+  void everyReplayableCounterexampleIsReplayed() throws IOException {
     List<String> searches = Files.readAllLines(Path.of("src/test/spin/searches.txt"));
     assertThat(
             searches.stream()
-                .filter(line -> line.startsWith("fails "))
+                .filter(line -> line.startsWith("fails ") && !line.contains(" REPLAY=0"))
                 .map(line -> line.split(" +")[1]))
         .containsExactlyInAnyOrderElementsOf(Stream.concat(faults(), LIMITS.stream()).toList());
   }
