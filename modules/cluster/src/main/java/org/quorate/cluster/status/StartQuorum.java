@@ -10,11 +10,15 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.Durability;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.Quorum;
+import org.quorate.model.tree.Tree;
 
 /**
  * Decides whether this node may start guests: only while its /etc/pve is in sync with a majority.
@@ -74,9 +78,28 @@ public final class StartQuorum implements Quorum {
           .filter(node -> node.member() && !node.name().equals(info.node()))
           .map(ClusterNode::name)
           .filter(node -> published.guests(node).containsKey(vmid.toString()))
+          .filter(node -> !(info.unresponsive().contains(node) && hasFailedOver(vmid, node)))
           .findFirst();
     } catch (Refused away) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * A member without its cluster file system cannot correct its list of running guests. Those of HA
+   * have ended with its lease, and all others still run there.
+   */
+  private boolean hasFailedOver(VmId vmid, NodeName from) {
+    try (Tree tree = new Tree(etcPve, Tree.LIMIT)) {
+      ManagerStatus status = new HaFiles(tree).managerStatus();
+      return status.unresponsive().contains(from)
+          && status.services().entrySet().stream()
+              .anyMatch(
+                  service ->
+                      service.getKey().name().equals(vmid.toString())
+                          && !service.getValue().node().equals(from));
+    } catch (IOException | InvalidInput unknown) {
+      return false;
     }
   }
 

@@ -1,17 +1,23 @@
 package org.quorate.cluster.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.cluster.status.ViewOfNode2.NODE1;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.Durability;
+import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
 import org.quorate.model.tree.Quorum.State;
 
 /** Tests when the files under /etc/pve are authoritative for the owner of a guest. */
@@ -75,5 +81,27 @@ class StartQuorumTest {
     var view = new StartQuorum(absent, new ClusterFsView(absent), dir).look();
     assertThat(view.state()).isEqualTo(State.SETTLING);
     assertThat(view.because()).contains("cannot connect to quorate-clusterfs");
+  }
+
+  @Test
+  void theLastListOfAMemberThatDoesNotRespondIsNotBelievedForGuestsThatFailedOver(@TempDir Path dir)
+      throws IOException {
+    Map<String, String> listed = Map.of(PublishedStatus.GUESTS, "{\"100\":{},\"101\":{}}");
+    ClusterFsClient unused = new ClusterFsClient(dir.resolve("none.sock"), Duration.ofSeconds(1));
+    StartQuorum quorum = new StartQuorum(unused, new ViewOfNode2(false, listed), dir);
+    assertThat(quorum.runsOn(VmId.parse("100"))).contains(NODE1);
+
+    Files.writeString(
+        Files.createDirectory(dir.resolve("ha")).resolve("manager_status"),
+        """
+        {"master_node":"node2","timestamp":1,"node_status":{},"quorate_unresponsive":["node1"],
+         "service_status":{"vm:100":{"node":"node2","state":"started","uid":"a"}}}
+        """);
+    assertThat(quorum.runsOn(VmId.parse("100"))).isEmpty();
+    assertThat(quorum.runsOn(VmId.parse("101"))).as("not managed by HA").contains(NODE1);
+    assertThat(
+            new StartQuorum(unused, new ViewOfNode2(true, listed), dir).runsOn(VmId.parse("100")))
+        .as("a current list")
+        .contains(NODE1);
   }
 }
