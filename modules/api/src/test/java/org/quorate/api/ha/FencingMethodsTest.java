@@ -220,9 +220,14 @@ class FencingMethodsTest extends HaStory {
     write("nodes/node2/qemu-server/101.conf", "memory: 96\n");
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "the state of its guests is unknown (101)");
     published.put("node2 " + PublishedStatus.GUESTS, "{\"101\":{\"status\":\"stopped\"}}");
+    hungDisks.add(3);
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
+    hungDisks.clear();
     unresponsive.add("node3");
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
     offline.add("node3");
+    refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
+    hungDisks.add(2); // it may work again, and the cluster depends on it
     refused(Verb.POST, OF_NODE2 + command, Map.of(), "the cluster would lose quorum");
     refused(Verb.POST, ROOT + "/node1/" + command, Map.of(), "run the command on another node");
     refused(Verb.POST, ROOT + "/node9/" + command, Map.of(), "node 'node9' is not in this cluster");

@@ -31,6 +31,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.ha.fencing.device.DeviceQueue;
 import org.quorate.ha.fencing.device.FenceControl;
@@ -58,6 +59,9 @@ abstract class HaStory {
 
   /** Members whose cluster file system is stopped. */
   final Set<String> unresponsive = new HashSet<>();
+
+  /** Node IDs. */
+  final Set<Integer> hungDisks = new HashSet<>();
 
   int nodes = 2;
 
@@ -188,7 +192,8 @@ abstract class HaStory {
             "test",
             1,
             1,
-            IntStream.rangeClosed(1, nodes).mapToObj(HaStory.this::node).toList());
+            IntStream.rangeClosed(1, nodes).mapToObj(HaStory.this::node).toList(),
+            new OpenEpoch(0, 0, false, false, Set.of(), hungDisks));
       }
 
       @Override

@@ -14,7 +14,7 @@ import org.quorate.clusterfs.wire.Heartbeat;
  */
 final class HungDisks {
   /** A lock refresh that had to wait for such a transaction would cost its node the lease. */
-  private static final long HUNG_MILLIS = 10_000;
+  static final long HUNG_MILLIS = 10_000;
 
   /** Replaced when a heartbeat says otherwise; an entry ends with its membership. */
   private Set<Integer> nodeids = Set.of();

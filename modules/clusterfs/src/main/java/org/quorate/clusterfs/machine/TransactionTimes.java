@@ -11,7 +11,7 @@ final class TransactionTimes {
   /** When the transaction in progress began. */
   private OptionalLong beganMillis = OptionalLong.empty();
 
-  /** The longest recent transaction, and when it ended. */
+  /** The longest recent transaction, or the last that hung, and when it ended. */
   private long longestMillis;
 
   private long longestEndedMillis;
@@ -21,7 +21,8 @@ final class TransactionTimes {
   }
 
   void end(Now now) {
-    if (currentMillis(now) >= recentMillis(now)) {
+    // One that hung counts in any case, or a disk that stays slow would look healthy in between.
+    if (currentMillis(now) >= Math.min(recentMillis(now), HungDisks.HUNG_MILLIS)) {
       longestMillis = currentMillis(now);
       longestEndedMillis = now.monotonicMillis();
     }

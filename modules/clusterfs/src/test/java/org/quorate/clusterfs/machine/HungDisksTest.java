@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Member;
+import org.quorate.clusterfs.Now;
 import org.quorate.clusterfs.wire.Heartbeat;
 
 class HungDisksTest {
@@ -25,5 +26,16 @@ class HungDisksTest {
     assertThat(hung.nodeids()).containsOnly(3);
     hung.ackMembers(List.of(TWO));
     assertThat(hung.nodeids()).isEmpty();
+  }
+
+  @Test
+  void aDiskThatStaysSlowDoesNotLookHealthyBetweenItsTransactions() {
+    TransactionTimes disk = new TransactionTimes();
+    disk.begin(new Now(0, 0));
+    disk.end(new Now(0, 15_000));
+    disk.begin(new Now(0, 28_000));
+    disk.end(new Now(0, 40_000));
+    assertThat(disk.recentMillis(new Now(0, 69_000))).isEqualTo(12_000);
+    assertThat(disk.recentMillis(new Now(0, 70_000))).isZero();
   }
 }

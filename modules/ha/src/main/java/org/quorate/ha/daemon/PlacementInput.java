@@ -1,10 +1,13 @@
 package org.quorate.ha.daemon;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.HaFiles;
@@ -48,7 +51,16 @@ final class PlacementInput {
     Map<ServiceId, HostConstraints> ties =
         reader.read("the guests' disks", () -> tieFiles.read(services, home -> !up.contains(home)));
     return new StartConstraints(
-        ties == null ? Map.of() : ties, StartReportJson.shown(up, node.cluster()::published));
+        ties == null ? Map.of() : ties,
+        StartReportJson.shown(up, node.cluster()::published),
+        stalled(up));
+  }
+
+  /** A member that has left the epoch because of its disk still counts as up. */
+  private Set<NodeName> stalled(List<NodeName> up) {
+    Set<NodeName> stalled = new HashSet<>(up);
+    node.cluster().info().map(ClusterInfo::storing).orElse(up).forEach(stalled::remove);
+    return stalled;
   }
 
   /** Unreadable rules make the reading stale, so that nothing is decided without them. */

@@ -96,7 +96,8 @@ final class ShutdownPeers {
         withHaGuests,
         // On Proxmox VE hosts no daemon publishes the witness's vote.
         value(node.self(), Votes.WITNESS_KEY).map(Flag::isOn).orElse(true),
-        hasCeph());
+        hasCeph(),
+        Set.copyOf(info.withHungDisk()));
   }
 
   private Phase phase(NodeName member) {

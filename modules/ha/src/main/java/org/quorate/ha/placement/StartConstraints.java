@@ -18,15 +18,25 @@ import org.quorate.model.ServiceId;
  *
  * @param ties of the guests that have any
  * @param reports of the nodes that are up
+ * @param stalled members whose system disk hangs, so that a start there probably would too
  */
 public record StartConstraints(
-    Map<ServiceId, HostConstraints> ties, Map<NodeName, StartReport> reports) {
+    Map<ServiceId, HostConstraints> ties,
+    Map<NodeName, StartReport> reports,
+    Set<NodeName> stalled) {
   /** Every guest can start everywhere. */
   public static final StartConstraints NONE = new StartConstraints(Map.of(), Map.of());
 
   public StartConstraints {
     ties = Map.copyOf(ties);
     reports = Map.copyOf(reports);
+    stalled = Set.copyOf(stalled);
+  }
+
+  /** Without stalled members. */
+  public StartConstraints(
+      Map<ServiceId, HostConstraints> ties, Map<NodeName, StartReport> reports) {
+    this(ties, reports, Set.of());
   }
 
   /** The obstacle that the node reports for starting the guest. */

@@ -15,6 +15,7 @@ import org.quorate.model.NodeName;
  * @param withHaGuests nodes that have active HA services, and so lose them with their quorum
  * @param witnessVotes whether the quorum device votes now
  * @param servesStorage whether the nodes are each other's storage servers (Ceph)
+ * @param withHungDisk members whose votes cannot be relied on
  */
 public record ShutdownView(
     NodeName self,
@@ -23,7 +24,8 @@ public record ShutdownView(
     Map<NodeName, Phase> others,
     Set<NodeName> withHaGuests,
     boolean witnessVotes,
-    boolean servesStorage) {
+    boolean servesStorage,
+    Set<NodeName> withHungDisk) {
 
   /**
    * How long a node keeps its vote for nodes that are not shutting down. UPS clients poll, so the
@@ -34,6 +36,7 @@ public record ShutdownView(
   public ShutdownView {
     others = Map.copyOf(others);
     withHaGuests = Set.copyOf(withHaGuests);
+    withHungDisk = Set.copyOf(withHungDisk);
   }
 
   /** Whether the nodes that are not shutting down will have quorum, and so can take guests over. */
@@ -83,7 +86,9 @@ public record ShutdownView(
   }
 
   private boolean isQuorate(Set<NodeName> left, boolean withWitness) {
-    return votes.count(members(), left, withWitness).isQuorate();
+    Set<NodeName> storing = new TreeSet<>(left);
+    storing.removeAll(withHungDisk);
+    return votes.count(members(), storing, withWitness).isQuorate();
   }
 
   private Set<NodeName> members() {

@@ -231,6 +231,20 @@ class HaNodeTest {
     assertThat(cluster.violations).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 3", "true, 2"})
+  @Execution(CONCURRENT)
+  void aGuestFailsOverToANodeWhoseDiskHangsOnlyIfThereIsNoOther(boolean bothHang, int target)
+      throws Exception {
+    startWithTheGuestOnNode1AndTheMasterOnNode2();
+    until("all nodes are known", () -> files.managerStatus().nodes().size() == 3);
+    cluster.report(
+        new OpenEpoch(7, 0, false, false, Set.of(), bothHang ? Set.of(2, 3) : Set.of(2)));
+    cluster.cutPower(1);
+    until("vm:100 runs again", () -> cluster.running.containsKey(VM));
+    assertThat(cluster.running).containsEntry(VM, target);
+  }
+
   @Test
   @Execution(CONCURRENT)
   void aMemberThatFindsItselfRefusedAsksToBeTakenAgain() throws Exception {

@@ -29,11 +29,12 @@ class ShutdownViewTest {
   private static final long HOURS_MS = 36_000_000;
 
   private static ShutdownView of(NodeName self, Map<NodeName, Phase> others) {
-    return new ShutdownView(self, THREE, true, others, Set.of(B), false, false);
+    return new ShutdownView(self, THREE, true, others, Set.of(B), false, false, Set.of());
   }
 
   private static ShutdownView besideWitness(Phase other, boolean votes) {
-    return new ShutdownView(A, TWO_AND_WITNESS, true, Map.of(B, other), Set.of(B), votes, false);
+    return new ShutdownView(
+        A, TWO_AND_WITNESS, true, Map.of(B, other), Set.of(B), votes, false, Set.of());
   }
 
   @Test
@@ -70,7 +71,8 @@ class ShutdownViewTest {
   @Test
   void aCephNodeStaysForEveryGuestThatIsShuttingDown() {
     Map<NodeName, Phase> others = Map.of(B, STOPPING, C, WAITING);
-    assertThat(new ShutdownView(A, THREE, true, others, Set.of(), false, true).waitsFor(0))
+    assertThat(
+            new ShutdownView(A, THREE, true, others, Set.of(), false, true, Set.of()).waitsFor(0))
         .containsExactly(B);
   }
 
@@ -81,12 +83,16 @@ class ShutdownViewTest {
     Votes five = Votes.oneEach(List.of(A, B, C, d, e));
     Map<NodeName, Phase> all = Map.of(A, RUNNING, C, RUNNING, d, RUNNING, e, RUNNING);
     Map<NodeName, Phase> oneLeaves = Map.of(A, LEAVING, C, RUNNING, d, RUNNING, e, RUNNING);
-    ShutdownView second = new ShutdownView(B, five, true, oneLeaves, Set.of(), false, true);
+    ShutdownView second =
+        new ShutdownView(B, five, true, oneLeaves, Set.of(), false, true, Set.of());
 
-    assertThat(new ShutdownView(B, five, true, all, Set.of(), false, true).waitsFor(0)).isEmpty();
+    assertThat(new ShutdownView(B, five, true, all, Set.of(), false, true, Set.of()).waitsFor(0))
+        .isEmpty();
     assertThat(second.waitsFor(0)).containsExactly(C, d, e);
     assertThat(second.waitsFor(ShutdownView.GRACE_MS)).isEmpty();
-    assertThat(new ShutdownView(B, five, true, oneLeaves, Set.of(C), false, false).waitsFor(0))
+    assertThat(
+            new ShutdownView(B, five, true, oneLeaves, Set.of(C), false, false, Set.of())
+                .waitsFor(0))
         .isEmpty();
   }
 
@@ -110,9 +116,9 @@ class ShutdownViewTest {
       }
       """);
     ShutdownView ofA =
-        new ShutdownView(A, votes, true, Map.of(B, RUNNING), Set.of(B), false, false);
+        new ShutdownView(A, votes, true, Map.of(B, RUNNING), Set.of(B), false, false, Set.of());
     ShutdownView ofB =
-        new ShutdownView(B, votes, true, Map.of(A, RUNNING), Set.of(A), false, false);
+        new ShutdownView(B, votes, true, Map.of(A, RUNNING), Set.of(A), false, false, Set.of());
 
     assertThat(ofA.othersTakeOver()).isFalse();
     assertThat(ofA.waitsFor(0)).containsExactly(B);
@@ -124,7 +130,7 @@ class ShutdownViewTest {
   void aVoteThatMakesNoQuorumIsNotKept() {
     Votes five = new Votes(new TreeMap<>(Map.of(A, 1, B, 1, C, 3)), QuorumRules.MAJORITY);
     assertThat(
-            new ShutdownView(A, five, false, Map.of(B, STOPPING), Set.of(B), false, false)
+            new ShutdownView(A, five, false, Map.of(B, STOPPING), Set.of(B), false, false, Set.of())
                 .waitsFor(0))
         .isEmpty();
   }
@@ -138,5 +144,18 @@ class ShutdownViewTest {
     assertThat(progress.stalledMs(first, 1)).isZero();
     assertThat(progress.stalledMs(first, HOURS_MS)).isZero();
     assertThat(progress.stalledMs(second, HOURS_MS + 7)).isEqualTo(7);
+  }
+
+  @Test
+  void aMemberWhoseDiskHangsCannotMakeUpTheQuorumOfThoseThatStay() {
+    Map<NodeName, Phase> others = Map.of(B, RUNNING, C, RUNNING);
+    ShutdownView view =
+        new ShutdownView(A, THREE, true, others, Set.of(B), false, false, Set.of(C));
+    assertThat(view.othersTakeOver()).isFalse();
+    assertThat(view.waitsFor(0)).containsExactly(B);
+    assertThat(
+            new ShutdownView(A, THREE, true, others, Set.of(B), false, false, Set.of(A))
+                .othersTakeOver())
+        .isTrue();
   }
 }

@@ -115,7 +115,8 @@ final class PowerOffRules {
             .map(ClusterNode::name)
             .collect(Collectors.toSet());
     Set<NodeName> left = new HashSet<>(info.storing());
-    if (!left.remove(node)) {
+    left.remove(node);
+    if (!info.working().contains(node)) {
       return false;
     }
     boolean voting = votes.rules().device().isEmpty() || quorumDeviceVotes(info);
