@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.VmId;
+import org.quorate.model.process.GuestLockFiles;
 
 /**
  * Serializes the operations on a guest on this node. A lock file also excludes other processes,
@@ -43,7 +44,7 @@ public final class GuestLocks {
   }
 
   private Path file(VmId vmid) {
-    return directory.resolve(vmid + ".lock");
+    return GuestLockFiles.of(directory, vmid);
   }
 
   /** The name of the thread that holds the guest's lock, as far as this process knows. */

@@ -125,6 +125,28 @@ class FailoverLabTest {
   }
 
   @Test
+  void aGuestThatIsDownOnANodeWhoseApiHangsStartsOnAnother() throws IOException {
+    LabNode host = GUEST.ensureRunning();
+    GUEST.awaitStartedOn(host);
+    String boot = GUEST.boot();
+    String guest = GUEST.qemuPid(host).strip();
+    FAULTS.whilePaused(
+        host,
+        "quorate-api",
+        () -> {
+          LAB.run(host, "kill", "-KILL", guest);
+          List<LabNode> others = FAULTS.others(host);
+          LAB.waitFor(
+              "a start on another node",
+              others.getFirst(),
+              () -> others.stream().anyMatch(GUEST::hasQemuOn));
+        });
+    LAB.waitFor("the cleanup", host, () -> !GUEST.hasQemuOn(host));
+    assertThat(GUEST.awaitRestart(boot)).isNotEqualTo(host);
+    GUEST.assertNoForeignWrites();
+  }
+
+  @Test
   void aMasterThatStallsLosesItsOfficeButNotItsHost() throws IOException {
     LabNode master = master(GUEST.ensureRunning()).orElseThrow();
     LabNode host = FAULTS.others(master).getFirst();

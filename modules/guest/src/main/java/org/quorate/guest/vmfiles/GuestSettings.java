@@ -5,6 +5,7 @@ import java.time.Duration;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Memory;
 import org.quorate.model.NodeName;
+import org.quorate.model.process.GuestLockFiles;
 import org.quorate.operations.journal.Journal;
 
 /**
@@ -45,7 +46,7 @@ public record GuestSettings(
         node,
         pve.resolve("nodes"),
         run.resolve("qemu-server"),
-        run.resolve("lock").resolve("qemu-server"),
+        run.resolve(GuestLockFiles.DIRECTORY),
         Path.of("/usr/bin/qemu-system-x86_64"),
         MacAddress.PREFIX,
         Duration.ofSeconds(10),

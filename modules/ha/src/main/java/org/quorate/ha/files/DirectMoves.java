@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Relocates a stopped guest to another node by moving its configuration, as a recovery does. For a
- * node whose quorate-api is down, and only for guests without local data.
+ * node whose quorate-api is down or hangs, and only for guests without local data.
  */
 public final class DirectMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectMoves.class);

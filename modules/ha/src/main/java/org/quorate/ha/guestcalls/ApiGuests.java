@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.PublishedGuests;
 import org.quorate.ha.status.RecoveryProof;
@@ -25,6 +26,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.container.VolumeRelease;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.GuestLockFiles;
 import org.quorate.model.writes.PendingWrites;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ public final class ApiGuests implements Guests {
   private static final String MIGRATE = "/migrate";
 
   private final LocalApi api;
+  private final ApiCondition condition;
   private final RunningGuests processes;
   private final String node;
   private final TaskRecord tasks;
@@ -100,7 +103,7 @@ public final class ApiGuests implements Guests {
     this(api, run, self, nodes, tasks, failures, (sid, target) -> false);
   }
 
-  /** As above, but a stopped guest can be relocated while quorate-api is down. */
+  /** As above, but a stopped guest can be relocated while quorate-api is down or hangs. */
   public ApiGuests(
       LocalApi api,
       Path run,
@@ -127,6 +130,7 @@ public final class ApiGuests implements Guests {
     this.self = self;
     this.failures = failures;
     this.api = api;
+    this.condition = new ApiCondition(api, run.resolveSibling(GuestLockFiles.DIRECTORY));
     this.processes = new RunningGuests(run, Path.of("/proc"));
     this.node = "/nodes/" + self;
     this.tasks = new TaskRecord(tasks);
@@ -182,6 +186,9 @@ public final class ApiGuests implements Guests {
   public Optional<String> obstacle(ServiceId sid) throws IOException {
     if (GuestType.of(sid).isEmpty()) {
       return Optional.empty();
+    }
+    if (condition.state() == ApiCondition.State.SILENT) {
+      return Optional.of("quorate-api does not respond: see 'systemctl status quorate-api'");
     }
     JsonNode check;
     try {
@@ -266,7 +273,9 @@ public final class ApiGuests implements Guests {
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
     boolean onlyVolumes = !runs(sid) && (isContainer(sid) || mayWrite(sid));
     if (onlyVolumes && isApiDown()) {
-      return isContainer(sid) ? release(sid) : awaitWrites(sid, STOP) && !mayWrite(sid);
+      return isContainer(sid)
+          ? condition.insteadOfApi(sid, () -> release(sid))
+          : awaitWrites(sid, STOP) && !mayWrite(sid);
     }
     boolean force = onlyVolumes || (timeoutSeconds != null && timeoutSeconds == 0);
     int seconds = timeoutSeconds == null ? GuestTimes.shutdownSeconds(config(sid)) : timeoutSeconds;
@@ -301,12 +310,24 @@ public final class ApiGuests implements Guests {
   }
 
   private boolean isApiDown() {
-    try {
-      var unused = api.call("GET", "/version", Map.of());
-      return false;
-    } catch (IOException failed) {
-      return failed instanceof LocalApi.Absent;
+    return condition.state() == ApiCondition.State.STOPPED;
+  }
+
+  /**
+   * Moves a stopped guest that quorate-api could not move. A daemon whose disk hangs still answers
+   * queries, but no request for a task.
+   */
+  private boolean movedDirectly(ServiceId sid, NodeName target) {
+    BooleanSupplier ended = () -> !mayWrite(sid) && !processes.arrives(sid);
+    boolean moved =
+        ended.getAsBoolean()
+            && (tasks.isUnanswered(sid) || condition.state() != ApiCondition.State.RESPONDS)
+            && condition.insteadOfApi(
+                sid, () -> ended.getAsBoolean() && directMove.test(sid, target));
+    if (moved) { // a request that is executed later finds no configuration
+      List.of(START, MIGRATE, STOP, SHUTDOWN).forEach(action -> tasks.ended(sid, action));
     }
+    return moved;
   }
 
   /** The guest's configuration; empty if it cannot be read. */
@@ -320,6 +341,9 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean move(ServiceId sid, NodeName target, boolean live) {
+    if (tasks.isUnanswered(sid) && movedDirectly(sid, target)) {
+      return true;
+    }
     Optional<Boolean> earlier = awaitEarlier(sid, MIGRATE, MOVE_MAX);
     if (earlier.isPresent()) {
       return earlier.get() || arrived(sid, target);
@@ -334,7 +358,7 @@ public final class ApiGuests implements Guests {
     if (!awaitWrites(sid, MIGRATE)) {
       return false;
     }
-    if (!mayWrite(sid) && !processes.arrives(sid) && isApiDown() && directMove.test(sid, target)) {
+    if (movedDirectly(sid, target)) {
       return true;
     }
     Map<String, String> there = Map.of("target", target.value());
@@ -349,7 +373,7 @@ public final class ApiGuests implements Guests {
     if (!runs(sid) && mayWrite(sid) && !stop(sid, 0)) {
       return false;
     }
-    if (!mayWrite(sid) && isApiDown() && directMove.test(sid, target)) {
+    if (movedDirectly(sid, target)) {
       return true;
     }
     String seconds = Integer.toString(GuestTimes.shutdownSeconds(config(sid)));

@@ -61,6 +61,15 @@ final class TaskRecord {
     return Optional.ofNullable(tasks.get(new Key(service.toString(), action)));
   }
 
+  /** Whether a request for a task of this guest got no response. */
+  synchronized boolean isUnanswered(ServiceId service) {
+    return tasks.entrySet().stream()
+        .anyMatch(
+            task ->
+                task.getKey().service().equals(service.toString())
+                    && task.getValue().equals(UNKNOWN));
+  }
+
   /** Whether any task of these actions is open. */
   synchronized boolean any(Set<String> actions) {
     return tasks.keySet().stream().anyMatch(key -> actions.contains(key.action()));

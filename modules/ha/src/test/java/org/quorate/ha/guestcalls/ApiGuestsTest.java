@@ -11,11 +11,14 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +30,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 import org.quorate.model.local.LocalFrame;
+import org.quorate.model.process.GuestLockFiles;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -164,7 +171,7 @@ class ApiGuestsTest {
     ApiGuests guests =
         new ApiGuests(
             new LocalApi(directory.resolve("absent.sock")),
-            directory,
+            directory.resolve("run"),
             self,
             directory.resolve("nodes"),
             directory.resolve("ha-tasks"),
@@ -318,13 +325,60 @@ class ApiGuestsTest {
     NodeName self = new NodeName("node1");
     return new ApiGuests(
         new LocalApi(api),
-        directory,
+        directory.resolve("run"),
         new FakeContainers(directory).local(),
         self,
         directory.resolve("nodes"),
         directory.resolve("ha-tasks"),
         (sid, why) -> {},
         new DirectMoves(new HaFiles(new Tree(directory, Duration.ofSeconds(60))), self)::move);
+  }
+
+  private Path onSharedStorage(ServiceId sid) throws IOException {
+    Files.writeString(directory.resolve("storage.cfg"), "rbd: ceph\n");
+    Path file = directory.resolve(HaFiles.guestPath(sid, new NodeName("node1")));
+    Files.createDirectories(file.getParent());
+    return Files.writeString(
+        file, sid.equals(VM) ? "scsi0: ceph:vm-100-disk-0\n" : "rootfs: ceph:vm-200-disk-0\n");
+  }
+
+  @Test
+  void guestsLeaveANodeWhoseApiHangs() throws IOException {
+    Path paused = directory.resolve("paused.sock");
+    try (ServerSocketChannel neverAccepts = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      neverAccepts.bind(UnixDomainSocketAddress.of(paused));
+      ApiGuests guests = containers(paused);
+      for (ServiceId sid : List.of(VM, CT)) {
+        Path file = onSharedStorage(sid);
+        assertThat(guests.obstacle(sid)).get().asString().contains("quorate-api does not respond");
+        assertThat(guests.move(sid, new NodeName("node2"), true)).isTrue();
+        assertThat(file).doesNotExist();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vm:100", "ct:200"})
+  void aGuestWhoseStartGotNoResponseLeavesUnlessThatStartHasBegun(String service)
+      throws IOException {
+    ServiceId sid = ServiceId.parse(service);
+    NodeName target = new NodeName("node2");
+    Path file = onSharedStorage(sid);
+    Files.writeString(directory.resolve("ha-tasks"), service + " /status/start ?\n");
+    answers = call -> call.contains("POST") ? "{\"status\":500,\"message\":\"no\"}" : TASK_OK;
+    ApiGuests guests = containers(socket());
+    Path locks = Files.createDirectories(directory.resolve(GuestLockFiles.DIRECTORY));
+    Path lock = Files.createFile(GuestLockFiles.of(locks, VmId.parse(sid.name())));
+
+    try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);
+        FileLock starting = channel.lock()) {
+      assertThat(guests.move(sid, target, false)).isFalse();
+      assertThat(file).exists();
+    }
+
+    assertThat(guests.move(sid, target, false)).isTrue();
+    assertThat(file).doesNotExist();
+    assertThat(guests.anyStartUnderWay()).isFalse();
   }
 
   private void everyTaskSucceeds() {

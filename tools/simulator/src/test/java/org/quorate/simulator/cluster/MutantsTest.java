@@ -31,6 +31,7 @@ import org.quorate.simulator.ha.Plan.Trouble;
 import org.quorate.simulator.ha.fault.ClockStep;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.LateChanges;
+import org.quorate.simulator.ha.fault.PausedApi;
 import org.quorate.simulator.ha.fault.PowerCut;
 import org.quorate.simulator.ha.fault.QueuedWrites;
 import org.quorate.simulator.ha.world.BrokenRules;
@@ -147,6 +148,27 @@ class MutantsTest {
                 WITHOUT_HEARTBEATS,
                 "MinorityPreventsNoFailover .*"))
         .anyMatch(line -> line.contains("config of vm:100 moves node1"));
+  }
+
+  @Test
+  void aPausedApiKeepsAGuestThatFailsOverToItsNodeUnlessTheStartCheckNoticesIt() {
+    Rules blind =
+        ha(
+            Rules.ALL,
+            new BrokenRules() {
+              @Override
+              public boolean findsObstacle(boolean really) {
+                return false;
+              }
+            });
+
+    List<String> story =
+        assertNeeded(
+            plan(5, List.of(NODE3), 110, new PausedApi(NODE1), new IsolatedNode(NODE3)),
+            Rules.ALL,
+            blind,
+            "MinorityPreventsNoFailover .*");
+    assertThat(story).anyMatch(line -> line.contains("config of vm:100 moves node1"));
   }
 
   @Test

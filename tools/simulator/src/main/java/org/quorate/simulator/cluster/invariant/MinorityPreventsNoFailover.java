@@ -12,8 +12,8 @@ import org.quorate.simulator.ha.world.World;
 
 /**
  * While the faults are confined to a minority of the nodes, a guest that is down runs again without
- * waiting for them to end. Exempt is a guest whose writes a host still holds, and one that is
- * assigned to a node whose HA manager works and whose API does not.
+ * waiting for them to end. Exempt is a guest whose writes a host still holds, and one on which a
+ * paused API has begun an operation.
  */
 public final class MinorityPreventsNoFailover extends Invariant {
   /** A lease of 33 s is seen to lapse for the manager lock, then for the agent lock. */
@@ -48,7 +48,7 @@ public final class MinorityPreventsNoFailover extends Invariant {
             (sid, record) -> {
               if (nodes.isEmpty()
                   || !isDown(world, sid)
-                  || world.node(record.node()).api.isPaused()) {
+                  || world.node(record.node()).api.holds(sid)) {
                 downSinceMs.remove(sid);
                 return;
               }

@@ -1,5 +1,8 @@
 package org.quorate.simulator.ha.world;
 
+import java.util.Set;
+import org.quorate.model.ServiceId;
+
 /** A node's API daemon, as far as the LRM's jobs depend on it. */
 public final class ApiProcess {
   /** Set and reset by a fault. */
@@ -8,10 +11,25 @@ public final class ApiProcess {
   /** Counts its crashes. */
   private long crashes;
 
+  /** The guests on which it had an operation when it was paused; empty while it runs. */
+  private Set<ServiceId> held = Set.of();
+
   ApiProcess() {}
 
-  public void pause(boolean now) {
-    paused = now;
+  /** Pauses it in the middle of its operations on these guests. */
+  public void pause(Set<ServiceId> busy) {
+    held = paused ? held : Set.copyOf(busy);
+    paused = true;
+  }
+
+  public void resume() {
+    paused = false;
+    held = Set.of();
+  }
+
+  /** Whether it is paused with that guest's lock. */
+  public boolean holds(ServiceId guest) {
+    return held.contains(guest);
   }
 
   public boolean isPaused() {

@@ -96,6 +96,10 @@ final class GuestJobs {
    * starts it.
    */
   void move(ServiceId guest, @Nullable NodeName target, boolean live, Consumer<Boolean> ended) {
+    if (target != null && leavesWithoutApi(guest, world.node(target))) {
+      world.cluster.write(node, new Tree.Write.MoveConfig(guest, node.name, target, false), ended);
+      return;
+    }
     exclusively(
         guest,
         world.between(1000, 8000),
@@ -103,6 +107,15 @@ final class GuestJobs {
         over ->
             awaitTarget(
                 guest, target, TARGET_PATIENCE_MS, () -> commit(guest, target, live, over)));
+  }
+
+  /** The LRM itself moves a stopped guest on which a paused API has no operation. */
+  private boolean leavesWithoutApi(ServiceId guest, SimNode there) {
+    return node.api.isPaused()
+        && !node.busy.contains(guest)
+        && !node.runs(guest)
+        && !node.attached.guests().contains(guest)
+        && there.hasDisksOf(guest);
   }
 
   /** The daemon asks again while a reachable target's LRM has not taken its lock and watchdog. */

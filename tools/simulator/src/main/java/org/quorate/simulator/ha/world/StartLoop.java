@@ -49,9 +49,11 @@ final class StartLoop {
 
   boolean isBlocked(ServiceId sid) {
     boolean blocked =
-        process.profile == Profile.FAST && world.brokenRules.findsObstacle(self.hasObstacle(sid));
+        process.profile == Profile.FAST
+            && world.brokenRules.findsObstacle(self.hasObstacle(sid) || self.api.isPaused());
     var unused =
-        watch.checked(sid, blocked ? Optional.of("its disks are not usable") : Optional.empty());
+        watch.checked(
+            sid, blocked ? Optional.of("its disks or the API are not usable") : Optional.empty());
     return blocked;
   }
 
