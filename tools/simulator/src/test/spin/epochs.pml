@@ -36,9 +36,8 @@
 #ifndef ROUNDS
 #define ROUNDS 0 /* search for a readable counterexample with at most this many rounds */
 #endif
-#ifndef REPLAY
+
 #define REPLAY (ROUNDS > 0) /* take only steps that the simulator can replay */
-#endif
 
 /* ---- The faults; FAULT selects one. */
 
@@ -60,6 +59,9 @@
 #ifndef FAULT
 #define FAULT 0
 #endif
+
+/* A trail regains quorum only if its fault needs that step. */
+#define WITH_REGAIN (!REPLAY || FAULT == REGAIN_UNCONFIRMED || FAULT == REGAIN_LOWERED)
 
 /* ---- Sets */
 
@@ -267,7 +269,7 @@ inline elect() {
 inline recount() {
   if
   :: skip
-  :: !REPLAY && counted != members &&
+  :: (!REPLAY || FAULT == RECOUNT_SUFFICES) && counted != members &&
      (WITHIN(tree[leader].nodes, members) || FAULT == RECOUNT_SUFFICES) ->
      d_step { recounted = counted & ~members; SHOW("recount", recounted) }
   fi
@@ -338,7 +340,7 @@ inline enter() {
   }
   store();
   d_step {
-    inEpoch = (DEVICE && !REPLAY -> inEpoch | got : 0);
+    inEpoch = (DEVICE && WITH_REGAIN -> inEpoch | got : 0);
     if :: !MAY_CONTINUE -> unbroken = unbroken & ~got :: else fi;
     if :: DEVICE && TOOK_PART -> unbroken = unbroken | got :: else fi;
     if :: DEVICE && SAFE(stored) -> steady = steady | got :: else fi; /* a request is acknowledged */
@@ -534,6 +536,9 @@ inline regainQuorum() {
   :: REGAINS(some, stored) ->
      d_step {
        SHOW("regain", BIT(some));
+#if FAULT == REGAIN_LOWERED
+       SHOW("expect", stored);
+#endif
 #if DISKS
        EACH(stored) copy(disk[n], tree[n]) END;
 #endif
@@ -552,7 +557,7 @@ active proctype world() {
     previous = (ROUNDS -> cluster : 0);
     unbroken = (DEVICE -> ALL : 0);
     steady = unbroken;
-    inEpoch = (REPLAY -> 0 : unbroken);
+    inEpoch = (WITH_REGAIN -> unbroken : 0);
     EACH(cluster)
       configured[n] = VOTES(cluster) + DEVICE;
       promised[n] = 1;

@@ -125,7 +125,8 @@ public final class Absentees {
    * @param inherits all nodes of the leader's last epoch are in the round
    */
   boolean isHarmless(int nodeid, boolean inherits) {
-    return inherits
+    boolean excused = !rules.has(Safeguard.RECOUNT_NEEDS_LAST_EPOCH) && dropped.contains(nodeid);
+    return inherits || excused
         ? !lagging.contains(nodeid)
         : !dropped.contains(nodeid) && discontinued.contains(nodeid);
   }

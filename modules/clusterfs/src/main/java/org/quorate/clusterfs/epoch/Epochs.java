@@ -278,7 +278,9 @@ public final class Epochs implements RequestOutcomes {
       return false;
     }
     Votes told = votes.get();
-    return told.expected() >= told.configured()
+    boolean lowered =
+        rules.has(Safeguard.REGAIN_NEEDS_CONFIGURED_VOTES) && told.expected() < told.configured();
+    return !lowered
         && told.isMajorityOfConfigured(Round.nodeids(progress.round().orElseThrow().members()));
   }
 
@@ -545,6 +547,7 @@ public final class Epochs implements RequestOutcomes {
     if (progress.open() && progress.round().isPresent() && votes.isPresent()) {
       Round current = progress.round().get();
       Votes counted = votes.get();
+      joining |= !rules.has(Safeguard.REGAIN_NEEDS_REQUEST) && hasRegainedQuorum();
       if (joining && hasTakenPart(current, counted)) {
         joining = false;
         unbroken = true;

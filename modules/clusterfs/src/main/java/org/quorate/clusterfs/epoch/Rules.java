@@ -36,9 +36,9 @@ public record Rules(
     this(speaks, byEpoch, awaitsMajority, needsQuorum, awaitsOrder, Set.of());
   }
 
-  /** All rules but this one. */
-  public static Rules without(Safeguard safeguard) {
-    return new Rules(true, true, true, true, true, Set.of(safeguard));
+  /** All rules but these. */
+  public static Rules without(Safeguard... safeguards) {
+    return new Rules(true, true, true, true, true, Set.of(safeguards));
   }
 
   public boolean has(Safeguard safeguard) {

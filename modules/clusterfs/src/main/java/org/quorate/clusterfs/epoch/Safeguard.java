@@ -22,5 +22,11 @@ public enum Safeguard {
   /** Evidence is valid only in the ring in which it was found. */
   EVIDENCE_ENDS_WITH_RING,
   /** A majority of the votes that remain after one was removed opens a majority epoch. */
-  ONE_VOTE_MAY_GO
+  ONE_VOTE_MAY_GO,
+  /** A recount excuses a node only if all nodes of the last epoch are in the round. */
+  RECOUNT_NEEDS_LAST_EPOCH,
+  /** A loss of quorum is disregarded only after a later request was acknowledged in the epoch. */
+  REGAIN_NEEDS_REQUEST,
+  /** It is not disregarded under lowered expected votes. */
+  REGAIN_NEEDS_CONFIGURED_VOTES
 }

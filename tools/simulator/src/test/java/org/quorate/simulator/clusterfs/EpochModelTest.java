@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +34,9 @@ class EpochModelTest {
   /** The trails that lose a change although no rule is broken. */
   private static final List<String> LIMITS = List.of("one-node-majority", "two-removed-votes");
 
+  /** The trail that loses a change only if a second rule is broken too. */
+  private static final String GUARDED_TWICE = "regain-lowered";
+
   /** The rule that each trail needs to be broken. */
   private static final Map<String, BrokenRules> FAULTS = new TreeMap<>();
 
@@ -46,6 +50,8 @@ class EpochModelTest {
     omit("any-outsider", Safeguard.OUTSIDERS_NEED_EVIDENCE);
     omit("stale-evidence", Safeguard.EVIDENCE_ENDS_WITH_RING);
     omit("removed-node", Safeguard.ONE_VOTE_MAY_GO);
+    omit("recount-suffices", Safeguard.RECOUNT_NEEDS_LAST_EPOCH);
+    omit("regain-unconfirmed", Safeguard.REGAIN_NEEDS_REQUEST);
     FAULTS.put(
         "no-device-guard",
         new BrokenRules() {
@@ -74,14 +80,16 @@ class EpochModelTest {
   }
 
   private static void omit(String trail, Safeguard safeguard) {
-    FAULTS.put(
-        trail,
-        new BrokenRules() {
-          @Override
-          public Rules rules() {
-            return Rules.without(safeguard);
-          }
-        });
+    FAULTS.put(trail, without(safeguard));
+  }
+
+  private static BrokenRules without(Safeguard... safeguards) {
+    return new BrokenRules() {
+      @Override
+      public Rules rules() {
+        return Rules.without(safeguards);
+      }
+    };
   }
 
   static Stream<String> faults() {
@@ -108,6 +116,25 @@ class EpochModelTest {
         .isEmpty();
   }
 
+  /**
+   * Unlike the model, the machines lose nothing in this trail without its rule. Lowered votes would
+   * let the node acknowledge its request alone, but the request must first be ordered, and the ring
+   * of its epoch is broken.
+   */
+  @Test
+  void regainingUnderLoweredVotesLosesAChangeOnlyWithoutBothRules() {
+    Safeguard votes = Safeguard.REGAIN_NEEDS_CONFIGURED_VOTES;
+    Safeguard request = Safeguard.REGAIN_NEEDS_REQUEST;
+    assertThat(losses(GUARDED_TWICE, without(votes, request), SEEDS_TO_LOSE).findFirst())
+        .as("a loss without both rules")
+        .isPresent();
+    for (BrokenRules broken : List.of(without(votes), without(request), BrokenRules.NONE)) {
+      assertThat(losses(GUARDED_TWICE, broken, Seeds.repetitions(2, 100)))
+          .as("losses without %s", broken.rules().omitted())
+          .isEmpty();
+    }
+  }
+
   /** When this fails, the limit is gone: remove it from the documents. */
   @ParameterizedTest
   @FieldSource("LIMITS")
@@ -116,12 +143,15 @@ class EpochModelTest {
   }
 
   @Test
-  void everyReplayableCounterexampleIsReplayed() throws IOException {
+  void everyCounterexampleIsReplayed() throws IOException {
     List<String> searches = Files.readAllLines(Path.of("src/test/spin/searches.txt"));
     assertThat(
             searches.stream()
-                .filter(line -> line.startsWith("fails ") && !line.contains(" REPLAY=0"))
+                .filter(line -> line.startsWith("fails "))
                 .map(line -> line.split(" +")[1]))
-        .containsExactlyInAnyOrderElementsOf(Stream.concat(faults(), LIMITS.stream()).toList());
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(FAULTS.keySet(), LIMITS, List.of(GUARDED_TWICE))
+                .flatMap(Collection::stream)
+                .toList());
   }
 }

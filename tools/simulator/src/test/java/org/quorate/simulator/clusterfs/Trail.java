@@ -35,6 +35,8 @@ record Trail(
     PAUSE,
     /** An operator lowers the expected votes to those of these hosts. */
     LOWER,
+    /** These hosts left the ring, and are still counted after the members' second heartbeat. */
+    RECOUNT,
     /** Their processes leave the group. */
     LEAVE,
     /** Their processes are silent, and do not receive their exclusion. */
@@ -48,7 +50,11 @@ record Trail(
     /** These members store a change, which is acknowledged. */
     CHANGE,
     /** Their processes crash at the end of the round. */
-    RESTART
+    RESTART,
+    /** These hosts stay in their open epoch during the round, and then have quorum again, ... */
+    REGAIN,
+    /** ... with the expected votes lowered to those of these hosts. */
+    EXPECT
   }
 
   record Round(Map<Step, SortedSet<Integer>> steps) {

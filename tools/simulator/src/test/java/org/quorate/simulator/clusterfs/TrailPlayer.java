@@ -35,7 +35,7 @@ import org.quorate.simulator.clusterfs.world.World;
  * or a change is acknowledged is up to the machines.
  */
 final class TrailPlayer {
-  /** Enough for a new ring, a late report of the votes, or an exclusion. */
+  /** Enough for a new ring, a late report of the votes, a recount, or an exclusion. */
   private static final long STEP_MS = 15_000;
 
   /** Enough for a late quorum notification, and a late report of the votes after it. */
@@ -83,12 +83,16 @@ final class TrailPlayer {
     merge();
     removed = true;
     for (Round round : trail.rounds().subList(0, trail.rounds().size() - 1)) {
+      Set<Integer> previous = members;
       boolean open = play(round, round.hosts(Step.ENTER));
       if (open && round.has(Step.UNTRACKED)) {
         create("untracked", round.hosts(Step.UNTRACKED));
       }
       if (open && round.has(Step.CHANGE) && create("tracked", round.hosts(Step.CHANGE))) {
         acknowledged.add("tracked");
+      }
+      if (round.has(Step.REGAIN)) {
+        regain(round, previous);
       }
     }
     finish(trail.rounds().getLast());
@@ -147,9 +151,10 @@ final class TrailPlayer {
       depart(round);
     } else {
       if (round.hosts(Step.ROUND).equals(members)) {
-        partition(Set.of()); // only another membership begins another round
+        partition(
+            Set.of(), round.hosts(Step.REGAIN)); // only another membership begins another round
       }
-      partition(round.hosts(Step.ROUND));
+      partition(round.hosts(Step.ROUND), round.hosts(Step.REGAIN));
       if (!round.has(Step.ADOPT)) {
         report(round);
       }
@@ -167,9 +172,15 @@ final class TrailPlayer {
     return open;
   }
 
-  /** These hosts form a ring, and each other host is alone; nobody learns the votes yet. */
-  private void partition(Set<Integer> ring) {
+  /**
+   * These hosts form a ring, and each other host is alone; nobody learns the votes yet.
+   *
+   * @param late hosts that stay in their broken ring until the next partition
+   */
+  private void partition(Set<Integer> ring, Set<Integer> late) {
     all.forEach(world.votes::withhold);
+    all.forEach(world.totem::thaw);
+    late.forEach(world.totem::freeze);
     for (int from : all) {
       for (int to : all) {
         if (ring.contains(from) && ring.contains(to)) {
@@ -185,6 +196,7 @@ final class TrailPlayer {
         STEP_MS,
         () ->
             all.stream()
+                .filter(host -> !late.contains(host))
                 .allMatch(
                     host ->
                         !world.totem.isBroken(host)
@@ -218,6 +230,15 @@ final class TrailPlayer {
     int expected = round.has(Step.LOWER) ? votesOf(counted) : configured();
     Votes votes = votes(counted, expected, round.has(Step.VOTE) ? trail.deviceVotes() : 0);
     round.hosts(Step.ROUND).forEach(host -> world.votes.dictate(host, votes));
+  }
+
+  /** Hosts that were refused receive an outdated count, with all members of their epoch. */
+  private void regain(Round round, Set<Integer> counted) {
+    int expected = round.has(Step.EXPECT) ? votesOf(round.hosts(Step.EXPECT)) : configured();
+    round
+        .hosts(Step.REGAIN)
+        .forEach(host -> world.votes.dictate(host, votes(counted, expected, 0)));
+    await(VOTES_MS, () -> false);
   }
 
   private void reconnectAfterPause(int host) {
