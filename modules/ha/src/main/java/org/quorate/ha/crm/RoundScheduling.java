@@ -102,36 +102,11 @@ final class RoundScheduling {
     }
     ServiceConfig config = round.configs.get(sid);
     boolean failback = config == null || config.failback();
-    NodeSelection.Choice choice = choose(sid, rules(sid), failback, preference);
+    NodeSelection.Choice choice = selection(sid).choose(sid, service, failback, preference);
     if (!choice.scored()) {
       round.report(HaEvent.problem("scoring_failed", "service", sid));
     }
     return choice.node();
-  }
-
-  /** A service goes to a stalled member only if no other node is eligible. */
-  private NodeSelection.Choice choose(
-      ServiceId sid, CompiledRules rules, boolean failback, Preference preference) {
-    ServiceRecord service = round.record(sid);
-    NodeSelection.Choice best = selection(sid, rules).choose(sid, service, failback, preference);
-    if (best.node().filter(node -> isStalled(node) && !node.equals(service.node())).isEmpty()) {
-      return best;
-    }
-    Set<NodeName> healthy = new HashSet<>(round.nodes.keySet());
-    healthy.removeIf(node -> isStalled(node) && !node.equals(service.node()));
-    NodeSelection.Choice other =
-        selection(sid, rules.within(Map.of(sid, healthy)))
-            .choose(sid, service, failback, preference);
-    boolean serves =
-        other
-            .node()
-            .filter(node -> preference != Preference.TRY_NEXT || !node.equals(service.node()))
-            .isPresent();
-    return serves ? other : best;
-  }
-
-  private boolean isStalled(NodeName node) {
-    return round.reading.placement().starts().stalled().contains(node);
   }
 
   /** For a guest whose start is blocked on its node: another node that reported no obstacle. */
@@ -141,14 +116,15 @@ final class RoundScheduling {
     if (ready.isEmpty() || config == null || config.maxRelocate() == 0) {
       return Optional.empty();
     }
-    return choose(sid, rules(sid).within(Map.of(sid, ready)), true, Preference.BEST_SCORE).node();
+    return selection(sid, rules(sid).within(Map.of(sid, ready)))
+        .choose(sid, service, true, Preference.BEST_SCORE)
+        .node();
   }
 
   /** Whether the service is temporarily unable to go to the node. */
   boolean isAvoidedForNow(ServiceId sid, NodeName node) {
     PlacementReading placement = round.reading.placement();
     return round.failedMigrations.isPaused(sid, node, round.reading.nowMs())
-        || isStalled(node)
         || placement.starts().obstacle(sid, node).isPresent()
         || placement.storages().lack(sid, node).isPresent();
   }
@@ -202,10 +178,7 @@ final class RoundScheduling {
     Ranking ranking =
         Ranking.of(selection(sid), sid, service, true, Preference.BEST_SCORE, Set.copyOf(newer));
     for (Ranking.Verdict verdict : ranking.verdicts()) {
-      String why =
-          isStalled(verdict.node())
-              ? "has a system disk that hangs"
-              : reasons.of(sid, service, verdict);
+      String why = reasons.of(sid, service, verdict);
       round.report(
           HaEvent.of(
               NodeReasons.REPLICA_PASSED_OVER, "service", sid, "at", verdict.node(), "why", why));

@@ -116,7 +116,7 @@ final class WatchdogDrill implements Rounds.Round {
         || view.get().withHaGuests().contains(node.self())) {
       return Optional.of(self + " has running guests. Migrate them or shut them down first");
     }
-    return view.get().othersTakeOver()
+    return view.get().isDispensable()
         ? Optional.empty()
         : Optional.of("the other nodes would lose quorum without " + self + ". See 'pvecm status'");
   }

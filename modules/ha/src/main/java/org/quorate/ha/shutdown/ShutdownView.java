@@ -39,8 +39,18 @@ public record ShutdownView(
     withHungDisk = Set.copyOf(withHungDisk);
   }
 
-  /** Whether the nodes that are not shutting down will have quorum, and so can take guests over. */
+  /**
+   * Whether the nodes that are not shutting down will have quorum, and so can take guests over. A
+   * disk that hangs may recover, and is no reason to stop guests instead of migrating them.
+   */
   public boolean othersTakeOver() {
+    return votes
+        .count(members(), others(phase -> phase == Phase.RUNNING), witnessVotes)
+        .isQuorate();
+  }
+
+  /** Whether those nodes could go on making changes if this node left now. */
+  public boolean isDispensable() {
     return isQuorate(others(phase -> phase == Phase.RUNNING), witnessVotes);
   }
 

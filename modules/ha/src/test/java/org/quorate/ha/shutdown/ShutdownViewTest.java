@@ -151,11 +151,12 @@ class ShutdownViewTest {
     Map<NodeName, Phase> others = Map.of(B, RUNNING, C, RUNNING);
     ShutdownView view =
         new ShutdownView(A, THREE, true, others, Set.of(B), false, false, Set.of(C));
-    assertThat(view.othersTakeOver()).isFalse();
+    assertThat(view.isDispensable()).isFalse();
+    assertThat(view.othersTakeOver()).as("an evacuation continues").isTrue();
     assertThat(view.waitsFor(0)).containsExactly(B);
     assertThat(
             new ShutdownView(A, THREE, true, others, Set.of(B), false, false, Set.of(A))
-                .othersTakeOver())
+                .isDispensable())
         .isTrue();
   }
 }
