@@ -193,4 +193,17 @@ class NodeFailureTest {
 
     assertThat(five.record("ct:200").proof()).isEmpty();
   }
+
+  /** A move without the API took effect late, after a start that had waited in the API's queue. */
+  @Test
+  void aGuestThatStillRunsHereIsNotStartedWhereItsConfigurationIs() {
+    stage.movesFail.add(Stage.sid("vm:102"));
+    stage.service("vm:102", "node1", RequestedState.STARTED);
+    stage.queue.add("migrate vm:102 node1");
+
+    stage.rounds(6);
+
+    assertThat(stage.at("node3").running).contains(Stage.sid("vm:102"));
+    assertThat(stage.at("node1").running).doesNotContain(Stage.sid("vm:102"));
+  }
 }

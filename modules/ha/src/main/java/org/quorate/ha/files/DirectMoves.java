@@ -1,6 +1,7 @@
 package org.quorate.ha.files;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.model.NodeName;
@@ -14,6 +15,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirectMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectMoves.class);
+
+  /** Longer than a stall of the cluster file system that a lease survives. */
+  private static final Duration SETTLING_MAX = Duration.ofSeconds(30);
+
+  private static final Duration RETRY = Duration.ofMillis(500);
 
   private final HaFiles files;
   private final NodeName self;
@@ -33,12 +39,34 @@ public final class DirectMoves {
       if (new TieFiles(files).withoutReplicas(sid, self).barrier(target).isPresent()) {
         return false;
       }
-      files.moveGuest(sid, self, target);
+      moveUntilKnown(sid, target);
       LOG.info("reassigning {} to {} without quorate-api", sid, target);
       return true;
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return false;
     } catch (IOException failed) {
       LOG.warn("cannot reassign {} to {}: {}", sid, target, failed.getMessage());
       return false;
+    }
+  }
+
+  /**
+   * A move that timed out may still take effect, so the caller keeps the guest's lock meanwhile.
+   */
+  private void moveUntilKnown(ServiceId sid, NodeName target)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    while (true) {
+      try {
+        files.moveGuest(sid, self, target);
+        return;
+      } catch (IOException failed) {
+        if (System.nanoTime() - began > SETTLING_MAX.toNanos()) {
+          throw failed;
+        }
+        Thread.sleep(RETRY);
+      }
     }
   }
 }

@@ -57,6 +57,9 @@ public final class ApiGuests implements Guests {
   /** The interval between start attempts of a guest that has a hook script and an obstacle. */
   private static final Duration HOOK_PAUSE = Duration.ofSeconds(60);
 
+  private static final String NO_RESPONSE =
+      "quorate-api does not respond: see 'systemctl status quorate-api'";
+
   private static final String START = "/status/start";
   private static final String STOP = "/status/stop";
   private static final String SHUTDOWN = "/status/shutdown";
@@ -188,7 +191,7 @@ public final class ApiGuests implements Guests {
       return Optional.empty();
     }
     if (condition.state() == ApiCondition.State.SILENT) {
-      return Optional.of("quorate-api does not respond: see 'systemctl status quorate-api'");
+      return Optional.of(NO_RESPONSE);
     }
     JsonNode check;
     try {
@@ -209,9 +212,13 @@ public final class ApiGuests implements Guests {
 
   /** A hook script may mount or create what is missing, and only a start runs it. */
   private boolean isHookDue(ServiceId sid) {
-    Long last = startedNs.get(sid);
-    return (last == null || System.nanoTime() - last >= HOOK_PAUSE.toNanos())
+    return !wasStartedWithin(sid, HOOK_PAUSE)
         && GuestConfig.parse(config(sid)).get("hookscript").isPresent();
+  }
+
+  private boolean wasStartedWithin(ServiceId sid, Duration time) {
+    Long last = startedNs.get(sid);
+    return last != null && System.nanoTime() - last < time.toNanos();
   }
 
   @Override
@@ -348,12 +355,15 @@ public final class ApiGuests implements Guests {
     if (earlier.isPresent()) {
       return earlier.get() || arrived(sid, target);
     }
+    if (!Files.exists(configFile(sid, self)) && Files.exists(configFile(sid, target))) {
+      return arrived(sid, target);
+    }
     if (isContainer(sid)) {
       return moveContainer(sid, target);
     }
     if (live && runs(sid)) {
       Map<String, String> online = Map.of("target", target.value(), "online", "1");
-      return task(sid, MIGRATE, online, MOVE_MAX) || arrived(sid, target);
+      return acceptsMove(sid) && (task(sid, MIGRATE, online, MOVE_MAX) || arrived(sid, target));
     }
     if (!awaitWrites(sid, MIGRATE)) {
       return false;
@@ -362,7 +372,20 @@ public final class ApiGuests implements Guests {
       return true;
     }
     Map<String, String> there = Map.of("target", target.value());
-    return (!runs(sid) || stop(sid, null)) && task(sid, MIGRATE, there, MOVE_MAX);
+    return acceptsMove(sid)
+        && (!runs(sid) || stop(sid, null))
+        && task(sid, MIGRATE, there, MOVE_MAX);
+  }
+
+  /** A daemon that hangs would execute the request later, when the master expects no move. */
+  private boolean acceptsMove(ServiceId sid) {
+    boolean hangs =
+        (!runs(sid) && tasks.isUnanswered(sid) && wasStartedWithin(sid, TASK_MARGIN))
+            || condition.state() == ApiCondition.State.SILENT;
+    if (hangs) {
+      tell(sid, MIGRATE, NO_RESPONSE);
+    }
+    return !hangs;
   }
 
   /**
@@ -379,7 +402,7 @@ public final class ApiGuests implements Guests {
     String seconds = Integer.toString(GuestTimes.shutdownSeconds(config(sid)));
     Map<String, String> restart =
         Map.of("target", target.value(), "restart", "1", "timeout", seconds);
-    return task(sid, MIGRATE, restart, MOVE_MAX) || arrived(sid, target);
+    return acceptsMove(sid) && (task(sid, MIGRATE, restart, MOVE_MAX) || arrived(sid, target));
   }
 
   /**

@@ -266,14 +266,16 @@ final class Jobs {
       report(HaEvent.problem("error_state_reminder", "service", sid));
       return ExitCode.SUCCESS;
     }
+    boolean runs = reading.runningGuests().contains(sid);
     if (MOVES.contains(job.command()) && config.home().equals(job.target())) {
-      return ExitCode.SUCCESS; // an earlier process has moved it, and ended before it said so
+      // An earlier process has moved it, and ended before it said so. Success lets the target start
+      // it.
+      return runs ? beginMove(job, true) : (Integer) ExitCode.SUCCESS;
     }
     if (!config.home().equals(reading.self())) {
       report(HaEvent.problem("service_not_on_node", "service", sid));
       return ExitCode.WRONG_NODE;
     }
-    boolean runs = reading.runningGuests().contains(sid);
     return switch (job.command()) {
       case STARTED -> runs ? attend(job, config) : perform(new LrmCommand.StartGuest(job));
       case REQUEST_STOP, STOPPED ->

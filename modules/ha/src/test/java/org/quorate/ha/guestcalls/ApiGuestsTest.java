@@ -351,6 +351,11 @@ class ApiGuestsTest {
       for (ServiceId sid : List.of(VM, CT)) {
         Path file = onSharedStorage(sid);
         assertThat(guests.obstacle(sid)).get().asString().contains("quorate-api does not respond");
+        String movable = Files.readString(file);
+        Files.writeString(file, movable + "lock: backup\n");
+        assertThat(guests.move(sid, new NodeName("node2"), true)).isFalse();
+        assertThat(guests.anyStartUnderWay()).as("a request waits in the socket").isFalse();
+        Files.writeString(file, movable);
         assertThat(guests.move(sid, new NodeName("node2"), true)).isTrue();
         assertThat(file).doesNotExist();
       }
@@ -422,7 +427,7 @@ class ApiGuestsTest {
     Path file = Files.createDirectories(directory.resolve("nodes/node1/lxc")).resolve("200.conf");
     Files.writeString(file, "startup: down=25\n");
     assertThat(containers(socket()).move(CT, new NodeName("node2"), false)).isTrue();
-    assertThat(calls.getFirst())
+    assertThat(calls.stream().filter(call -> call.contains("POST")).findFirst().orElseThrow())
         .contains("/lxc/200/migrate", "\"restart\":\"1\"", "\"timeout\":\"25\"", "\"ha\":\"1\"")
         .doesNotContain("online");
   }

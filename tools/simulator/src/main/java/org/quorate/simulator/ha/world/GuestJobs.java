@@ -100,6 +100,10 @@ final class GuestJobs {
       world.cluster.write(node, new Tree.Write.MoveConfig(guest, node.name, target, false), ended);
       return;
     }
+    if (node.api.isPaused()) { // the LRM leaves no request in its queue
+      world.schedule.after(RETRY_MS, () -> ended.accept(false));
+      return;
+    }
     exclusively(
         guest,
         world.between(1000, 8000),
