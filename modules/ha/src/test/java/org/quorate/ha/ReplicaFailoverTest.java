@@ -69,6 +69,20 @@ class ReplicaFailoverTest {
   }
 
   @Test
+  void aNodeWhoseDiskHangsGetsOnlyTheGuestsWhoseNewestReplicaItHas() throws IOException {
+    newerOnNode4OlderOnNode2(DISK);
+    cluster.guest(102, "node3", "");
+    cluster.settle();
+    cluster.hungDisks.addAll(List.of(node("node1"), node("node2"), node("node4")));
+    assertThat(cluster.forecast("node3")).contains("vm:100 on node4", "vm:102 on node5");
+
+    cluster.fail("node3");
+
+    assertThat(cluster.runsOn(100)).isEqualTo("node4");
+    assertThat(cluster.runsOn(102)).isEqualTo("node5");
+  }
+
+  @Test
   void theNewestReplicaWinsOverTheSite() throws IOException {
     cluster.write(Sites.PATH, "site: a\n\tnodes node2,node3\n\nsite: b\n\tnodes node4\n");
     newerOnNode4OlderOnNode2(DISK);

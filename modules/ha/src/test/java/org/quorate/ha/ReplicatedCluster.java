@@ -49,6 +49,8 @@ final class ReplicatedCluster implements AutoCloseable {
   /** Of nodes that have less than the usual 64 GiB. */
   final Map<String, Long> memoryGib = new HashMap<>();
 
+  final Set<NodeName> hungDisks = new TreeSet<>();
+
   /** What nodes publish about unreachable storages. */
   final Map<String, StorageOutages> absences = new HashMap<>();
 
@@ -188,6 +190,11 @@ final class ReplicatedCluster implements AutoCloseable {
               @Override
               public Optional<Boolean> online(NodeName node) {
                 return Optional.of(stage.at(node.value()).up);
+              }
+
+              @Override
+              public Set<NodeName> withHungDisk() {
+                return hungDisks;
               }
 
               @Override

@@ -59,6 +59,7 @@ public record NodeReasons(
               : "is not allowed by rule " + nodeRule(rules, sid);
       case LOWER_PRIORITY ->
           "has a lower priority in rule " + nodeRule(rules, sid) + replica(sid, node);
+      case STALLED -> "has a system disk that hangs" + replica(sid, node);
       case FAILED -> "failed to start it";
       case APART ->
           "runs "

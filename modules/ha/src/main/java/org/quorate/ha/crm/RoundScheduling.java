@@ -125,6 +125,7 @@ final class RoundScheduling {
   boolean isAvoidedForNow(ServiceId sid, NodeName node) {
     PlacementReading placement = round.reading.placement();
     return round.failedMigrations.isPaused(sid, node, round.reading.nowMs())
+        || placement.starts().stalled().contains(node)
         || placement.starts().obstacle(sid, node).isPresent()
         || placement.storages().lack(sid, node).isPresent();
   }
@@ -154,7 +155,12 @@ final class RoundScheduling {
   private NodeSelection selection(ServiceId sid, CompiledRules rules) {
     PlacementReading placement = round.reading.placement();
     return new NodeSelection(
-        rules, usage(), round.services, placement.sites(), placement.replicas());
+        rules,
+        usage(),
+        round.services,
+        placement.sites(),
+        placement.replicas(),
+        placement.starts().stalled());
   }
 
   /** Reports the replica that the service is about to be recovered from, and every newer one. */

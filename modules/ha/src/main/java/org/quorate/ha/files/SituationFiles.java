@@ -55,6 +55,11 @@ public final class SituationFiles {
       return Optional.empty();
     }
 
+    /** The members whose system disk hangs. */
+    default Set<NodeName> withHungDisk() {
+      return Set.of();
+    }
+
     /** What the node reported about guests that it cannot start. */
     default Optional<StartReport> starts(NodeName node) {
       return Optional.empty();
@@ -256,7 +261,8 @@ public final class SituationFiles {
       throws IOException {
     Map<NodeName, StartReport> reports = new TreeMap<>();
     nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
-    return new StartConstraints(new TieFiles(files, configs).read(services, home -> true), reports);
+    return new StartConstraints(
+        new TieFiles(files, configs).read(services, home -> true), reports, live.withHungDisk());
   }
 
   private PlacementReading placement(

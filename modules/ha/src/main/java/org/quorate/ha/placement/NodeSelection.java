@@ -2,12 +2,15 @@ package org.quorate.ha.placement;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.ServiceRecord;
@@ -27,18 +30,20 @@ import org.quorate.model.config.Sites;
  * @param sites of the nodes: a service that must leave its node stays near its users and disks if
  *     possible
  * @param replicas orders the nodes for a guest in recovery; the rules are already narrowed by it
+ * @param stalled see {@link StartConstraints#stalled}
  */
 public record NodeSelection(
     CompiledRules rules,
     Usage usage,
     Map<ServiceId, ServiceRecord> services,
     Sites sites,
-    ReplicaPlacement replicas) {
+    ReplicaPlacement replicas,
+    Set<NodeName> stalled) {
 
   /** For decisions other than recovery, and for guests without replicas. */
   public NodeSelection(
       CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services, Sites sites) {
-    this(rules, usage, services, sites, ReplicaPlacement.NONE);
+    this(rules, usage, services, sites, ReplicaPlacement.NONE, Set.of());
   }
 
   /** For a single-site cluster. */
@@ -65,6 +70,44 @@ public record NodeSelection(
    * @param failback the service may leave its node for a better one
    */
   public Choice choose(
+      ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
+    return avoidingStalled(sid, service, failback, preference)
+        .orElse(this)
+        .best(sid, service, failback, preference);
+  }
+
+  /**
+   * The selection without the stalled nodes, if one of them would be chosen and another node will
+   * do. The newest replica and the service's partners are worth waiting for.
+   */
+  Optional<NodeSelection> avoidingStalled(
+      ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
+    if (stalled.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<NodeName> healthy = new HashSet<>(usage.nodes());
+    healthy.removeAll(stalled);
+    healthy.add(service.node());
+    NodeName first = best(sid, service, failback, preference).node().orElse(service.node());
+    if (healthy.contains(first)
+        || AffinityNodes.of(sid, rules, usage.nodes(), services).together().containsKey(first)) {
+      return Optional.empty();
+    }
+    NodeSelection narrowed =
+        new NodeSelection(
+            rules.within(Map.of(sid, healthy)), usage, services, sites, replicas, Set.of());
+    return narrowed
+        .best(sid, service, failback, preference)
+        .node()
+        .filter(other -> preference != Preference.TRY_NEXT || !other.equals(service.node()))
+        .filter(
+            other ->
+                !replicas.isInRecovery(sid, service)
+                    || replicas.newest(sid, new TreeSet<>(Set.of(first, other))).contains(other))
+        .map(other -> narrowed);
+  }
+
+  private Choice best(
       ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
     SortedSet<NodeName> online = usage.nodes();
     NodeName current = service.node();

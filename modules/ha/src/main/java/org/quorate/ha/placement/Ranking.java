@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -43,6 +44,8 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     OFFLINE,
     /** A strict rule does not name it. */
     FORBIDDEN,
+    /** Its system disk hangs, and another node will do. */
+    STALLED,
     /** A node that is online has a higher priority in its rule. */
     LOWER_PRIORITY,
     /** Starting failed there. */
@@ -90,7 +93,13 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       Preference preference,
       Set<NodeName> nodes) {
     Optional<NodeName> chosen = selection.choose(sid, service, failback, preference).node();
-    Looking looking = new Looking(selection, sid, service, preference);
+    Looking looking =
+        new Looking(
+            selection.avoidingStalled(sid, service, failback, preference).orElse(selection),
+            selection.rules(),
+            sid,
+            service,
+            preference);
     List<Verdict> verdicts = new TreeSet<>(nodes).stream().map(looking::verdict).toList();
     return new Ranking(chosen, looking.deciding(chosen.orElse(null), failback), verdicts);
   }
@@ -98,6 +107,10 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
   /** The intermediate result of every selection step. */
   private static final class Looking {
     private final NodeSelection selection;
+
+    /** Before stalled nodes were excluded. */
+    private final CompiledRules rules;
+
     private final ServiceId sid;
     private final ServiceRecord service;
     private final Preference preference;
@@ -110,7 +123,13 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     private final AffinityNodes neighbours;
     private final Map<NodeName, Double> scores;
 
-    Looking(NodeSelection selection, ServiceId sid, ServiceRecord service, Preference preference) {
+    Looking(
+        NodeSelection selection,
+        CompiledRules rules,
+        ServiceId sid,
+        ServiceRecord service,
+        Preference preference) {
+      this.rules = rules;
       this.selection = selection;
       this.sid = sid;
       this.service = service;
@@ -149,6 +168,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
             case TOGETHER_ELSEWHERE -> List.copyOf(selection.rules().positive(sid));
             case OFFLINE,
                 FORBIDDEN,
+                STALLED,
                 LOWER_PRIORITY,
                 FAILED,
                 NO_MEMORY,
@@ -165,7 +185,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
         return Finding.OFFLINE;
       }
       if (!selection.rules().allows(sid, node)) {
-        return Finding.FORBIDDEN;
+        return rules.allows(sid, node) ? Finding.STALLED : Finding.FORBIDDEN;
       }
       if (ownDisks) {
         return node.equals(service.node()) ? Finding.ELIGIBLE : Finding.OLDER_REPLICA;

@@ -26,6 +26,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Sites;
 
 /** Tests the placement of a service: rules first, then its current node, then the nodes' load. */
 class NodeSelectionTest {
@@ -38,6 +39,7 @@ class NodeSelectionTest {
   private final SortedSet<NodeName> online = new TreeSet<>(KNOWN);
   private final Map<ServiceId, ServiceRecord> services = new TreeMap<>();
   private final List<Rule> rules = new ArrayList<>();
+  private final SortedSet<NodeName> stalled = new TreeSet<>();
   private boolean failback = true;
 
   @Test
@@ -68,6 +70,24 @@ class NodeSelectionTest {
     online.remove(NODE1);
     started("vm:100", NODE3);
     assertThat(choose(Preference.NONE)).as("the last resort is allowed").contains(NODE3);
+  }
+
+  @Test
+  void failbackWaitsForANodeWhoseDiskHangs() {
+    prefer("node1:2,node2:1");
+    started("vm:100", NODE2);
+    stalled.add(NODE1);
+    assertThat(choose(Preference.NONE)).contains(NODE2);
+  }
+
+  @Test
+  void aServiceJoinsItsPartnerOnANodeWhoseDiskHangs() {
+    together("vm:100", "vm:101");
+    put("vm:100", ServiceState.RECOVERY, NODE3);
+    online.remove(NODE3);
+    started("vm:101", NODE1);
+    stalled.add(NODE1);
+    assertThat(choose(Preference.BEST_SCORE)).contains(NODE1);
   }
 
   @Test
@@ -197,7 +217,8 @@ class NodeSelectionTest {
   private Optional<NodeName> choose(Preference preference) {
     Usage usage = Usage.basic(online);
     services.forEach((sid, record) -> usage.put(sid, Occupancy.of(record, online)));
-    return new NodeSelection(compiled(), usage, services)
+    return new NodeSelection(
+            compiled(), usage, services, Sites.NONE, ReplicaPlacement.NONE, stalled)
         .choose(VM, record(), failback, preference)
         .node();
   }

@@ -18,6 +18,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Sites;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.IntRange;
 import org.quorate.testing.property.Property;
@@ -32,6 +33,7 @@ class RankingTest {
       @ForAll @Size(min = 5, max = 5) List<@IntRange(min = 1, max = NODES) Integer> places,
       @ForAll @Size(min = NODES, max = NODES) List<@IntRange(min = 0, max = 2) Integer> priorities,
       @ForAll Set<@IntRange(min = 1, max = NODES) Integer> away,
+      @ForAll Set<@IntRange(min = 1, max = NODES) Integer> stalled,
       @ForAll boolean strict,
       @ForAll boolean together,
       @ForAll boolean failback,
@@ -54,7 +56,10 @@ class RankingTest {
             Compilation.of(RulesFile.parse(rules(priorities, strict, together)).rules(), all)
                 .compiled(),
             usage,
-            services);
+            services,
+            Sites.NONE,
+            ReplicaPlacement.NONE,
+            stalled.stream().map(number -> node(number)).collect(Collectors.toSet()));
     ServiceRecord service = services.get(vm(100)).withFailedNodes(List.of(node(places.getFirst())));
 
     Ranking ranking = Ranking.of(selection, vm(100), service, failback, preference, all);

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
@@ -52,6 +53,11 @@ public final class LiveCluster implements SituationFiles.Live {
     return unresponsive.contains(node)
         ? Optional.of(NodePresence.WITHOUT_CLUSTERFS)
         : cluster.node(node).map(there -> NodePresence.of(there.member() && there.online()));
+  }
+
+  @Override
+  public Set<NodeName> withHungDisk() {
+    return Set.copyOf(cluster.withHungDisk());
   }
 
   @Override
