@@ -197,7 +197,6 @@ class NodeFailureTest {
   /** A move without the API took effect late, after a start that had waited in the API's queue. */
   @Test
   void aGuestThatStillRunsHereIsNotStartedWhereItsConfigurationIs() {
-    stage.movesFail.add(Stage.sid("vm:102"));
     stage.service("vm:102", "node1", RequestedState.STARTED);
     stage.queue.add("migrate vm:102 node1");
 
@@ -205,5 +204,9 @@ class NodeFailureTest {
 
     assertThat(stage.at("node3").running).contains(Stage.sid("vm:102"));
     assertThat(stage.at("node1").running).doesNotContain(Stage.sid("vm:102"));
+
+    stage.at("node3").running.clear();
+    stage.rounds(4);
+    assertThat(stage.runs("vm:102", "node1")).isTrue();
   }
 }

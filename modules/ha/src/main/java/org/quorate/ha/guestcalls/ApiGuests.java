@@ -57,6 +57,9 @@ public final class ApiGuests implements Guests {
   /** The interval between start attempts of a guest that has a hook script and an obstacle. */
   private static final Duration HOOK_PAUSE = Duration.ofSeconds(60);
 
+  /** After a start that got no response; time for the master to find another node. */
+  private static final Duration UNANSWERED_PAUSE = Duration.ofSeconds(30);
+
   private static final String NO_RESPONSE =
       "quorate-api does not respond: see 'systemctl status quorate-api'";
 
@@ -190,7 +193,7 @@ public final class ApiGuests implements Guests {
     if (GuestType.of(sid).isEmpty()) {
       return Optional.empty();
     }
-    if (condition.state() == ApiCondition.State.SILENT) {
+    if (apiHangs(sid)) {
       return Optional.of(NO_RESPONSE);
     }
     JsonNode check;
@@ -316,14 +319,18 @@ public final class ApiGuests implements Guests {
     return !mayWrite(sid);
   }
 
+  /** A daemon whose disk hangs still answers queries, but no request for a task. */
+  private boolean apiHangs(ServiceId sid) {
+    boolean unanswered = tasks.of(sid, START).filter(TaskRecord.UNKNOWN::equals).isPresent();
+    return (unanswered && wasStartedWithin(sid, UNANSWERED_PAUSE) && !runs(sid))
+        || condition.state() == ApiCondition.State.SILENT;
+  }
+
   private boolean isApiDown() {
     return condition.state() == ApiCondition.State.STOPPED;
   }
 
-  /**
-   * Moves a stopped guest that quorate-api could not move. A daemon whose disk hangs still answers
-   * queries, but no request for a task.
-   */
+  /** Moves a stopped guest that quorate-api could not move. */
   private boolean movedDirectly(ServiceId sid, NodeName target) {
     BooleanSupplier ended = () -> !mayWrite(sid) && !processes.arrives(sid);
     boolean moved =
@@ -355,9 +362,6 @@ public final class ApiGuests implements Guests {
     if (earlier.isPresent()) {
       return earlier.get() || arrived(sid, target);
     }
-    if (!Files.exists(configFile(sid, self)) && Files.exists(configFile(sid, target))) {
-      return arrived(sid, target);
-    }
     if (isContainer(sid)) {
       return moveContainer(sid, target);
     }
@@ -379,9 +383,7 @@ public final class ApiGuests implements Guests {
 
   /** A daemon that hangs would execute the request later, when the master expects no move. */
   private boolean acceptsMove(ServiceId sid) {
-    boolean hangs =
-        (!runs(sid) && tasks.isUnanswered(sid) && wasStartedWithin(sid, TASK_MARGIN))
-            || condition.state() == ApiCondition.State.SILENT;
+    boolean hangs = apiHangs(sid);
     if (hangs) {
       tell(sid, MIGRATE, NO_RESPONSE);
     }

@@ -268,9 +268,12 @@ final class Jobs {
     }
     boolean runs = reading.runningGuests().contains(sid);
     if (MOVES.contains(job.command()) && config.home().equals(job.target())) {
-      // An earlier process has moved it, and ended before it said so. Success lets the target start
-      // it.
-      return runs ? beginMove(job, true) : (Integer) ExitCode.SUCCESS;
+      // An earlier process has moved it, and ended before it said so.
+      if (runs && !config.home().equals(reading.self())) {
+        report(HaEvent.problem("service_not_on_node", "service", sid));
+        return ExitCode.TRY_AGAIN; // success would let the target start a second copy
+      }
+      return ExitCode.SUCCESS;
     }
     if (!config.home().equals(reading.self())) {
       report(HaEvent.problem("service_not_on_node", "service", sid));

@@ -236,7 +236,8 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       if (chosen.equals(service.maintenanceNode())) {
         return Deciding.MAINTENANCE;
       }
-      if (eligible.size() == 1) {
+      if (eligible.size() == 1
+          && online.stream().noneMatch(node -> finding(node) == Finding.STALLED)) {
         return Deciding.RULES;
       }
       return free && chosen.equals(service.node()) ? Deciding.STAYS : Deciding.SCORE;

@@ -88,6 +88,9 @@ class ApiGuestsTest {
         String text = new String(call.payload(), StandardCharsets.UTF_8);
         calls.add(text);
         byte[] answer = answers.apply(text).getBytes(StandardCharsets.UTF_8);
+        if (answer.length == 0) {
+          continue;
+        }
         new LocalFrame(LocalFrame.Kind.ANSWER, answer)
             .write(new DataOutputStream(Channels.newOutputStream(peer)));
       } catch (IOException ended) {
@@ -384,6 +387,23 @@ class ApiGuestsTest {
     assertThat(guests.move(sid, target, false)).isTrue();
     assertThat(file).doesNotExist();
     assertThat(guests.anyStartUnderWay()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyAStartThatGotNoResponseIsAnObstacleAndHoldsBackAMigration(boolean answered)
+      throws IOException {
+    Files.writeString(directory.resolve("ha-tasks"), "vm:100 /status/stop ?\n");
+    String refusal = answered ? "{\"status\":500,\"message\":\"no\"}" : "";
+    answers =
+        call -> call.contains("POST") ? refusal : "{\"status\":200,\"data\":{\"obstacles\":[]}}";
+    ApiGuests guests = containers(socket());
+
+    assertThat(guests.start(VM)).isFalse();
+
+    assertThat(guests.obstacle(VM).isEmpty()).isEqualTo(answered);
+    assertThat(guests.move(VM, new NodeName("node2"), false)).isFalse();
+    assertThat(calls.stream().anyMatch(call -> call.contains("/migrate"))).isEqualTo(answered);
   }
 
   private void everyTaskSucceeds() {
