@@ -394,7 +394,7 @@ public final class ClusterFs implements Machine {
     }
   }
 
-  /** A lock's mtime set to 0 asks the lowest node to remove the lock if it has expired. */
+  /** A lock's mtime set to 0 asks the members to remove the lock if it has expired. */
   private void setTimes(long id, Operation.SetTimes times) {
     Entry entry = tree.tree().find(times.path());
     if (times.mtimeSeconds() == 0 && entry != null && TreeRules.isLock(times.path(), entry)) {
@@ -435,11 +435,14 @@ public final class ClusterFs implements Machine {
     return dcdb.canSend() ? Optional.empty() : Optional.of(Errno.EBUSY);
   }
 
-  /** Handles an expired lock: the lowest member broadcasts its removal (section 8). */
+  /**
+   * Broadcasts the removal of an expired lock. Section 8 leaves this to the lowest member, but each
+   * restart of that member would then give every lock its full time again.
+   */
   private void unlock(TreeMessage.Unlock unlock) {
     if (!identity.clustered()) {
       tree.apply(unlock, 0, now.wallSeconds(), true, now);
-    } else if (dcdb.isLowest() && dcdb.canSend()) {
+    } else if (dcdb.canSend()) {
       dcdb.send(unlock.subtype(), unlock.encode(), now);
     }
   }

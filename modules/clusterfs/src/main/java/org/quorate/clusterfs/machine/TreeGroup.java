@@ -92,7 +92,7 @@ final class TreeGroup implements Application {
    * Starts with a tree.
    *
    * @param past where the tree's changes come from
-   * @param unlock called when a lock has expired; does something only on the lowest member
+   * @param unlock called when a lock has expired
    * @throws InvalidInput when two guests have the same id
    */
   TreeGroup(

@@ -159,7 +159,7 @@ public final class GroupMachine implements Participant {
   }
 
   /** Whether this node has the lowest id of the group's nodes (pids do not matter). */
-  public boolean isLowest() {
+  private boolean isLowest() {
     return members.hasLowestNode(self);
   }
 
