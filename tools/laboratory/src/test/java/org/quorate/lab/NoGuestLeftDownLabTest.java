@@ -96,7 +96,7 @@ class NoGuestLeftDownLabTest {
     bash(NODE3, "! dd if=/dev/zero of=/mnt/root/log bs=4k");
     bash(NODE2, "for i in $(seq 8); do head -c 1000000 /dev/urandom >/etc/pve/big$i; done");
 
-    awaitStatus("down vm:340 \\(node3, is not running: the HA manager of node3");
+    awaitStatus("down vm:340 \\(node3, may be down: node3 is up, but its quorate-clusterfs");
     awaitStarted(340, "node[12]");
     assertThat(LAB.shell.command(NODE3, "pgrep", "qemu").run().out()).isEmpty();
     assertThat(LAB.hosts()).as("no host was reset or switched off").isEqualTo(hosts);
