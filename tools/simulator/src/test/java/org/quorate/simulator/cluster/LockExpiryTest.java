@@ -41,7 +41,7 @@ class LockExpiryTest {
     }
 
     assertThat(stories)
-        .filteredOn(line -> line.contains("from=fence to=recovery"))
+        .filteredOn(line -> line.contains("config of vm:100 moves"))
         .isNotEmpty()
         .allMatch(line -> seconds(line) < cutMs / 1000.0 + 150);
   }
