@@ -52,10 +52,9 @@ public final class StartOrder {
    *
    * @param saidSeconds the timestamp of its report, by its own clock
    * @param sinceMs when that timestamp was first seen, on this node's clock
-   * @param heard it has reported since it was first seen
-   * @param readMs when its report was last read, on this node's clock
+   * @param heard it has reported since it was first seen, and since its last long silence
    */
-  public record Voice(long saidSeconds, long sinceMs, boolean heard, long readMs) {
+  public record Voice(long saidSeconds, long sinceMs, boolean heard) {
     boolean counts(long nowMs) {
       return heard && nowMs - sinceMs <= WORD_MAX_MS;
     }
@@ -151,12 +150,11 @@ public final class StartOrder {
               Voice known = now.left().contains(node) ? null : before.get(node);
               long nowMs = now.nowMs();
               if (known != null && known.saidSeconds() == word.saidSeconds()) {
-                voices.put(
-                    node, new Voice(word.saidSeconds(), known.sinceMs(), known.heard(), nowMs));
+                voices.put(node, known);
               } else {
-                // After a long gap between reads, a changed report may be as old as the gap.
-                boolean heard = known != null && nowMs - known.readMs() <= WORD_MAX_MS;
-                voices.put(node, new Voice(word.saidSeconds(), nowMs, heard, nowMs));
+                // If either node has stalled, the report that ends the silence may be as old as it.
+                boolean heard = known != null && nowMs - known.sinceMs() <= WORD_MAX_MS;
+                voices.put(node, new Voice(word.saidSeconds(), nowMs, heard));
               }
             });
     return voices;

@@ -103,7 +103,10 @@ class StartOrderTest {
     assertThat(waiting(word(109), Set.of())).isEmpty();
     nowMs++;
     assertThat(waiting(word(109), Set.of())).containsExactly(WEB);
-    assertThat(waiting(word(118), Set.of())).isEmpty();
+    assertThat(waiting(word(118), Set.of()))
+        .as("it may have been sent before the silence")
+        .containsExactly(WEB);
+    assertThat(waiting(word(140), Set.of())).isEmpty();
   }
 
   @Test
