@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: "{{ $labels.id }} has no quorum"
       - alert: QuorateNodeDown
-        expr: max by (job, id) (label_replace(quorate_finding{check="nodes", severity="critical"}, "id", "node/$1", "finding", "nodes/offline:(.*)"))
+        expr: max by (job, id) (label_replace(quorate_finding{finding=~"nodes/offline:.*", severity="critical"}, "id", "node/$1", "finding", "nodes/offline:(.*)"))
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: Replication job {{ $labels.id }} fails
       - alert: QuorateCriticalFinding
-        expr: max by (job, check, finding) (quorate_finding{severity="critical", check!~"quorum|nodes"})
+        expr: max by (job, check, finding) (quorate_finding{severity="critical", check!="quorum", finding!~"nodes/offline:.*"})
         for: 2m
         labels: {severity: critical}
         annotations:

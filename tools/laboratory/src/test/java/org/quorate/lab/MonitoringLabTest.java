@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -204,6 +205,27 @@ class MonitoringLabTest {
     assertMessages("node node1 failed", "node node1 is back online");
     assertThat(LAB.run(NODE2, "pvesh", "get", "/cluster/log", "--output-format", "json"))
         .contains("node node1 was lost", "node node1 is fenced");
+  }
+
+  @Test
+  void aStalledMemberIsNotReportedAsOffline() throws IOException {
+    String cases =
+        """
+        rule_files: [%s]
+        tests:
+          - interval: 1m
+            input_series:
+              - series: quorate_finding{job="quorate", check="nodes", severity="critical", finding="nodes/silent:node2"}
+                values: 1+0x5
+            promql_expr_test:
+              - expr: count by (alertname) (ALERTS{alertstate="firing"})
+                eval_time: 4m
+                exp_samples: [{labels: '{alertname="QuorateCriticalFinding"}', value: 1}]
+        """
+            .formatted(MonitoringServers.SHIPPED.resolve("prometheus-rules.yml").toAbsolutePath());
+    Path file = Files.writeString(LAB.paths.state().resolve("rule-cases.yml"), cases);
+    var result = Command.of("promtool", "test", "rules", file.toString()).run();
+    assertThat(result.out() + result.err()).contains("SUCCESS");
   }
 
   private void theDashboardsQueriesHaveData() throws IOException {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.explain.FailoverLimits;
@@ -60,10 +61,11 @@ public record HaChecks(
     }
     List<Map<String, Object>> rows = status.call();
     Map<String, Finding> findings = new LinkedHashMap<>();
+    ClusterInfo info = cluster.info();
     Set<String> members =
         cluster.members().stream().map(NodeName::value).collect(Collectors.toSet());
     for (Map<String, Object> row : rows) {
-      finding(row, members).ifPresent(finding -> findings.put(finding.id(), finding));
+      finding(row, members, info).ifPresent(finding -> findings.put(finding.id(), finding));
     }
     new MaintenanceFindings(cluster)
         .of(rows)
@@ -72,7 +74,8 @@ public record HaChecks(
         "HA is armed and manages " + Words.count(managed, "guest"), List.copyOf(findings.values()));
   }
 
-  private static Optional<Finding> finding(Map<String, Object> row, Set<String> members) {
+  private static Optional<Finding> finding(
+      Map<String, Object> row, Set<String> members, ClusterInfo info) {
     String node = String.valueOf(row.get("node"));
     String text = String.valueOf(row.get("status"));
     String state = String.valueOf(row.get("state"));
@@ -87,7 +90,8 @@ public record HaChecks(
                           "quorate-ha does not respond on node " + node,
                           "If it has just booted, wait a minute. Run 'systemctl status quorate-ha' on that node.")
                       .about(Finding.NODE, node)
-                      .causedBy("clocks/*", QuorumChecks.unresponsive(node))
+                      .causedBy("clocks/*")
+                      .causedBy(QuorumChecks.sick(info, node))
                       .notifiedAfter(Duration.ofMinutes(2))
                   : null;
           case "service" ->
@@ -101,10 +105,12 @@ public record HaChecks(
                         .notifiedAfter(Duration.ZERO);
                 case "fence" ->
                     guest(row, "waits until node " + node + " is fenced", "")
-                        .causedBy(QuorumChecks.offline(node), QuorumChecks.unresponsive(node));
+                        .causedBy(QuorumChecks.offline(node))
+                        .causedBy(QuorumChecks.sick(info, node));
                 case "recovery" ->
                     guest(row, "has no node to fail over to", "")
-                        .causedBy(QuorumChecks.offline(node), QuorumChecks.unresponsive(node));
+                        .causedBy(QuorumChecks.offline(node))
+                        .causedBy(QuorumChecks.sick(info, node));
                 default -> null;
               };
           // The check of guests reports those that are paused.
@@ -112,10 +118,9 @@ public record HaChecks(
               state.equals("paused")
                   ? null
                   : guest(row, String.valueOf(row.get("reason")), "")
-                      .causedBy(
-                          QuorumChecks.offline(node),
-                          QuorumChecks.unresponsive(node),
-                          "ha/daemon:" + node)
+                      .causedBy(QuorumChecks.offline(node))
+                      .causedBy(QuorumChecks.sick(info, node))
+                      .causedBy("ha/daemon:" + node)
                       .causedBy(storagesIn(text));
           case "probe" ->
               ClusterFacts.number(row, "healthy") == 0 && ClusterFacts.number(row, "strikes") > 0
@@ -215,9 +220,9 @@ public record HaChecks(
                   "failover/capacity",
                   text,
                   "Run 'ha-manager forecast' to see which guests would not fail over, and why.")
+              .causedBy(QuorumChecks.offline("*"))
+              .causedBy(QuorumChecks.sick(cluster.info(), "*"))
               .causedBy(
-                  QuorumChecks.offline("*"),
-                  QuorumChecks.unresponsive("*"),
                   "quorum/margin",
                   "qdevice/*",
                   "storages/*",

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -38,9 +39,25 @@ public record QuorumChecks(ClusterFacts cluster) {
     return "nodes/offline:" + node;
   }
 
-  /** The same for a member whose cluster file system does not respond, or stores no changes. */
-  static String unresponsive(Object node) {
+  /**
+   * The same for a member whose cluster file system does not respond, or stores no changes. A node
+   * that is only silent, as without its quorate-api, explains nothing.
+   */
+  static String[] sick(ClusterInfo info, String node) {
+    return Stream.concat(
+            Stream.of(notStoring(node)),
+            info.unresponsive().stream()
+                .filter(one -> node.equals("*") || node.equals(one.value()))
+                .map(QuorumChecks::silent))
+        .toArray(String[]::new);
+  }
+
+  private static String notStoring(Object node) {
     return "nodes/clusterfs:" + node;
+  }
+
+  private static String silent(NodeName node) {
+    return "nodes/silent:" + node;
   }
 
   public CheckOutcome quorum() throws IOException {
@@ -82,7 +99,9 @@ public record QuorumChecks(ClusterFacts cluster) {
                     "quorum/margin",
                     "the cluster loses quorum if one more node fails",
                     "Add a third vote: another node, or a QDevice with 'pvecm qdevice setup ADDRESS'.")
-                .causedBy(offline("*"), unresponsive("*"), "qdevice/*")
+                .causedBy(offline("*"))
+                .causedBy(sick(info, "*"))
+                .causedBy("qdevice/*")
                 .notifiedAfter(PLANNED_ABSENCE))); // a cluster grows node by node
   }
 
@@ -181,7 +200,7 @@ public record QuorumChecks(ClusterFacts cluster) {
       } else if (refusals.containsKey(node.name())) {
         findings.add(
             Finding.critical(
-                    unresponsive(node.name()),
+                    notStoring(node.name()),
                     "node %s refuses changes of /etc/pve: %s"
                         .formatted(node.name(), refusals.get(node.name())),
                     "Run 'pvecm status' on that node.")
@@ -190,7 +209,7 @@ public record QuorumChecks(ClusterFacts cluster) {
       } else if (withHungDisk.contains(node.name())) {
         findings.add(
             Finding.critical(
-                    unresponsive(node.name()),
+                    notStoring(node.name()),
                     "the disk that stores /etc/pve hangs on node " + node.name(),
                     "Check its system disk and its load.")
                 .about(Finding.NODE, node.name())
@@ -198,7 +217,7 @@ public record QuorumChecks(ClusterFacts cluster) {
       } else if (unresponsive.contains(node.name()) && !cluster.leftOnPurpose(node.name())) {
         findings.add(
             Finding.critical(
-                    unresponsive(node.name()),
+                    silent(node.name()),
                     "quorate-clusterfs does not respond on node " + node.name(),
                     "If it has just booted, wait a minute. Run 'systemctl status quorate-clusterfs' on that node. Check its system disk and its load. If the daemon hangs, restart it.")
                 .about(Finding.NODE, node.name())
@@ -206,7 +225,7 @@ public record QuorumChecks(ClusterFacts cluster) {
       } else if (!reporting.contains(node.name())) {
         findings.add(
             Finding.warning(
-                    "nodes/silent:" + node.name(),
+                    silent(node.name()),
                     "node %s does not report its status".formatted(node.name()),
                     "If it has just booted, wait a minute. Run 'systemctl status quorate-api' on that node. If it runs Quorate 0.2.0 or earlier, upgrade it.")
                 .about(Finding.NODE, node.name())

@@ -193,6 +193,10 @@ class ChecksTest {
       assertThat(cluster.check().findings())
           .extracting(Finding::title)
           .containsExactly("quorate-clusterfs does not respond on node node2");
+      assertThat(cluster.check().findings())
+          .extracting(Finding::id)
+          .as("alert rules for 0.3.0 match it")
+          .containsExactly("nodes/silent:node2");
     }
     assertThat(outcome("ha").findings())
         .extracting(Finding::title)
