@@ -282,7 +282,7 @@ public final class ApiGuests implements Guests {
   @Override
   public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
     boolean onlyVolumes = !runs(sid) && (isContainer(sid) || mayWrite(sid));
-    if (onlyVolumes && isApiDown()) {
+    if (onlyVolumes && !apiResponds()) {
       return isContainer(sid)
           ? condition.insteadOfApi(sid, () -> release(sid))
           : awaitWrites(sid, STOP) && !mayWrite(sid);
@@ -307,7 +307,7 @@ public final class ApiGuests implements Guests {
     return pending.isEmpty();
   }
 
-  /** Only while quorate-api is down, since one of its operations may be using the volumes. */
+  /** Only under the guest's lock, since an operation of quorate-api may be using the volumes. */
   private boolean release(ServiceId sid) {
     if (mayWrite(sid)) {
       var outcome =
@@ -326,16 +326,19 @@ public final class ApiGuests implements Guests {
         || condition.state() == ApiCondition.State.SILENT;
   }
 
-  private boolean isApiDown() {
-    return condition.state() == ApiCondition.State.STOPPED;
+  private boolean apiResponds() {
+    return condition.state() == ApiCondition.State.RESPONDS;
   }
 
-  /** Moves a stopped guest that quorate-api could not move. */
+  /**
+   * Moves a stopped guest that quorate-api could not move. Any request without a response is reason
+   * enough, however old: unlike {@link #apiHangs}, this refuses nothing.
+   */
   private boolean movedDirectly(ServiceId sid, NodeName target) {
     BooleanSupplier ended = () -> !mayWrite(sid) && !processes.arrives(sid);
     boolean moved =
         ended.getAsBoolean()
-            && (tasks.isUnanswered(sid) || condition.state() != ApiCondition.State.RESPONDS)
+            && (tasks.isUnanswered(sid) || !apiResponds())
             && condition.insteadOfApi(
                 sid, () -> ended.getAsBoolean() && directMove.test(sid, target));
     if (moved) { // a request that is executed later finds no configuration

@@ -20,11 +20,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -346,6 +348,27 @@ class ApiGuestsTest {
   }
 
   @Test
+  void aDirectMoveThatFailsIsRepeated() throws Exception {
+    Path file = onSharedStorage(VM);
+    Path inTheWay = Files.createDirectories(directory.resolve("nodes/node2/qemu-server/100.conf"));
+    ApiGuests guests = containers(directory.resolve("absent.sock"));
+    FutureTask<Boolean> move =
+        new FutureTask<>(() -> guests.move(VM, new NodeName("node2"), false));
+    Thread mover = Thread.ofPlatform().start(move);
+    await()
+        .until(
+            () ->
+                move.isDone()
+                    || Arrays.stream(mover.getStackTrace())
+                        .anyMatch(frame -> frame.getMethodName().equals("sleep")));
+
+    Files.delete(inTheWay);
+
+    assertThat(move.get()).isTrue();
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
   void guestsLeaveANodeWhoseApiHangs() throws IOException {
     Path paused = directory.resolve("paused.sock");
     try (ServerSocketChannel neverAccepts = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -452,16 +475,20 @@ class ApiGuestsTest {
         .doesNotContain("online");
   }
 
-  @Test
-  void whileTheApiIsDownAnEndedContainerIsReleasedBeforeItLeaves() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whileTheApiIsDownOrSilentAnEndedContainerIsReleasedBeforeItLeaves(boolean silent)
+      throws IOException {
+    answers = call -> "";
     FakeContainers host = new FakeContainers(directory);
     host.attach(true);
     Files.writeString(directory.resolve("storage.cfg"), "nfs: nas\n");
     Path file = Files.createDirectories(directory.resolve("nodes/node1/lxc")).resolve("200.conf");
     Files.writeString(file, "rootfs: nas:200/subvol-200-disk-0.subvol\n");
 
-    ApiGuests guests = containers(directory.resolve("absent.sock"));
+    ApiGuests guests = containers(silent ? socket() : directory.resolve("absent.sock"));
     assertThat(guests.move(CT, new NodeName("node2"), false)).isTrue();
+    assertThat(calls).noneMatch(call -> call.contains("POST"));
 
     assertThat(host.recordFile()).doesNotExist();
     assertThat(directory.resolve("nodes/node2/lxc/200.conf")).exists();
