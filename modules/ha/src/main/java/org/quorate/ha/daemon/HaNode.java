@@ -364,14 +364,18 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     return new NodeShutdown(node, settings, managers, guests, guard, peers, host).run(request);
   }
 
-  /** Stops CRM and LRM for a daemon restart; returns false on timeout. */
+  /** Stops LRM and CRM for a daemon restart; returns false on timeout. */
   boolean shutDown(ShutdownRequest request) throws InterruptedException {
-    crm.shutDown();
     lrm.shutDown(request);
-    long deadline = System.nanoTime() + settings.shutdownMax().toNanos();
+    long beganMs = node.monotonicMs().getAsLong();
+    long limitMs = settings.shutdownMax().toMillis();
     while (!(crm.ended() && lrm.ended())) {
-      if (System.nanoTime() > deadline) {
+      long waitedMs = node.monotonicMs().getAsLong() - beganMs;
+      if (waitedMs > limitMs) {
         return false;
+      }
+      if (request.stopsCrm(lrm.ended(), waitedMs, limitMs)) {
+        crm.shutDown();
       }
       wakeCrm();
       wakeLrm();

@@ -44,6 +44,9 @@ final class LrmInput {
   /** The master's status as last read, for other threads too; null = not yet, or unreadable. */
   private volatile @Nullable ManagerStatus seen;
 
+  /** The HA guests; kept while the resources are unreadable, since those guests may still run. */
+  private Set<ServiceId> known = Set.of();
+
   /**
    * @param blocked guests that cannot start on this node
    */
@@ -82,7 +85,7 @@ final class LrmInput {
     seen = status;
     List<FinishedJob> ends = finished.get();
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
-    Set<ServiceId> known = resources == null ? Set.of() : resources.managed().keySet();
+    known = resources == null ? known : resources.managed().keySet();
     Set<ServiceId> running = reader.read("guests", () -> guests.running(known));
     Set<ServiceId> active =
         ActiveGuests.of(

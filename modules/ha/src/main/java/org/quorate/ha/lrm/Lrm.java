@@ -17,7 +17,6 @@ import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
-import org.quorate.ha.status.ServiceState;
 
 /**
  * The local resource manager of one node. It works only while it holds its agent lock, which it
@@ -131,7 +130,7 @@ public final class Lrm {
 
   private Step.Done<LrmMemory, LrmCommand> round() {
     hearShutdown();
-    if (mustArmFirst(reading.managerStatus())) {
+    if (reading.managerStatus() != null && mustArmFirst()) {
       mode = shutdown == null ? LrmMode.RESTART : mode;
     }
     if (!statusWritten && !writeStatus()) {
@@ -170,8 +169,10 @@ public final class Lrm {
   private void hearShutdown() {
     ShutdownRequest asked = reading.shutdown();
     if (asked != null && shutdown == null) {
-      shutdown = asked;
-      prepareShutdown(asked);
+      if (asked.nodeGoesDown() || !postponesRestart()) {
+        shutdown = asked;
+        prepareShutdown(asked);
+      }
     } else if (asked != null && asked.noTakeover() && !hasNoTakeover()) {
       shutdown = asked; // the mode stays: leaving maintenance would bring guests back here
       jobs.forgetQueue();
@@ -191,24 +192,50 @@ public final class Lrm {
     }
     seen = status;
     if (shutdown == null) {
-      if (seen.maintenanceRequests().contains(reading.self())) {
+      if (seen.maintenanceRequests().contains(reading.self()) && !postponesMaintenance()) {
         mode = LrmMode.MAINTENANCE;
       } else if (seen.disarm() != null) {
         mode = LrmMode.DISARM;
       } else {
-        mode = mustArmFirst(seen) ? LrmMode.RESTART : LrmMode.ACTIVE;
+        mode = mustArmFirst() ? LrmMode.RESTART : LrmMode.ACTIVE;
       }
     }
     return true;
   }
 
   /** Whether services are frozen here while no watchdog would reset this node if it were lost. */
-  private boolean mustArmFirst(@Nullable ManagerStatus status) {
-    return reading.armsFirst()
-        && state == LrmState.WAIT_FOR_AGENT_LOCK
-        && status != null
-        && status.services().values().stream()
-            .anyMatch(s -> s.node().equals(reading.self()) && s.state() == ServiceState.FREEZE);
+  private boolean mustArmFirst() {
+    return state == LrmState.WAIT_FOR_AGENT_LOCK && guests().anyFrozen();
+  }
+
+  /**
+   * Whether the master may be unfreezing a running guest, at the request of this process or of one
+   * that was killed. The freeze that was read is then no permission to close the watchdog.
+   */
+  private boolean awaitsUnfreezing() {
+    boolean asked = watchdogOpen ? mode == LrmMode.ACTIVE : reading.leftLock() && reading.quorate();
+    return asked && guests().mayRunFrozen();
+  }
+
+  /** The master freezes nothing for a restart while it disarms HA, so the disarming comes first. */
+  private boolean postponesRestart() {
+    return awaitsUnfreezing()
+        || reading.armsFirst() && state == LrmState.ACTIVE && newestStatus().disarm() != null;
+  }
+
+  /** The master neither unfreezes nor evacuates the frozen guests of a node in maintenance. */
+  private boolean postponesMaintenance() {
+    boolean begun =
+        mode == LrmMode.MAINTENANCE || seen.node(reading.self()) == NodeState.MAINTENANCE;
+    return seen.disarm() == null && (begun ? awaitsUnfreezing() : guests().mayRunFrozen());
+  }
+
+  private OwnGuests guests() {
+    return new OwnGuests(reading, newestStatus());
+  }
+
+  private ManagerStatus newestStatus() {
+    return reading.managerStatus() == null ? seen : reading.managerStatus();
   }
 
   private boolean fenceRequested() {
@@ -224,12 +251,14 @@ public final class Lrm {
       case WAIT_FOR_AGENT_LOCK -> {
         boolean needed =
             active() > 0
-                || mustArmFirst(seen)
-                || runsUnasked(seen)
+                || mustArmFirst()
+                || guests().runsUnfrozen()
                 || mayRecoverSoon()
                 || mustReportBack();
-        boolean disarmed = mode == LrmMode.DISARM || hasNoTakeover() && seen.disarm() != null;
-        boolean wanted = !disarmed && !fenceRequested() && needed;
+        boolean disarmed =
+            mode == LrmMode.DISARM
+                || reading.armsFirst() && shutdown != null && seen.disarm() != null;
+        boolean wanted = !fenceRequested() && (disarmed ? mustFinishDisarming() : needed);
         if (wanted && reading.quorate() && takeLock()) {
           become(LrmState.ACTIVE);
         }
@@ -242,6 +271,11 @@ public final class Lrm {
       case ACTIVE -> changeFromActive();
       case MAINTENANCE -> changeFromMaintenance();
     }
+  }
+
+  /** Whether a killed process has left a lease that would expire and stop the guests. */
+  private boolean mustFinishDisarming() {
+    return shutdown == null && reading.leftLock() && !reading.runningGuests().isEmpty();
   }
 
   private void changeFromActive() {
@@ -275,7 +309,7 @@ public final class Lrm {
     } else if (reading.armsFirst() && mode == LrmMode.ACTIVE) {
       // Guests may have returned before this round.
       become(takeLock() ? LrmState.ACTIVE : LrmState.LOST_AGENT_LOCK);
-    } else if (active() > 0 || !noWorkLeft() || mustReportBack()) {
+    } else if (active() > 0 || !noWorkLeft() || needsLockWhenEvacuated()) {
       if (!takeLock()) {
         become(LrmState.LOST_AGENT_LOCK);
       }
@@ -304,25 +338,11 @@ public final class Lrm {
    * maintenance has neither, and a guest may be migrated to it manually.
    */
   private boolean isUnguarded() {
-    ManagerStatus now = reading.managerStatus() == null ? seen : reading.managerStatus();
-    boolean still = reading.toldUnguarded() && (now.active(reading.self()) > 0 || runsUnasked(now));
+    ManagerStatus now = newestStatus();
+    boolean still =
+        reading.toldUnguarded() && (now.active(reading.self()) > 0 || guests().runsUnfrozen());
     return reading.armsFirst()
         && (mode == LrmMode.DISARM || !watchdogOpen && (now.disarm() != null || still));
-  }
-
-  /**
-   * Whether a local guest runs that should be stopped, because it was started while HA was
-   * disarmed.
-   */
-  private boolean runsUnasked(@Nullable ManagerStatus status) {
-    return reading.armsFirst()
-        && status != null
-        && status.services().entrySet().stream()
-            .anyMatch(
-                service ->
-                    service.getValue().node().equals(reading.self())
-                        && service.getValue().state() != ServiceState.FREEZE
-                        && reading.runningGuests().contains(service.getKey()));
   }
 
   /** Releases lock and watchdog until HA is re-armed. */
@@ -354,6 +374,10 @@ public final class Lrm {
   /** The master gives this node no guests until it sees the lock refreshed. */
   private boolean mustReportBack() {
     return seen.unresponsive().contains(reading.self());
+  }
+
+  private boolean needsLockWhenEvacuated() {
+    return mustReportBack() || guests().runsWithoutOrder();
   }
 
   private boolean hasServices() {
@@ -424,7 +448,9 @@ public final class Lrm {
     }
     boolean done = noWorkLeft();
     if (mode == LrmMode.RESTART) {
-      if (active() == 0 && done) { // the master has frozen everything
+      if (active() == 0
+          && done
+          && !guests().runsWithoutOrder()) { // the master has frozen everything
         releaseLock();
         exit();
       }
@@ -460,7 +486,9 @@ public final class Lrm {
     if (shutdown == null) {
       return; // and the watchdog is no longer fed, which fences this node
     }
-    if (active() == 0) {
+    // The status may be outdated, so the master may recover any guest that still runs here.
+    boolean guardsGuests = watchdogOpen && (guests().mayRunFrozen() || guests().runsUnfrozen());
+    if (active() == 0 && !guardsGuests) {
       closeWatchdog();
       exit();
       return;
@@ -475,7 +503,7 @@ public final class Lrm {
   private void workInMaintenance() {
     boolean leave = false;
     if (refresh()) {
-      if (active() == 0 && noWorkLeft() && (shutdown != null || !mustReportBack())) {
+      if (active() == 0 && noWorkLeft() && (shutdown != null || !needsLockWhenEvacuated())) {
         leave = shutdown != null;
         releaseLock();
       }

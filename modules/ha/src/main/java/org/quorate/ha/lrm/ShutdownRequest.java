@@ -55,4 +55,12 @@ public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
       return name().toLowerCase(Locale.ROOT);
     }
   }
+
+  /**
+   * Whether the CRM stops now. In a daemon restart it outlasts the LRM, because no other master may
+   * be left to freeze this node's services; the last quarter of the time is its own.
+   */
+  public boolean stopsCrm(boolean lrmEnded, long waitedMs, long limitMs) {
+    return nodeGoesDown() || lrmEnded || waitedMs >= limitMs - limitMs / 4;
+  }
 }

@@ -184,6 +184,12 @@ final class FakeCluster implements AutoCloseable {
     }
   }
 
+  boolean holdsLock(int id) {
+    synchronized (locks) {
+      return locks.values().stream().anyMatch(owner -> owner.nodeid() == id);
+    }
+  }
+
   /** Expires all locks. */
   void dropLocks() {
     synchronized (locks) {

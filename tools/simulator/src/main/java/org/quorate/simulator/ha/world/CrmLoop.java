@@ -150,7 +150,7 @@ final class CrmLoop {
         tree != null && tree.hasCommands(),
         process.provenOff(),
         placement(rules, tree, self),
-        process.shutdown() != null,
+        process.stopsCrm(),
         watch.attendance(),
         false);
   }

@@ -51,6 +51,7 @@ final class HaProcess {
   final FencingLoop fencing;
 
   private @Nullable ShutdownRequest shutdown;
+  private boolean stopsCrm;
   private Terms terms = Terms.COMPATIBLE;
   private boolean told;
   private boolean ownLossClosed;
@@ -200,19 +201,25 @@ final class HaProcess {
     return shutdown;
   }
 
-  void shutDown(ShutdownRequest request) {
-    shutdown = request;
-    awaitEnd(request, world.schedule.nowMs() + SHUTDOWN_MAX_MS);
+  boolean stopsCrm() {
+    return stopsCrm;
   }
 
-  private void awaitEnd(ShutdownRequest request, long deadlineMs) {
-    if (crm.ended() && lrm.ended() || world.schedule.nowMs() > deadlineMs) {
+  void shutDown(ShutdownRequest request) {
+    shutdown = request;
+    awaitEnd(request, world.schedule.nowMs());
+  }
+
+  private void awaitEnd(ShutdownRequest request, long beganMs) {
+    long waitedMs = world.schedule.nowMs() - beganMs;
+    stopsCrm |= request.stopsCrm(lrm.ended(), waitedMs, SHUTDOWN_MAX_MS);
+    if (crm.ended() && lrm.ended() || waitedMs > SHUTDOWN_MAX_MS) {
       node.daemonEnded(request);
       return;
     }
     crm.wake();
     lrm.wake();
-    later(SHUTDOWN_LOOK_MS * 5, () -> awaitEnd(request, deadlineMs));
+    later(SHUTDOWN_LOOK_MS * 5, () -> awaitEnd(request, beganMs));
   }
 
   /** Continues after the delay and after any pause, if this process is still alive. */

@@ -1,0 +1,48 @@
+package org.quorate.ha.lrm;
+
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.ServiceId;
+
+/**
+ * This node's guests that may need the watchdog although their services are not active. The
+ * scenarios of Proxmox VE have none: see {@link LrmReading#armsFirst}.
+ */
+record OwnGuests(LrmReading reading, ManagerStatus status) {
+  boolean anyFrozen() {
+    return in(state -> state == ServiceState.FREEZE).findAny().isPresent();
+  }
+
+  /** While the resources are unreadable, any frozen guest may run. */
+  boolean mayRunFrozen() {
+    return reading.services() == null ? anyFrozen() : runs(state -> state == ServiceState.FREEZE);
+  }
+
+  /** Includes a guest that should be stopped, but was started while HA was disarmed. */
+  boolean runsUnfrozen() {
+    return runs(state -> state != ServiceState.FREEZE);
+  }
+
+  /** Whether a guest runs that the master takes for stopped, and would recover with its node. */
+  boolean runsWithoutOrder() {
+    return status.disarm() == null
+        && runs(state -> state == ServiceState.STOPPED || state == ServiceState.REQUEST_START);
+  }
+
+  private boolean runs(Predicate<ServiceState> states) {
+    return in(states).anyMatch(reading.runningGuests()::contains);
+  }
+
+  private Stream<ServiceId> in(Predicate<ServiceState> states) {
+    if (!reading.armsFirst()) {
+      return Stream.empty();
+    }
+    return status.services().entrySet().stream()
+        .filter(service -> service.getValue().node().equals(reading.self()))
+        .filter(service -> states.test(service.getValue().state()))
+        .map(Map.Entry::getKey);
+  }
+}
