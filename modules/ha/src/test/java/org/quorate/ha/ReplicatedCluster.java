@@ -193,7 +193,7 @@ final class ReplicatedCluster implements AutoCloseable {
               }
 
               @Override
-              public Set<NodeName> withHungDisk() {
+              public Set<NodeName> stalled() {
                 return hungDisks;
               }
 

@@ -2,6 +2,8 @@ package org.quorate.clusterfs.client;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.quorate.model.NodeName;
 
 /**
@@ -104,5 +106,17 @@ public record ClusterInfo(
   public List<NodeName> storing() {
     List<NodeName> hung = withHungDisk();
     return working().stream().filter(name -> !hung.contains(name)).toList();
+  }
+
+  /**
+   * The members that look online, but on which a guest's start would probably hang: their disk
+   * hangs, or they have left the epoch.
+   */
+  public Set<NodeName> stalled() {
+    List<NodeName> storing = storing();
+    return nodes.stream()
+        .filter(one -> one.member() && one.online() && !storing.contains(one.name()))
+        .map(ClusterNode::name)
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

@@ -57,5 +57,6 @@ class ClusterInfoTest {
     ClusterInfo info = info(true, Set.of(1, 4));
     assertThat(info.working()).contains(name(4));
     assertThat(info.storing()).containsExactly(name(1));
+    assertThat(info.stalled()).containsExactly(name(4));
   }
 }

@@ -2,12 +2,10 @@ package org.quorate.ha.crm;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.Set;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.placement.Rebalancing;
 import org.quorate.ha.placement.Rebalancing.Outcome;
 import org.quorate.model.GuestType;
-import org.quorate.model.NodeName;
 
 /** Migrates services off heavily loaded nodes, as if an administrator had requested it. */
 final class Balancing {
@@ -30,7 +28,8 @@ final class Balancing {
             round.scheduling.usage(),
             round.rules.withinReplicas(round.services),
             round.services,
-            round.configs);
+            round.configs,
+            round.reading.placement().starts().stalled());
     round.rebalanceRounds = step.rounds();
     switch (step.outcome()) {
       case Outcome.Nothing() -> {}
@@ -41,10 +40,6 @@ final class Balancing {
   }
 
   private void order(Outcome.Move move) {
-    Set<NodeName> stalled = round.reading.placement().starts().stalled();
-    if (stalled.contains(move.target()) || stalled.contains(round.record(move.leader()).node())) {
-      return; // the migration would hang
-    }
     String task = GuestType.VM.matches(move.leader()) ? "migrate" : "relocate";
     round.report(
         HaEvent.of(

@@ -1,7 +1,6 @@
 package org.quorate.ha.daemon;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,14 +52,7 @@ final class PlacementInput {
     return new StartConstraints(
         ties == null ? Map.of() : ties,
         StartReportJson.shown(up, node.cluster()::published),
-        stalled(up));
-  }
-
-  /** A member that has left the epoch because of its disk still counts as up. */
-  private Set<NodeName> stalled(List<NodeName> up) {
-    Set<NodeName> stalled = new HashSet<>(up);
-    node.cluster().info().map(ClusterInfo::storing).orElse(up).forEach(stalled::remove);
-    return stalled;
+        node.cluster().info().map(ClusterInfo::stalled).orElse(Set.of()));
   }
 
   /** Unreadable rules make the reading stale, so that nothing is decided without them. */

@@ -14,6 +14,7 @@ import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.lrm.Remedy;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.storage.ImpairedServices;
 import org.quorate.ha.storage.StorageWatch;
@@ -128,8 +129,9 @@ final class StorageRounds implements Rounds.Round {
     Map<NodeName, StorageOutages> told =
         StorageOutages.shown(info.working(), node.cluster()::published);
     PlacementReading placement =
-        placementFiles.read(
-            SchedulerSettings.DEFAULTS, PlacementReading.Loads.none(), Map.of(), told);
+        placementFiles
+            .read(SchedulerSettings.DEFAULTS, PlacementReading.Loads.none(), Map.of(), told)
+            .with(new StartConstraints(Map.of(), Map.of(), info.stalled()));
     return ImpairedServices.of(placement, last.get().reading(), last.get().memory(), told.keySet());
   }
 

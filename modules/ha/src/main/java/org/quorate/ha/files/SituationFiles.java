@@ -55,8 +55,8 @@ public final class SituationFiles {
       return Optional.empty();
     }
 
-    /** The members whose system disk hangs. */
-    default Set<NodeName> withHungDisk() {
+    /** See {@link StartConstraints#stalled}. */
+    default Set<NodeName> stalled() {
       return Set.of();
     }
 
@@ -262,7 +262,7 @@ public final class SituationFiles {
     Map<NodeName, StartReport> reports = new TreeMap<>();
     nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
     return new StartConstraints(
-        new TieFiles(files, configs).read(services, home -> true), reports, live.withHungDisk());
+        new TieFiles(files, configs).read(services, home -> true), reports, live.stalled());
   }
 
   private PlacementReading placement(

@@ -40,15 +40,9 @@ public record NodeSelection(
     ReplicaPlacement replicas,
     Set<NodeName> stalled) {
 
-  /** For decisions other than recovery, and for guests without replicas. */
-  public NodeSelection(
-      CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services, Sites sites) {
-    this(rules, usage, services, sites, ReplicaPlacement.NONE, Set.of());
-  }
-
-  /** For a single-site cluster. */
+  /** For a healthy single-site cluster without replicas. */
   public NodeSelection(CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services) {
-    this(rules, usage, services, Sites.NONE);
+    this(rules, usage, services, Sites.NONE, ReplicaPlacement.NONE, Set.of());
   }
 
   /**
@@ -107,8 +101,7 @@ public record NodeSelection(
         .map(other -> narrowed);
   }
 
-  private Choice best(
-      ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
+  Choice best(ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
     SortedSet<NodeName> online = usage.nodes();
     NodeName current = service.node();
     if (preference == Preference.NONE && rules.areSilentOn(sid)) {

@@ -92,14 +92,10 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       boolean failback,
       Preference preference,
       Set<NodeName> nodes) {
-    Optional<NodeName> chosen = selection.choose(sid, service, failback, preference).node();
-    Looking looking =
-        new Looking(
-            selection.avoidingStalled(sid, service, failback, preference).orElse(selection),
-            selection.rules(),
-            sid,
-            service,
-            preference);
+    NodeSelection narrowed =
+        selection.avoidingStalled(sid, service, failback, preference).orElse(selection);
+    Optional<NodeName> chosen = narrowed.best(sid, service, failback, preference).node();
+    Looking looking = new Looking(narrowed, selection.rules(), sid, service, preference);
     List<Verdict> verdicts = new TreeSet<>(nodes).stream().map(looking::verdict).toList();
     return new Ranking(chosen, looking.deciding(chosen.orElse(null), failback), verdicts);
   }

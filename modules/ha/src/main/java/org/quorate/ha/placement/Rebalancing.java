@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class Rebalancing {
    *
    * @param rounds of imbalance so far; 0 for a new master
    * @param configs determine which services may migrate; a service without one may
+   * @param stalled nodes to and from which a migration would hang
    */
   public static Step step(
       int rounds,
@@ -70,7 +72,8 @@ public final class Rebalancing {
       Usage usage,
       CompiledRules rules,
       Map<ServiceId, ServiceRecord> services,
-      Map<ServiceId, ServiceConfig> configs) {
+      Map<ServiceId, ServiceConfig> configs,
+      Set<NodeName> stalled) {
     SortedMap<NodeName, NodeLoad> loads = usage.balancedLoads();
     if (!settings.autoRebalance() || loads.isEmpty() || isAnyMoving(services)) {
       return new Step(rounds, new Outcome.Nothing());
@@ -82,7 +85,7 @@ public final class Rebalancing {
     if (rounds + 1 < settings.holdRounds()) {
       return new Step(rounds + 1, new Outcome.Nothing());
     }
-    return new Step(0, best(before, loads, settings, usage, rules, services, configs));
+    return new Step(0, best(before, settings, usage, rules, services, configs, stalled));
   }
 
   private static boolean isAnyMoving(Map<ServiceId, ServiceRecord> services) {
@@ -97,12 +100,12 @@ public final class Rebalancing {
 
   private static Outcome best(
       double before,
-      SortedMap<NodeName, NodeLoad> loads,
       SchedulerSettings settings,
       Usage usage,
       CompiledRules rules,
       Map<ServiceId, ServiceRecord> services,
-      Map<ServiceId, ServiceConfig> configs) {
+      Map<ServiceId, ServiceConfig> configs,
+      Set<NodeName> stalled) {
     List<Migration> migrations = new ArrayList<>();
     for (Map.Entry<ServiceId, SortedSet<ServiceId>> bundle :
         Bundles.of(services, rules).entrySet()) {
@@ -118,7 +121,8 @@ public final class Rebalancing {
       }
       NodeName source = node(services, leader);
       targets.remove(source);
-      if (targets.isEmpty()) {
+      targets.removeAll(stalled);
+      if (targets.isEmpty() || stalled.contains(source)) {
         continue;
       }
       Demand load = Demand.NONE;
@@ -134,7 +138,8 @@ public final class Rebalancing {
         migrations.add(new Migration(leader, source, target, load));
       }
     }
-    List<RatedMigration> best = Scores.best(loads, migrations, settings.method(), 1);
+    List<RatedMigration> best =
+        Scores.best(usage.balancedLoads(), migrations, settings.method(), 1);
     if (best.isEmpty()) {
       return new Outcome.Nothing();
     }

@@ -13,6 +13,7 @@ import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.Preference;
+import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.probe.HealthReading;
@@ -99,10 +100,13 @@ public final class ImpairedServices {
             placement.places(configs, status.nodes(), status.services()),
             ClusterLoad.of(placement, online, status.services()),
             status.services(),
-            placement.sites())
+            placement.sites(),
+            ReplicaPlacement.NONE,
+            placement.starts().stalled())
         .choose(sid, record.withFailedNodes(List.of(reading.self())), true, Preference.TRY_NEXT)
         .node()
         .filter(node -> !node.equals(reading.self()) && told.contains(node))
+        .filter(node -> !placement.starts().stalled().contains(node))
         .filter(node -> placement.storages().lack(sid, node).isEmpty())
         .isPresent();
   }

@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.placement.Rebalancing.Outcome;
 import org.quorate.ha.placement.Rebalancing.Step;
 import org.quorate.ha.rules.Affinity;
@@ -39,6 +41,7 @@ class RebalancingTest {
   private final Map<ServiceId, ServiceRecord> services = new TreeMap<>();
   private final Map<ServiceId, ServiceConfig> configs = new TreeMap<>();
   private final List<Rule> rules = new ArrayList<>();
+  private final SortedSet<NodeName> stalled = new TreeSet<>();
   private Map<String, String> crs = Map.of("ha", "static", "ha-auto-rebalance", "1");
 
   @Test
@@ -51,6 +54,20 @@ class RebalancingTest {
     assertThat(third.rounds()).isZero();
     assertThat(third.outcome())
         .isEqualTo(new Outcome.Move(ServiceId.parse("vm:100"), NODE2, 1.0, 0.0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vm", "ct"})
+  void theHealthyNodesAreBalancedAroundAStalledOne(String type) {
+    online.add(NODE3);
+    started(type + ":100", NODE1);
+    started(type + ":101", NODE1);
+    stalled.add(NODE2);
+    assertThat(step(2).outcome())
+        .isInstanceOfSatisfying(
+            Outcome.Move.class, move -> assertThat(move.target()).isEqualTo(NODE3));
+    stalled.add(NODE1);
+    assertThat(step(2).outcome()).isEqualTo(new Outcome.Nothing());
   }
 
   @Test
@@ -87,7 +104,13 @@ class RebalancingTest {
     crs = Map.of("ha", "basic", "ha-auto-rebalance", "1");
     assertThat(
             Rebalancing.step(
-                2, SchedulerSettings.of(crs), Usage.basic(online), compiled(), services, configs))
+                2,
+                SchedulerSettings.of(crs),
+                Usage.basic(online),
+                compiled(),
+                services,
+                configs,
+                stalled))
         .isEqualTo(new Step(2, new Outcome.Nothing()));
   }
 
@@ -196,7 +219,7 @@ class RebalancingTest {
     Usage usage = Usage.ofMaxima(online, sizes, ONE_CORE).orElseThrow();
     services.forEach((sid, record) -> usage.put(sid, Occupancy.of(record, online)));
     return Rebalancing.step(
-        rounds, SchedulerSettings.of(crs), usage, compiled(), services, configs);
+        rounds, SchedulerSettings.of(crs), usage, compiled(), services, configs, stalled);
   }
 
   private org.quorate.ha.rules.CompiledRules compiled() {

@@ -56,8 +56,8 @@ public final class LiveCluster implements SituationFiles.Live {
   }
 
   @Override
-  public Set<NodeName> withHungDisk() {
-    return Set.copyOf(cluster.withHungDisk());
+  public Set<NodeName> stalled() {
+    return cluster.stalled();
   }
 
   @Override
