@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.ServiceId;
@@ -16,6 +17,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.GuestLockFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Whether this node's quorate-api works, and how to act on a guest in its place. */
 final class ApiCondition {
@@ -26,6 +28,9 @@ final class ApiCondition {
 
   /** Spares each of many guests the same wait. */
   private static final Duration SILENCE_VALID = Duration.ofSeconds(5);
+
+  /** Covers a check of an offline storage. A slower query is repeated if the daemon responds. */
+  private static final Duration USUAL_LIMIT = Duration.ofSeconds(5);
 
   enum State {
     RESPONDS,
@@ -47,9 +52,29 @@ final class ApiCondition {
     this.locks = locks;
   }
 
-  State state() {
+  /** The response to a query that may be slow; empty if the daemon is silent. */
+  Optional<JsonNode> query(String path) throws IOException {
+    if (wasJustSilent()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(api.call("GET", path, Map.of(), USUAL_LIMIT));
+    } catch (LocalApi.Refused | LocalApi.Absent definite) {
+      throw definite;
+    } catch (IOException unanswered) {
+      return state() == State.SILENT
+          ? Optional.empty()
+          : Optional.of(api.call("GET", path, Map.of()));
+    }
+  }
+
+  private boolean wasJustSilent() {
     Long silent = silentNs;
-    if (silent != null && System.nanoTime() - silent < SILENCE_VALID.toNanos()) {
+    return silent != null && System.nanoTime() - silent < SILENCE_VALID.toNanos();
+  }
+
+  State state() {
+    if (wasJustSilent()) {
       return State.SILENT;
     }
     try {

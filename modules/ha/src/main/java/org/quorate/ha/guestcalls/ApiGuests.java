@@ -193,15 +193,16 @@ public final class ApiGuests implements Guests {
     if (GuestType.of(sid).isEmpty()) {
       return Optional.empty();
     }
-    if (apiHangs(sid)) {
-      return Optional.of(NO_RESPONSE);
-    }
-    JsonNode check;
+    Optional<JsonNode> response;
     try {
-      check = api.call("GET", path(sid) + "/start-check", Map.of());
+      response = startHangs(sid) ? Optional.empty() : condition.query(path(sid) + "/start-check");
     } catch (LocalApi.Absent absent) {
       return Optional.of("quorate-api is not running: see 'systemctl status quorate-api'");
     }
+    if (response.isEmpty()) {
+      return Optional.of(NO_RESPONSE);
+    }
+    JsonNode check = response.get();
     if (!check.path("obstacles").isArray()) {
       throw new IOException("unexpected response from quorate-api");
     }
@@ -320,10 +321,9 @@ public final class ApiGuests implements Guests {
   }
 
   /** A daemon whose disk hangs still answers queries, but no request for a task. */
-  private boolean apiHangs(ServiceId sid) {
+  private boolean startHangs(ServiceId sid) {
     boolean unanswered = tasks.of(sid, START).filter(TaskRecord.UNKNOWN::equals).isPresent();
-    return (unanswered && wasStartedWithin(sid, UNANSWERED_PAUSE) && !runs(sid))
-        || condition.state() == ApiCondition.State.SILENT;
+    return unanswered && wasStartedWithin(sid, UNANSWERED_PAUSE) && !runs(sid);
   }
 
   private boolean apiResponds() {
@@ -332,7 +332,7 @@ public final class ApiGuests implements Guests {
 
   /**
    * Moves a stopped guest that quorate-api could not move. Any request without a response is reason
-   * enough, however old: unlike {@link #apiHangs}, this refuses nothing.
+   * enough, however old: unlike {@link #startHangs}, this refuses nothing.
    */
   private boolean movedDirectly(ServiceId sid, NodeName target) {
     BooleanSupplier ended = () -> !mayWrite(sid) && !processes.arrives(sid);
@@ -386,7 +386,7 @@ public final class ApiGuests implements Guests {
 
   /** A daemon that hangs would execute the request later, when the master expects no move. */
   private boolean acceptsMove(ServiceId sid) {
-    boolean hangs = apiHangs(sid);
+    boolean hangs = startHangs(sid) || condition.state() == ApiCondition.State.SILENT;
     if (hangs) {
       tell(sid, MIGRATE, NO_RESPONSE);
     }

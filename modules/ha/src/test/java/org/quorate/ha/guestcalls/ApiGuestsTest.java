@@ -369,6 +369,15 @@ class ApiGuestsTest {
   }
 
   @Test
+  void aCheckWithoutAResponseIsRepeatedIfTheApiAnswersOtherQueries() throws IOException {
+    answers = call -> calls.size() == 1 ? "" : "{\"status\":200,\"data\":{\"obstacles\":[]}}";
+    assertThat(containers(socket()).obstacle(VM)).isEmpty();
+    assertThat(calls)
+        .extracting(call -> call.contains("/start-check"))
+        .containsExactly(true, false, true);
+  }
+
+  @Test
   void guestsLeaveANodeWhoseApiHangs() throws IOException {
     Path paused = directory.resolve("paused.sock");
     try (ServerSocketChannel neverAccepts = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
