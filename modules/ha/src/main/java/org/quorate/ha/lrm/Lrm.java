@@ -84,7 +84,7 @@ public final class Lrm {
    */
   private int idleRounds;
 
-  /** The pending shutdown request; null = none. Never reset. */
+  /** The pending shutdown request; null = none, or a restart that is postponed. */
   private @Nullable ShutdownRequest shutdown;
 
   /**
@@ -168,11 +168,14 @@ public final class Lrm {
 
   private void hearShutdown() {
     ShutdownRequest asked = reading.shutdown();
-    if (asked != null && shutdown == null) {
-      if (asked.nodeGoesDown() || !postponesRestart()) {
-        shutdown = asked;
-        prepareShutdown(asked);
-      }
+    if (asked != null && !asked.nodeGoesDown() && postponesRestart()) {
+      shutdown = null;
+      report(
+          HaEvent.problem(
+              "restart_postponed", "until", awaitsDisarming() ? "disarmed" : "unfrozen"));
+    } else if (asked != null && shutdown == null) {
+      shutdown = asked;
+      prepareShutdown(asked);
     } else if (asked != null && asked.noTakeover() && !hasNoTakeover()) {
       shutdown = asked; // the mode stays: leaving maintenance would bring guests back here
       jobs.forgetQueue();
@@ -217,10 +220,18 @@ public final class Lrm {
     return asked && guests().mayRunFrozen();
   }
 
-  /** The master freezes nothing for a restart while it disarms HA, so the disarming comes first. */
   private boolean postponesRestart() {
-    return awaitsUnfreezing()
-        || reading.armsFirst() && state == LrmState.ACTIVE && newestStatus().disarm() != null;
+    return awaitsDisarming() || shutdown == null && awaitsUnfreezing();
+  }
+
+  /** The master freezes nothing for a restart while it disarms HA, so the disarming comes first. */
+  private boolean awaitsDisarming() {
+    ManagerStatus status = newestStatus();
+    boolean leased = state == LrmState.ACTIVE || reading.leftLock() && reading.quorate();
+    return reading.armsFirst()
+        && status.disarm() != null
+        && leased
+        && (guests().anyRuns() || watchdogOpen && status.active(reading.self()) > 0);
   }
 
   /** The master neither unfreezes nor evacuates the frozen guests of a node in maintenance. */

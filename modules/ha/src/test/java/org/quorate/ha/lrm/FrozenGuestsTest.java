@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Step;
+import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
@@ -32,6 +33,8 @@ class FrozenGuestsTest {
   private boolean readable = true;
   private boolean restarts;
   private boolean inherited;
+  private boolean disarming;
+  private boolean toldUnguarded;
   private boolean maintenance;
 
   @ParameterizedTest
@@ -103,6 +106,35 @@ class FrozenGuestsTest {
     keepsTheWatchdog(ServiceState.FREEZE);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartDuringTheDisarmingEndsWithTheWatchdogClosed(boolean afterACrash) {
+    if (!afterACrash) {
+      keepsTheWatchdog(ServiceState.STARTED);
+      restarts = true;
+      keepsTheWatchdog(ServiceState.STARTED);
+    }
+    inherited = afterACrash;
+    restarts = true;
+    disarming = true;
+    keepsTheWatchdog(ServiceState.STARTED);
+
+    inherited = false;
+    toldUnguarded = true;
+    assertThat(round(ServiceState.STARTED)).contains(new LrmCommand.CloseWatchdog());
+    assertThat(round(ServiceState.STARTED)).contains(new LrmCommand.Exit());
+  }
+
+  @Test
+  void aNodeWithoutRunningGuestsDoesNotWaitForTheDisarming() {
+    keepsTheWatchdog(ServiceState.STARTED);
+    runs = false;
+    disarming = true;
+    restarts = true;
+    assertThat(round(ServiceState.STOPPED))
+        .contains(new LrmCommand.CloseWatchdog(), new LrmCommand.Exit());
+  }
+
   private void reportActiveAfterARestart(String service) {
     guest = ServiceId.parse(service);
     keepsTheWatchdog(ServiceState.FREEZE);
@@ -124,7 +156,7 @@ class FrozenGuestsTest {
             Map.of(),
             Map.of(guest, ServiceRecord.of(state, SELF, state.text())),
             maintenance ? Set.of(SELF) : Set.of(),
-            null,
+            disarming ? new Disarm(Disarm.Mode.IGNORE, Disarm.Phase.DISARMING) : null,
             Map.of());
     LrmReading reading =
         new LrmReading(
@@ -142,7 +174,7 @@ class FrozenGuestsTest {
             true,
             Set.of(),
             true,
-            false,
+            toldUnguarded,
             Map.of(),
             inherited && !memory.watchdogOpen(),
             Set.of(),
