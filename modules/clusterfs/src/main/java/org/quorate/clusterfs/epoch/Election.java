@@ -66,6 +66,10 @@ public record Election(
       if (order == 0) {
         order = BY_VERSION.compare(index(indexes, member), index(indexes, best));
       }
+      if (order == 0 && comparable && revision != Revision.OF_0_3_0) {
+        // Only the leader's continuity lets the members act on a quorum device's vote.
+        order = Boolean.compare(isUnbroken(told, member), isUnbroken(told, best));
+      }
       if (order > 0) {
         best = member;
       }
@@ -96,5 +100,10 @@ public record Election(
   private static EpochRecord past(Map<Member, EpochState> told, Member member) {
     EpochState past = told.get(member);
     return past == null ? EpochRecord.UNKNOWN : past.record();
+  }
+
+  private static boolean isUnbroken(Map<Member, EpochState> told, Member member) {
+    EpochState past = told.get(member);
+    return past != null && past.unbroken();
   }
 }

@@ -102,6 +102,18 @@ class ElectionTest {
   }
 
   @Test
+  void ofEqualTreesOneThatMayContinueTheEpochLeads() {
+    member(ONE, 10, 1);
+    pasts.put(ONE, new EpochState(past(4, true), false).encode());
+    member(TWO, past(4, true), 10, 1);
+    member(THREE, past(4, true), 10, 1);
+    assertThat(leader(Revision.CURRENT)).isEqualTo(TWO);
+    assertThat(leader(Revision.OF_0_3_0)).as("beside 0.3.0").isEqualTo(ONE);
+    member(ONE, 11, 1);
+    assertThat(leader(Revision.CURRENT)).as("it has one more change").isEqualTo(ONE);
+  }
+
+  @Test
   void aFreshDatabaseLosesAgainstAnyEpoch() {
     member(ONE, EpochRecord.FRESH, 3, 1_800_000_000);
     member(TWO, past(1, true), 2, 5);

@@ -61,7 +61,8 @@ class EpochsStage {
     Map<Member, byte[]> pasts = new HashMap<>();
     for (Member member : members) {
       List<IndexEntry> root = List.of(new IndexEntry(0, new Digest(new byte[32])));
-      indexes.put(member, new Index(version, 0, 1, 1, root));
+      long mtime = member.equals(SELF) ? 2 : 1; // this node leads, whatever the others claim
+      indexes.put(member, new Index(version, 0, 1, mtime, root));
       pasts.put(member, new EpochState(theirs, unbroken).encode());
     }
     pasts.put(SELF, epochs.past().orElseThrow());

@@ -2,6 +2,7 @@ package org.quorate.simulator.clusterfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -12,6 +13,9 @@ import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.epoch.Safeguard;
 import org.quorate.simulator.clusterfs.fault.FrozenHost;
 import org.quorate.simulator.clusterfs.fault.Partition;
+import org.quorate.simulator.clusterfs.fault.PausedProcess;
+import org.quorate.simulator.clusterfs.fault.PowerCut;
+import org.quorate.simulator.clusterfs.invariant.Invariant;
 import org.quorate.simulator.clusterfs.invariant.NoLostAcknowledgedWrite;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
 import org.quorate.simulator.clusterfs.world.World;
@@ -66,5 +70,47 @@ class WitnessTest {
           }
         };
     assertThat(violations(blind, false).findFirst()).isPresent();
+  }
+
+  /**
+   * Two of five hosts fail, and the lowest survivor's daemon returns before an epoch has opened.
+   */
+  @Test
+  void aDaemonThatStalledDoesNotKeepTheOtherSurvivorsReadOnly() {
+    Plan plan =
+        new Plan(
+            new World.Shape(5, true),
+            List.of(
+                new Plan.Trouble(6_500, 12_600, new PausedProcess(1)),
+                new Plan.Trouble(12_000, 45_000, new PowerCut(4)),
+                new Plan.Trouble(12_000, 45_000, new PowerCut(5))),
+            45_000,
+            90,
+            true);
+    List<Boolean> writable = new ArrayList<>();
+    for (long seed = 1; seed <= 3; seed++) {
+      Survivor survivor = new Survivor();
+      assertThat(Run.of(seed, plan, Run.Terms.usual().checkingOnly(survivor)).violation())
+          .isEmpty();
+      if (survivor.keptQuorum) { // otherwise the failed hosts may have had the vote
+        writable.add(survivor.writable);
+      }
+    }
+    assertThat(writable).containsOnly(true);
+  }
+
+  /** Observes host 2 while hosts 4 and 5 are off. */
+  private static final class Survivor extends Invariant {
+    boolean keptQuorum = true;
+    boolean writable;
+
+    @Override
+    public void passing(World world) {
+      if (!world.host(4).isPowered() && !world.host(5).isPowered()) {
+        var info = world.host(2).process().orElseThrow().machine().view().info();
+        keptQuorum &= info.quorate();
+        writable = info.durability().writable();
+      }
+    }
   }
 }
