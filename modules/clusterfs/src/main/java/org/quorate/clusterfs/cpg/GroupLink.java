@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.cpg;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,12 @@ final class GroupLink implements AutoCloseable {
    * restarted together with all others has been seen to add this node without ever notifying it.
    */
   private static final long MEMBERS_TOLD_WITHIN_SECONDS = 10;
+
+  /**
+   * Twice the 30 s for which Corosync may wait for a quorum device, and accepts no message. A
+   * member that gives up must leave its group, and cannot continue the epoch.
+   */
+  private static final Duration BUSY_MAX = Duration.ofSeconds(60);
 
   private final Group group;
   private final GroupEvents events;
@@ -136,7 +143,7 @@ final class GroupLink implements AutoCloseable {
     // LOST needs no handling here: the listener is notified, and the message's outcome is unknown.
     Cpg now = cpg;
     outbox.sent();
-    if (now == null || now.mcast(message) == SendOutcome.BUSY) {
+    if (now == null || !isAccepted(now, message)) {
       outbox.cameBack();
       events.notSent(group, connection, message);
       if (group == Group.DCDB
@@ -148,6 +155,17 @@ final class GroupLink implements AutoCloseable {
         disconnect();
       }
     }
+  }
+
+  private static boolean isAccepted(Cpg cpg, byte[] message) {
+    long began = System.nanoTime();
+    while (cpg.mcast(message) == SendOutcome.BUSY) {
+      if (Thread.currentThread().isInterrupted()
+          || System.nanoTime() - began >= BUSY_MAX.toNanos()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private CpgListener listener(long number) {

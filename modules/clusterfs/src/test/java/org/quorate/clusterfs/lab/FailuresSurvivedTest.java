@@ -1,5 +1,7 @@
 package org.quorate.clusterfs.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ class FailuresSurvivedTest {
       QuorumDevice device = new QuorumDevice(cluster, dir);
       if (witness) {
         device.startWitness();
+        device.addHeuristic(1);
       }
       for (int node = 1; node <= nodes; node++) {
         cluster.startCorosync(node);
@@ -43,6 +46,9 @@ class FailuresSurvivedTest {
         device.start(node);
       }
       await(cluster, witness ? nodes + 1 : nodes);
+      if (witness) {
+        device.delayVotes(1, Duration.ofSeconds(13)); // as when qnetd waits for silent nodes
+      }
       for (int node = nodes; node > survivors; node--) {
         cluster.killCorosync(node);
         if (witness) {
@@ -51,6 +57,10 @@ class FailuresSurvivedTest {
       }
       await(cluster, witness ? survivors + 1 : survivors);
 
+      assertThat(cluster.log(1, "daemon")).content().doesNotContain("could not send");
+      if (witness) {
+        device.delayVotes(1, Duration.ZERO);
+      }
       cluster.killCorosync(survivors);
       patiently().until(() -> isRefused(cluster.pve(1).resolve("too-few")));
     }

@@ -3,6 +3,7 @@ package org.quorate.clusterfs.lab;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -57,6 +58,22 @@ final class QuorumDevice {
   void startWitness() throws IOException, InterruptedException {
     cluster.witness().run("mkdir", "-p", "/run/corosync-qnetd");
     witness = cluster.witness().start(witnessLog, List.of("corosync-qnetd", "-f", "-s", "off"));
+  }
+
+  /** Before Corosync starts: adds a heuristic that lets {@link #delayVotes} work on this node. */
+  void addHeuristic(int node) throws IOException {
+    Path directory = cluster.space(node).root().resolve("etc/corosync");
+    Files.writeString(directory.resolve("heuristic"), "true\n");
+    Path file = directory.resolve("corosync.conf");
+    String heuristics = "heuristics {\nmode: sync\nexec_wait: /bin/sh /etc/corosync/heuristic\n}\n";
+    Files.writeString(file, Files.readString(file).replace("net {", heuristics + "net {"));
+  }
+
+  /** Corosync accepts no message while it waits for the vote of a new ring. */
+  void delayVotes(int node, Duration delay) throws IOException {
+    Files.writeString(
+        cluster.space(node).root().resolve("etc/corosync/heuristic"),
+        "sleep " + delay.toSeconds() + "\n");
   }
 
   void killWitness() throws InterruptedException {

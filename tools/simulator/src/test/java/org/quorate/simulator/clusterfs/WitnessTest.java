@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.clusterfs.DeviceLink;
 import org.quorate.clusterfs.epoch.Rules;
 import org.quorate.clusterfs.epoch.Safeguard;
@@ -15,6 +17,7 @@ import org.quorate.simulator.clusterfs.fault.FrozenHost;
 import org.quorate.simulator.clusterfs.fault.Partition;
 import org.quorate.simulator.clusterfs.fault.PausedProcess;
 import org.quorate.simulator.clusterfs.fault.PowerCut;
+import org.quorate.simulator.clusterfs.fault.StoppedProcess;
 import org.quorate.simulator.clusterfs.invariant.Invariant;
 import org.quorate.simulator.clusterfs.invariant.NoLostAcknowledgedWrite;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
@@ -75,13 +78,15 @@ class WitnessTest {
   /**
    * Two of five hosts fail, and the lowest survivor's daemon returns before an epoch has opened.
    */
-  @Test
-  void aDaemonThatStalledDoesNotKeepTheOtherSurvivorsReadOnly() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDaemonThatWasAbsentDoesNotKeepTheOtherSurvivorsReadOnly(boolean restarted) {
     Plan plan =
         new Plan(
             new World.Shape(5, true),
             List.of(
-                new Plan.Trouble(6_500, 12_600, new PausedProcess(1)),
+                new Plan.Trouble(
+                    6_500, 12_600, restarted ? new StoppedProcess(1) : new PausedProcess(1)),
                 new Plan.Trouble(12_000, 45_000, new PowerCut(4)),
                 new Plan.Trouble(12_000, 45_000, new PowerCut(5))),
             45_000,
@@ -90,7 +95,9 @@ class WitnessTest {
     List<Boolean> writable = new ArrayList<>();
     for (long seed = 1; seed <= 3; seed++) {
       Survivor survivor = new Survivor();
-      assertThat(Run.of(seed, plan, Run.Terms.usual().checkingOnly(survivor)).violation())
+      List<Invariant> invariants = new ArrayList<>(Run.Terms.usual().invariants());
+      invariants.add(survivor);
+      assertThat(Run.of(seed, plan, new Run.Terms(BrokenRules.NONE, invariants, null)).violation())
           .isEmpty();
       if (survivor.keptQuorum) { // otherwise the failed hosts may have had the vote
         writable.add(survivor.writable);
