@@ -44,7 +44,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     OFFLINE,
     /** A strict rule does not name it. */
     FORBIDDEN,
-    /** Its system disk hangs, and another node will do. */
+    /** Its disk hangs or it has left the epoch, and another node will do. */
     STALLED,
     /** A node that is online has a higher priority in its rule. */
     LOWER_PRIORITY,

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Demand;
@@ -85,7 +86,7 @@ public final class Rebalancing {
     if (rounds + 1 < settings.holdRounds()) {
       return new Step(rounds + 1, new Outcome.Nothing());
     }
-    return new Step(0, best(before, settings, usage, rules, services, configs, stalled));
+    return new Step(0, best(loads, before, settings, usage, rules, services, configs, stalled));
   }
 
   private static boolean isAnyMoving(Map<ServiceId, ServiceRecord> services) {
@@ -99,6 +100,7 @@ public final class Rebalancing {
   }
 
   private static Outcome best(
+      SortedMap<NodeName, NodeLoad> loads,
       double before,
       SchedulerSettings settings,
       Usage usage,
@@ -110,7 +112,8 @@ public final class Rebalancing {
     for (Map.Entry<ServiceId, SortedSet<ServiceId>> bundle :
         Bundles.of(services, rules).entrySet()) {
       ServiceId leader = bundle.getKey();
-      if (wouldMovePinned(leader, rules, services, configs)) {
+      if (movingWith(leader, rules, services)
+          .anyMatch(sid -> isPinned(configs.get(sid)) || stalled.contains(node(services, sid)))) {
         continue;
       }
       SortedSet<NodeName> targets = rules.preferred(leader, usage.nodes());
@@ -122,7 +125,7 @@ public final class Rebalancing {
       NodeName source = node(services, leader);
       targets.remove(source);
       targets.removeAll(stalled);
-      if (targets.isEmpty() || stalled.contains(source)) {
+      if (targets.isEmpty()) {
         continue;
       }
       Demand load = Demand.NONE;
@@ -138,8 +141,7 @@ public final class Rebalancing {
         migrations.add(new Migration(leader, source, target, load));
       }
     }
-    List<RatedMigration> best =
-        Scores.best(usage.balancedLoads(), migrations, settings.method(), 1);
+    List<RatedMigration> best = Scores.best(loads, migrations, settings.method(), 1);
     if (best.isEmpty()) {
       return new Outcome.Nothing();
     }
@@ -152,20 +154,10 @@ public final class Rebalancing {
   }
 
   /** The leader's positive affinity partners follow it, whether or not they are running. */
-  private static boolean wouldMovePinned(
-      ServiceId leader,
-      CompiledRules rules,
-      Map<ServiceId, ServiceRecord> services,
-      Map<ServiceId, ServiceConfig> configs) {
-    if (isPinned(configs.get(leader))) {
-      return true;
-    }
-    for (ServiceId follower : rules.positive(leader)) {
-      if (services.containsKey(follower) && isPinned(configs.get(follower))) {
-        return true;
-      }
-    }
-    return false;
+  private static Stream<ServiceId> movingWith(
+      ServiceId leader, CompiledRules rules, Map<ServiceId, ServiceRecord> services) {
+    return Stream.concat(
+        Stream.of(leader), rules.positive(leader).stream().filter(services::containsKey));
   }
 
   private static boolean isPinned(@Nullable ServiceConfig config) {

@@ -18,7 +18,7 @@ import org.quorate.model.ServiceId;
  *
  * @param ties of the guests that have any
  * @param reports of the nodes that are up
- * @param stalled members whose system disk hangs, so that a start there probably would too
+ * @param stalled members whose disk hangs or that have left the epoch; a start there would hang
  */
 public record StartConstraints(
     Map<ServiceId, HostConstraints> ties,

@@ -71,6 +71,19 @@ class RebalancingTest {
   }
 
   @Test
+  void noGuestIsMovedWhoseStoppedFollowerIsOnAStalledNode() {
+    online.add(NODE3);
+    stalled.add(NODE3);
+    rules.add(ResourceAffinityRule.of("t1", list("vm:100", "ct:101"), Affinity.POSITIVE));
+    started("vm:100", NODE1);
+    services.put(ServiceId.parse("ct:101"), ServiceRecord.of(ServiceState.STOPPED, NODE3, "a"));
+    started("vm:102", NODE1);
+    assertThat(step(2).outcome())
+        .isInstanceOfSatisfying(
+            Outcome.Move.class, move -> assertThat(move.leader()).hasToString("vm:102"));
+  }
+
+  @Test
   void balanceEndsTheWaiting() {
     started("vm:100", NODE1);
     started("vm:101", NODE2);
