@@ -86,7 +86,8 @@ final class LrmInput {
     List<FinishedJob> ends = finished.get();
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
     known = resources == null ? known : resources.managed().keySet();
-    Set<ServiceId> running = reader.read("guests", () -> guests.running(known));
+    Reader processes = new Reader(once); // they are visible also while the files are not
+    Set<ServiceId> running = processes.read("running guests", () -> guests.running(known));
     Set<ServiceId> active =
         ActiveGuests.of(
             running == null ? Set.of() : running, guests.attached(known), status, node.self());
@@ -104,7 +105,7 @@ final class LrmInput {
         Instant.now().getEpochSecond(),
         node.self(),
         node.quorate(),
-        node.synced() && reader.fresh(),
+        node.synced() && reader.fresh() && processes.fresh(),
         status,
         resources == null ? null : resources.managed(),
         active,

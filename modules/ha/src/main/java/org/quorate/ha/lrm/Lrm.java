@@ -216,7 +216,7 @@ public final class Lrm {
    * that was killed. The freeze that was read is then no permission to close the watchdog.
    */
   private boolean awaitsUnfreezing() {
-    boolean asked = watchdogOpen ? mode == LrmMode.ACTIVE : reading.leftLock() && reading.quorate();
+    boolean asked = watchdogOpen ? mode == LrmMode.ACTIVE : inheritedLock();
     return asked && guests().mayRunFrozen();
   }
 
@@ -227,11 +227,11 @@ public final class Lrm {
   /** The master freezes nothing for a restart while it disarms HA, so the disarming comes first. */
   private boolean awaitsDisarming() {
     ManagerStatus status = newestStatus();
-    boolean leased = state == LrmState.ACTIVE || reading.leftLock() && reading.quorate();
+    boolean leased = state == LrmState.ACTIVE || inheritedLock();
     return reading.armsFirst()
         && status.disarm() != null
         && leased
-        && (guests().anyRuns() || watchdogOpen && status.active(reading.self()) > 0);
+        && (runsGuests() || watchdogOpen && status.active(reading.self()) > 0);
   }
 
   /** The master neither unfreezes nor evacuates the frozen guests of a node in maintenance. */
@@ -239,6 +239,15 @@ public final class Lrm {
     boolean begun =
         mode == LrmMode.MAINTENANCE || seen.node(reading.self()) == NodeState.MAINTENANCE;
     return seen.disarm() == null && (begun ? awaitsUnfreezing() : guests().mayRunFrozen());
+  }
+
+  private boolean inheritedLock() {
+    return reading.leftLock() && reading.quorate();
+  }
+
+  /** Includes a guest that the master expects elsewhere; an expired lease would stop it too. */
+  private boolean runsGuests() {
+    return !reading.runningGuests().isEmpty();
   }
 
   private OwnGuests guests() {
@@ -286,7 +295,7 @@ public final class Lrm {
 
   /** Whether a killed process has left a lease that would expire and stop the guests. */
   private boolean mustFinishDisarming() {
-    return shutdown == null && reading.leftLock() && !reading.runningGuests().isEmpty();
+    return shutdown == null && reading.leftLock() && runsGuests();
   }
 
   private void changeFromActive() {
@@ -422,12 +431,11 @@ public final class Lrm {
    */
   private void giveBackLeftLock() {
     boolean idle =
-        reading.leftLock()
-            && reading.quorate()
+        inheritedLock()
             && reading.fresh()
             && reading.managerStatus() != null
             && reading.services() != null
-            && reading.runningGuests().isEmpty()
+            && !runsGuests()
             && active() == 0
             && !fenceRequested()
             && jobs.noneLeft();
@@ -472,7 +480,7 @@ public final class Lrm {
             shutdown != null
                 && shutdown.kind() == ShutdownRequest.Kind.POWER_OFF_NODE
                 && reading.armsFirst()
-                && reading.runningGuests().isEmpty();
+                && !runsGuests();
       }
       exit();
     }

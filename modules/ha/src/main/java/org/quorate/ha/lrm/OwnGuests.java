@@ -16,10 +16,6 @@ record OwnGuests(LrmReading reading, ManagerStatus status) {
     return in(state -> state == ServiceState.FREEZE).findAny().isPresent();
   }
 
-  boolean anyRuns() {
-    return runs(state -> true);
-  }
-
   /** While the resources are unreadable, any frozen guest may run. */
   boolean mayRunFrozen() {
     return reading.services() == null ? anyFrozen() : runs(state -> state == ServiceState.FREEZE);

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,25 +21,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.SectionConfig;
 import org.quorate.model.tree.Tree;
 
 /** A restart of quorate-ha leaves no watchdog armed without a daemon that renews its lease. */
 class DaemonRestartTest {
   private static final ServiceId VM = ServiceId.parse("vm:100");
+  private static final ServiceId CONTAINER = ServiceId.parse("ct:200");
   private static final NodeName NODE1 = FakeCluster.name(1);
+  private static final ShutdownRequest RESTART =
+      new ShutdownRequest(ShutdownRequest.Kind.RESTART_DAEMON, ShutdownRequest.Policy.CONDITIONAL);
 
   private FakeCluster cluster;
   private HaFiles files;
 
   @BeforeEach
-  void createGuestOnNode1(@TempDir Path directory) throws IOException {
+  void createGuestsOnNode1(@TempDir Path directory) throws IOException {
     cluster = new FakeCluster(directory);
     cluster.shutdownMax = Duration.ofSeconds(30);
     files = new HaFiles(new Tree(cluster.etcPve, Duration.ofSeconds(5)));
-    Files.writeString(cluster.etcPve.resolve("ha/resources.cfg"), "vm: 100\n\tstate started\n");
+    request("started");
+    Path containers = Files.createDirectories(cluster.etcPve.resolve("nodes/node1/lxc"));
+    Files.writeString(containers.resolve("200.conf"), "memory: 96\n");
     Files.writeString(cluster.etcPve.resolve("nodes/node1/qemu-server/100.conf"), "memory: 96\n");
   }
 
@@ -52,10 +61,10 @@ class DaemonRestartTest {
     for (int restart = 0; restart < 2; restart++) {
       cluster.start(1);
       until(
-          "the guest is protected",
-          () -> cluster.running.containsKey(VM) && cluster.watchdogs.contains(1));
+          "the guests are protected",
+          () -> cluster.running.size() == 2 && cluster.watchdogs.contains(1));
       stopNode1();
-      assertThat(state()).isEqualTo(ServiceState.FREEZE);
+      assertThat(states()).containsOnly(ServiceState.FREEZE);
     }
   }
 
@@ -95,29 +104,55 @@ class DaemonRestartTest {
     until(
         "node1 is in maintenance",
         () -> files.managerStatus().node(NODE1) == NodeState.MAINTENANCE);
-    assertThat(state()).isNotEqualTo(ServiceState.FREEZE);
+    assertThat(states()).doesNotContain(ServiceState.FREEZE);
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void unreadableResourcesHideNoGuestThatRunsWithoutAnOrder() throws Exception {
+    cluster.shutdownMax = Duration.ofSeconds(3);
+    startWithAnotherMaster();
+    request("stopped");
+    until("the guests are stopped", () -> states().allMatch(ServiceState.STOPPED::equals));
+    Path unreadable = Files.createSymbolicLink(cluster.etcPve.resolve("link"), cluster.etcPve);
+    Files.move(
+        unreadable, cluster.etcPve.resolve(HaFiles.RESOURCES), StandardCopyOption.ATOMIC_MOVE);
+    cluster.running.put(VM, 1);
+
+    var unused = cluster.daemon(1).shutDown(RESTART);
+
+    assertThat(cluster.watchdogs.contains(1) || cluster.running.isEmpty())
+        .as("protected, or stopped by a round that had read the resources")
+        .isTrue();
   }
 
   private void startWithAnotherMaster() {
     cluster.start(2);
     until("node2 is master", () -> files.managerStatus().masterNode() != null);
     cluster.start(1);
-    until("the start is confirmed", () -> files.managerStatus().services().get(VM).running());
-    assertThat(cluster.running).containsEntry(VM, 1);
+    until("the starts are confirmed", () -> records().allMatch(ServiceRecord::running));
+    assertThat(cluster.running).containsEntry(VM, 1).containsEntry(CONTAINER, 1);
   }
 
   private void stopNode1() throws InterruptedException {
-    var restart =
-        new ShutdownRequest(
-            ShutdownRequest.Kind.RESTART_DAEMON, ShutdownRequest.Policy.CONDITIONAL);
-    assertThat(cluster.daemon(1).shutDown(restart)).as("stopped before the timeout").isTrue();
+    assertThat(cluster.daemon(1).shutDown(RESTART)).as("stopped before the timeout").isTrue();
     cluster.killDaemon(1);
     assertThat(cluster.watchdogs).doesNotContain(1);
-    assertThat(cluster.running).containsEntry(VM, 1);
+    assertThat(cluster.running).containsEntry(VM, 1).containsEntry(CONTAINER, 1);
   }
 
-  private ServiceState state() throws IOException {
-    return files.managerStatus().services().get(VM).state();
+  private void request(String state) throws IOException {
+    files.write(
+        SectionConfig.parse(
+            "vm: 100\n\tstate %s\n\nct: 200\n\tstate %s\n".formatted(state, state)));
+  }
+
+  private Stream<ServiceRecord> records() throws IOException {
+    return Stream.of(VM, CONTAINER).map(files.managerStatus().services()::get);
+  }
+
+  private Stream<ServiceState> states() throws IOException {
+    return records().map(ServiceRecord::state);
   }
 
   private static void until(String what, Callable<Boolean> condition) {

@@ -9,43 +9,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.ha.LockName;
-import org.quorate.ha.Step;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.LrmMode;
-import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.config.Workers;
 
 /** A guest runs without a watchdog only if the master is known to keep it frozen. */
 class FrozenGuestsTest {
-  private static final NodeName SELF = new NodeName("node2");
+  private static final Disarm DISARMING = new Disarm(Disarm.Mode.IGNORE, Disarm.Phase.DISARMING);
   private static final ShutdownRequest RESTART =
       new ShutdownRequest(ShutdownRequest.Kind.RESTART_DAEMON, ShutdownRequest.Policy.CONDITIONAL);
 
+  private final OneRound input = new OneRound();
   private LrmMemory memory = LrmMemory.initial();
   private ServiceId guest = ServiceId.parse("vm:100");
   private boolean runs = true;
-  private boolean quorate = true;
-  private boolean readable = true;
-  private boolean restarts;
   private boolean inherited;
-  private boolean disarming;
-  private boolean toldUnguarded;
-  private boolean maintenance;
+  private NodeName recordedHome = OneRound.ONE;
 
   @ParameterizedTest
   @CsvSource({"vm:100,true", "vm:100,false", "ct:100,true", "ct:100,false"})
   void aSecondRestartWaitsUntilTheMasterHasAnsweredTheFirst(String service, boolean connected) {
     reportActiveAfterARestart(service);
-    restarts = true;
-    quorate = connected;
+    input.shutdown = RESTART;
+    input.quorate = connected;
     keepsTheWatchdog(ServiceState.FREEZE);
 
-    quorate = true;
+    input.quorate = true;
     keepsTheWatchdog(ServiceState.FREEZE);
     keepsTheWatchdog(ServiceState.STARTED);
     assertThat(memory.mode()).isEqualTo(LrmMode.RESTART);
@@ -57,7 +49,7 @@ class FrozenGuestsTest {
   @ValueSource(strings = {"vm:100", "ct:100"})
   void maintenanceWaitsForThatAnswerToo(String service) {
     reportActiveAfterARestart(service);
-    maintenance = true;
+    input.maintenance = true;
     keepsTheWatchdog(ServiceState.FREEZE);
     keepsTheWatchdog(ServiceState.STARTED);
     assertThat(memory.mode()).isEqualTo(LrmMode.MAINTENANCE);
@@ -68,9 +60,9 @@ class FrozenGuestsTest {
   void aNodeThatIsCutOffKeepsItsWatchdogUntilItsGuestHasEnded(String service, ServiceState last) {
     guest = ServiceId.parse(service);
     keepsTheWatchdog(ServiceState.STARTED);
-    restarts = true;
+    input.shutdown = RESTART;
     keepsTheWatchdog(ServiceState.STARTED);
-    quorate = false;
+    input.quorate = false;
     keepsTheWatchdog(last);
 
     runs = false;
@@ -81,9 +73,9 @@ class FrozenGuestsTest {
   @ValueSource(strings = {"vm:100", "ct:100"})
   void aFrozenGuestMayRunWhileTheFilesAreUnreadable(String service) {
     reportActiveAfterARestart(service);
-    restarts = true;
-    quorate = false;
-    readable = false;
+    input.shutdown = RESTART;
+    input.quorate = false;
+    input.readable = false;
     keepsTheWatchdog(ServiceState.FREEZE);
   }
 
@@ -92,8 +84,8 @@ class FrozenGuestsTest {
   void aGuestThatRunsWithoutAnOrderIsProtectedDuringARestartOrMaintenance(
       ServiceState state, boolean restart) {
     keepsTheWatchdog(state);
-    restarts = restart;
-    maintenance = !restart;
+    input.shutdown = restart ? RESTART : null;
+    input.maintenance = !restart;
     keepsTheWatchdog(state);
     runs = false;
     assertThat(round(state)).contains(new LrmCommand.CloseWatchdog());
@@ -102,7 +94,7 @@ class FrozenGuestsTest {
   @Test
   void theSuccessorOfAKilledDaemonDoesNotTrustAnOldFreeze() {
     inherited = true;
-    restarts = true;
+    input.shutdown = RESTART;
     keepsTheWatchdog(ServiceState.FREEZE);
   }
 
@@ -111,16 +103,29 @@ class FrozenGuestsTest {
   void aRestartDuringTheDisarmingEndsWithTheWatchdogClosed(boolean afterACrash) {
     if (!afterACrash) {
       keepsTheWatchdog(ServiceState.STARTED);
-      restarts = true;
+      input.shutdown = RESTART;
       keepsTheWatchdog(ServiceState.STARTED);
     }
     inherited = afterACrash;
-    restarts = true;
-    disarming = true;
+    input.shutdown = RESTART;
+    input.disarm = DISARMING;
     keepsTheWatchdog(ServiceState.STARTED);
 
     inherited = false;
-    toldUnguarded = true;
+    input.toldUnguarded = true;
+    assertThat(round(ServiceState.STARTED)).contains(new LrmCommand.CloseWatchdog());
+    assertThat(round(ServiceState.STARTED)).contains(new LrmCommand.Exit());
+  }
+
+  @Test
+  void aGuestThatWasMovedHereManuallyPostponesTheRestartToo() {
+    recordedHome = OneRound.TWO;
+    inherited = true;
+    input.shutdown = RESTART;
+    input.disarm = DISARMING;
+    keepsTheWatchdog(ServiceState.STARTED);
+    inherited = false;
+    input.toldUnguarded = true;
     assertThat(round(ServiceState.STARTED)).contains(new LrmCommand.CloseWatchdog());
     assertThat(round(ServiceState.STARTED)).contains(new LrmCommand.Exit());
   }
@@ -129,8 +134,8 @@ class FrozenGuestsTest {
   void aNodeWithoutRunningGuestsDoesNotWaitForTheDisarming() {
     keepsTheWatchdog(ServiceState.STARTED);
     runs = false;
-    disarming = true;
-    restarts = true;
+    input.disarm = DISARMING;
+    input.shutdown = RESTART;
     assertThat(round(ServiceState.STOPPED))
         .contains(new LrmCommand.CloseWatchdog(), new LrmCommand.Exit());
   }
@@ -149,40 +154,10 @@ class FrozenGuestsTest {
   }
 
   private List<LrmCommand> round(ServiceState state) {
-    ManagerStatus status =
-        new ManagerStatus(
-            new NodeName("node1"),
-            0,
-            Map.of(),
-            Map.of(guest, ServiceRecord.of(state, SELF, state.text())),
-            maintenance ? Set.of(SELF) : Set.of(),
-            disarming ? new Disarm(Disarm.Mode.IGNORE, Disarm.Phase.DISARMING) : null,
-            Map.of());
-    LrmReading reading =
-        new LrmReading(
-            0,
-            0,
-            SELF,
-            quorate,
-            quorate,
-            readable ? status : null,
-            readable ? Map.of() : null,
-            readable && runs ? Set.of(guest) : Set.of(),
-            List.of(),
-            restarts ? RESTART : null,
-            Workers.of(Workers.DEFAULT),
-            true,
-            Set.of(),
-            true,
-            toldUnguarded,
-            Map.of(),
-            inherited && !memory.watchdogOpen(),
-            Set.of(),
-            Set.of());
-    var done =
-        Step.untilDone(
-            answers -> Lrm.step(memory, reading, answers),
-            (answers, question) -> answers.with(LockName.agent(SELF), true));
+    input.records = Map.of(guest, ServiceRecord.of(state, recordedHome, state.text()));
+    input.running = input.readable && runs ? Set.of(guest) : Set.of();
+    input.leftLock = inherited && !memory.watchdogOpen();
+    var done = input.after(memory);
     memory = done.memory();
     return done.commands();
   }

@@ -3,9 +3,10 @@ package org.quorate.ha.lrm;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.quorate.ha.Answers;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Step;
+import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceConfig;
@@ -14,54 +15,57 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Workers;
 
-/** A round of node1's LRM with quorum, which gets its lock; node2 is the other node. */
-record OneRound(NodeState other, ServiceRecord guest, Set<NodeName> missing) {
-  static final NodeName ONE = new NodeName("node1");
-  static final NodeName TWO = new NodeName("node2");
+/** A round of node1's LRM, which gets its lock if it has quorum; node2 is the master. */
+public final class OneRound {
+  public static final NodeName ONE = new NodeName("node1");
+  public static final NodeName TWO = new NodeName("node2");
   static final ServiceId GUEST = ServiceId.parse("vm:100");
 
-  OneRound(NodeState other, ServiceRecord guest) {
-    this(other, guest, Set.of());
+  public Map<NodeName, NodeState> nodes = Map.of(ONE, NodeState.ONLINE, TWO, NodeState.ONLINE);
+  public Map<ServiceId, ServiceRecord> records = Map.of();
+  public Map<ServiceId, ServiceConfig> services = Map.of();
+  public Set<ServiceId> running = Set.of();
+  List<FinishedJob> finished = List.of();
+  Set<NodeName> missing = Set.of();
+  @Nullable ShutdownRequest shutdown;
+  @Nullable Disarm disarm;
+  boolean quorate = true;
+  boolean readable = true;
+  boolean maintenance;
+  boolean toldUnguarded;
+  boolean leftLock;
+
+  ManagerStatus status() {
+    return new ManagerStatus(
+        TWO, 0, nodes, records, maintenance ? Set.of(ONE) : Set.of(), disarm, Map.of());
   }
 
-  Step.Done<LrmMemory, LrmCommand> after(
-      LrmMemory memory,
-      Map<ServiceId, ServiceConfig> services,
-      Set<ServiceId> running,
-      List<FinishedJob> finished) {
-    ManagerStatus status =
-        new ManagerStatus(
-            TWO,
-            0,
-            Map.of(ONE, NodeState.ONLINE, TWO, other),
-            Map.of(GUEST, guest),
-            Set.of(),
-            null,
-            Map.of());
-    LrmReading reading =
-        new LrmReading(
-            0,
-            0,
-            ONE,
-            true,
-            true,
-            status,
-            services,
-            running,
-            finished,
-            null,
-            Workers.of(Workers.DEFAULT),
-            false,
-            Set.of(),
-            true,
-            false,
-            Map.of(),
-            false,
-            Set.of(),
-            missing);
-    return switch (Lrm.step(memory, reading, Answers.none().with(LockName.agent(ONE), true))) {
-      case Step.Ask<LrmMemory, LrmCommand> ask -> throw new AssertionError(ask.question());
-      case Step.Done<LrmMemory, LrmCommand> done -> done;
-    };
+  public LrmReading reading() {
+    return new LrmReading(
+        0,
+        0,
+        ONE,
+        quorate,
+        quorate,
+        readable ? status() : null,
+        readable ? services : null,
+        running,
+        finished,
+        shutdown,
+        Workers.of(Workers.DEFAULT),
+        true,
+        Set.of(),
+        true,
+        toldUnguarded,
+        Map.of(),
+        leftLock,
+        Set.of(),
+        missing);
+  }
+
+  public Step.Done<LrmMemory, LrmCommand> after(LrmMemory memory) {
+    return Step.untilDone(
+        answers -> Lrm.step(memory, reading(), answers),
+        (answers, _) -> answers.with(LockName.agent(ONE), true));
   }
 }

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.quorate.ha.Step;
 import org.quorate.ha.status.ExitCode;
-import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -20,19 +18,16 @@ import org.quorate.model.NodeName;
 
 /** A job that takes several rounds is started once, and its result is kept. */
 class SlowJobTest {
-  private static final OneRound MIGRATING =
-      new OneRound(
-          NodeState.ONLINE, ServiceRecord.of(ServiceState.MIGRATE, ONE, "uid").withTarget(TWO));
-
   private LrmMemory memory = LrmMemory.initial();
 
   private List<LrmCommand> round(NodeName home, List<FinishedJob> finished) {
-    Step.Done<LrmMemory, LrmCommand> done =
-        MIGRATING.after(
-            memory,
-            Map.of(GUEST, ServiceConfig.of(RequestedState.STARTED, home)),
-            Set.of(GUEST),
-            finished);
+    OneRound round = new OneRound();
+    round.records =
+        Map.of(GUEST, ServiceRecord.of(ServiceState.MIGRATE, ONE, "uid").withTarget(TWO));
+    round.services = Map.of(GUEST, ServiceConfig.of(RequestedState.STARTED, home));
+    round.running = Set.of(GUEST);
+    round.finished = finished;
+    var done = round.after(memory);
     memory = done.memory();
     return done.commands();
   }

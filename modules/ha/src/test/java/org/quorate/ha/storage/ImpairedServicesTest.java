@@ -1,23 +1,20 @@
 package org.quorate.ha.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorate.ha.lrm.OneRound.ONE;
+import static org.quorate.ha.lrm.OneRound.TWO;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.ha.LockName;
-import org.quorate.ha.Step;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.lrm.Lrm;
 import org.quorate.ha.lrm.LrmMemory;
-import org.quorate.ha.lrm.LrmReading;
+import org.quorate.ha.lrm.OneRound;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.placement.StoragePolicy;
-import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -28,8 +25,6 @@ import org.quorate.model.ServiceId;
 
 /** A guest is stopped for a relocation only if a healthy node can take it. */
 class ImpairedServicesTest {
-  private static final NodeName ONE = new NodeName("node1");
-  private static final NodeName TWO = new NodeName("node2");
   private static final NodeName THREE = new NodeName("node3");
 
   @ParameterizedTest
@@ -42,37 +37,14 @@ class ImpairedServicesTest {
   }
 
   private static boolean canLeave(ServiceId sid, Set<NodeName> stalled) {
-    ManagerStatus status =
-        new ManagerStatus(
-            ONE,
-            0,
-            Map.of(ONE, NodeState.ONLINE, TWO, NodeState.ONLINE, THREE, NodeState.ONLINE),
-            Map.of(sid, ServiceRecord.of(ServiceState.STARTED, ONE, "u")),
-            Set.of(),
-            null,
-            Map.of());
-    LrmReading reading =
-        new LrmReading(
-            0,
-            0,
-            ONE,
-            true,
-            true,
-            status,
-            Map.of(sid, ServiceConfig.of(RequestedState.STARTED, ONE)),
-            Set.of(sid),
-            List.of(),
-            null,
-            LrmReading.MAX_WORKERS_DEFAULT,
-            true,
-            Set.of(),
-            true);
-    LrmMemory active =
-        Step.untilDone(
-                answers -> Lrm.step(LrmMemory.initial(), reading, answers),
-                (answers, question) -> answers.with(LockName.agent(ONE), true))
-            .memory();
-    return ImpairedServices.of(placement(sid, stalled), reading, active, Set.of(ONE, TWO, THREE))
+    OneRound round = new OneRound();
+    round.nodes = Map.of(ONE, NodeState.ONLINE, TWO, NodeState.ONLINE, THREE, NodeState.ONLINE);
+    round.records = Map.of(sid, ServiceRecord.of(ServiceState.STARTED, ONE, "u"));
+    round.services = Map.of(sid, ServiceConfig.of(RequestedState.STARTED, ONE));
+    round.running = Set.of(sid);
+    LrmMemory active = round.after(LrmMemory.initial()).memory();
+    return ImpairedServices.of(
+            placement(sid, stalled), round.reading(), active, Set.of(ONE, TWO, THREE))
         .values()
         .iterator()
         .next()
