@@ -105,12 +105,10 @@ public record HaChecks(
                         .notifiedAfter(Duration.ZERO);
                 case "fence" ->
                     guest(row, "waits until node " + node + " is fenced", "")
-                        .causedBy(QuorumChecks.offline(node))
-                        .causedBy(QuorumChecks.sick(info, node));
+                        .causedBy(QuorumChecks.offlineOrSick(info, node));
                 case "recovery" ->
                     guest(row, "has no node to fail over to", "")
-                        .causedBy(QuorumChecks.offline(node))
-                        .causedBy(QuorumChecks.sick(info, node));
+                        .causedBy(QuorumChecks.offlineOrSick(info, node));
                 default -> null;
               };
           // The check of guests reports those that are paused.
@@ -118,8 +116,7 @@ public record HaChecks(
               state.equals("paused")
                   ? null
                   : guest(row, String.valueOf(row.get("reason")), "")
-                      .causedBy(QuorumChecks.offline(node))
-                      .causedBy(QuorumChecks.sick(info, node))
+                      .causedBy(QuorumChecks.offlineOrSick(info, node))
                       .causedBy("ha/daemon:" + node)
                       .causedBy(storagesIn(text));
           case "probe" ->
@@ -220,8 +217,7 @@ public record HaChecks(
                   "failover/capacity",
                   text,
                   "Run 'ha-manager forecast' to see which guests would not fail over, and why.")
-              .causedBy(QuorumChecks.offline("*"))
-              .causedBy(QuorumChecks.sick(cluster.info(), "*"))
+              .causedBy(QuorumChecks.offlineOrSick(cluster.info(), "*"))
               .causedBy(
                   "quorum/margin",
                   "qdevice/*",

@@ -52,6 +52,11 @@ public record QuorumChecks(ClusterFacts cluster) {
         .toArray(String[]::new);
   }
 
+  static String[] offlineOrSick(ClusterInfo info, String node) {
+    return Stream.concat(Stream.of(offline(node)), Stream.of(sick(info, node)))
+        .toArray(String[]::new);
+  }
+
   private static String notStoring(Object node) {
     return "nodes/clusterfs:" + node;
   }
@@ -99,8 +104,7 @@ public record QuorumChecks(ClusterFacts cluster) {
                     "quorum/margin",
                     "the cluster loses quorum if one more node fails",
                     "Add a third vote: another node, or a QDevice with 'pvecm qdevice setup ADDRESS'.")
-                .causedBy(offline("*"))
-                .causedBy(sick(info, "*"))
+                .causedBy(offlineOrSick(info, "*"))
                 .causedBy("qdevice/*")
                 .notifiedAfter(PLANNED_ABSENCE))); // a cluster grows node by node
   }
