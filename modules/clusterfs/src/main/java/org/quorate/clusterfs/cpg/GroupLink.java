@@ -34,7 +34,7 @@ final class GroupLink implements AutoCloseable {
 
   /**
    * Twice the 30 s for which Corosync may wait for a quorum device, and accepts no message. A
-   * member that gives up must leave its group, and cannot continue the epoch.
+   * member that gives up a protocol message must leave its group, and cannot continue the epoch.
    */
   private static final Duration BUSY_MAX = Duration.ofSeconds(60);
 

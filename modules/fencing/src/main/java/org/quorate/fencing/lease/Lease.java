@@ -118,9 +118,23 @@ public record Lease(
    * and a pause at the worst moment is survived only up to what is left of the lock's lifetime.
    */
   public static Lease behindMultiplexer() {
-    long feedMs = 20_000;
+    return behindMultiplexer(0);
+  }
+
+  /**
+   * As above, extended by up to 15 s if the failure of another node would otherwise reset this
+   * host.
+   *
+   * @param waitMs from that failure until Corosync accepts messages again
+   */
+  public static Lease behindMultiplexer(long waitMs) {
+    long renewMs = 5_000;
+    long neededMs = renewMs + waitMs + WRITE_MS;
+    long stopMs = neededMs <= 20_000 ? 15_000 : Math.min(neededMs, 30_000);
+    long feedMs = stopMs + 5_000;
     long leftMs = slow(LOCK_LIFETIME_MS) - RESET_MS - feedMs - MULTIPLEXER_GRANT_MS;
-    return new Lease(5_000, 12_000, 15_000, feedMs, MULTIPLEXER_GRANT_MS, leftMs - leftMs % 1_000);
+    return new Lease(
+        renewMs, 12_000, stopMs, feedMs, MULTIPLEXER_GRANT_MS, leftMs - leftMs % 1_000);
   }
 
   /**

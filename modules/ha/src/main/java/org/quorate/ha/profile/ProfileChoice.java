@@ -81,7 +81,7 @@ public record ProfileChoice(
           Profile.COMPATIBLE,
           obstacle.get(),
           facts.multiplexer()
-              ? Lease.behindMultiplexer()
+              ? Lease.behindMultiplexer(waitMs(facts.ring()))
               : Lease.compatible(settings.watchdogSeconds() * 1_000L),
           OptionalLong.empty(),
           settings.guestsFirst().orElse(false));
@@ -106,8 +106,8 @@ public record ProfileChoice(
    * can never trigger that.
    */
   private static ProfileChoice besideProxmoxVe(ProfileSettings settings, RingFacts ring) {
-    Lease lease = Lease.behindMultiplexer();
-    boolean patient = BESIDE_THE_RING_MS + TOKENS * ring.tokenMs() <= lease.stopGuestsMs();
+    Lease lease = Lease.behindMultiplexer(waitMs(ring));
+    boolean patient = BESIDE_THE_RING_MS + waitMs(ring) <= lease.stopGuestsMs();
     return new ProfileChoice(
         Profile.FAST,
         "all nodes run Quorate's HA manager; failover from a node without a fence device"
@@ -115,6 +115,11 @@ public record ProfileChoice(
         lease,
         OptionalLong.empty(),
         settings.guestsFirst().orElse(patient));
+  }
+
+  /** How long the failure of another node can block a refresh. */
+  private static long waitMs(RingFacts ring) {
+    return Math.max(TOKENS * ring.tokenMs(), ring.deviceWaitMs());
   }
 
   private static Optional<String> obstacle(ProfileSettings settings, Facts facts) {

@@ -141,6 +141,20 @@ class ProfileChoiceTest {
     assertThat(without.promiseMs()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"1000,12000,true", "3000,16000,true", "3000,16000,false", "6900,0,true"})
+  void aLeaseBehindTheMultiplexerOutlastsTheFailureOfAnotherNode(
+      long tokenMs, long deviceMs, boolean managersOurs) {
+    var ring = new RingFacts(deviceMs > 0 ? Voting.FFSPLIT : Voting.MAJORITY, tokenMs, deviceMs);
+    var facts =
+        new ProfileChoice.Facts(Optional.of("pmxcfs"), ring, true, managersOurs, true, false);
+    Lease lease = ProfileChoice.of(settings("guests-first=1"), facts).lease();
+    long ageMs = lease.renewMs() + Math.max(deviceMs, 3 * tokenMs) + 3_000;
+    assertThat(lease.mustStopGuests(ageMs)).isFalse();
+    assertThat(lease.mayFeed(ageMs)).isTrue();
+    assertThat(lease.fitsTheLock()).isTrue();
+  }
+
   @Test
   void hostsThatKeepProxmoxVeAreFastWhenAllGaveTheirHaAway() {
     Optional<String> files = Optional.of("a node runs pmxcfs");
