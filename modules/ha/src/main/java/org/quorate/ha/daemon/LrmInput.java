@@ -81,11 +81,18 @@ final class LrmInput {
       BooleanSupplier leftLock) {
     Reader reader = new Reader(once);
     HaFiles files = node.files();
+    // First: if this fails, the master's status is unknown too, and the LRM publishes nothing.
+    boolean toldUnguarded = toldUnguarded(reader);
     ManagerStatus status = reader.read(HaFiles.MANAGER_STATUS, files::managerStatus);
     seen = status;
     List<FinishedJob> ends = finished.get();
     Resources resources = reader.read(HaFiles.RESOURCES, files::resources);
-    known = resources == null ? known : resources.managed().keySet();
+    if (resources != null) {
+      known = resources.managed().keySet();
+    } else if (status != null) {
+      known = new HashSet<>(known);
+      known.addAll(status.services().keySet());
+    }
     Reader processes = new Reader(once); // they are visible also while the files are not
     Set<ServiceId> running = processes.read("running guests", () -> guests.running(known));
     Set<ServiceId> active =
@@ -115,7 +122,7 @@ final class LrmInput {
         node.cluster().info().filter(now -> !now.foreign()).isPresent(),
         waiting,
         true,
-        toldUnguarded(reader),
+        toldUnguarded,
         remedies.open(),
         leftLock.getAsBoolean(),
         locked == null ? Set.of() : locked,

@@ -218,6 +218,7 @@ final class Jobs {
    * Starts queued jobs while workers are free; the service that was skipped most often comes first.
    */
   void run(ManagerStatus seen) {
+    queue.values().removeIf(this::lacksInput); // a later round queues them again
     List<Job> waiting = new ArrayList<>(queue.values());
     waiting.removeIf(job -> running.containsKey(job.service()));
     waiting.sort(
@@ -237,6 +238,13 @@ final class Jobs {
         ended(job, code, seen);
       }
     }
+  }
+
+  /** An order needs the guest's configuration and lock; the stops of a shutdown cannot wait. */
+  private boolean lacksInput(Job job) {
+    return reading.armsFirst()
+        && job.uid() != null
+        && (!reading.fresh() || reading.services() == null);
   }
 
   private int workers(Job job) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
@@ -107,23 +109,62 @@ class DaemonRestartTest {
     assertThat(states()).doesNotContain(ServiceState.FREEZE);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Execution(CONCURRENT)
-  void unreadableResourcesHideNoGuestThatRunsWithoutAnOrder() throws Exception {
+  void unreadableResourcesHideNoGuestThatRunsWithoutAnOrder(boolean newProcess) throws Exception {
     cluster.shutdownMax = Duration.ofSeconds(3);
     startWithAnotherMaster();
     request("stopped");
     until("the guests are stopped", () -> states().allMatch(ServiceState.STOPPED::equals));
-    Path unreadable = Files.createSymbolicLink(cluster.etcPve.resolve("link"), cluster.etcPve);
-    Files.move(
-        unreadable, cluster.etcPve.resolve(HaFiles.RESOURCES), StandardCopyOption.ATOMIC_MOVE);
+    if (newProcess) {
+      cluster.killDaemon(1);
+    }
+    makeResourcesUnreadable();
     cluster.running.put(VM, 1);
+    if (newProcess) {
+      Files.delete(cluster.etcPve.resolve(HaFiles.lrmPath(NODE1)));
+      cluster.start(1);
+      until(
+          "the lease is renewed",
+          () -> files.lrmStatus(NODE1).orElseThrow().state() == LrmState.ACTIVE);
+    }
 
     var unused = cluster.daemon(1).shutDown(RESTART);
 
     assertThat(cluster.watchdogs.contains(1) || cluster.running.isEmpty())
         .as("protected, or stopped by a round that had read the resources")
         .isTrue();
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void anUnreadableFileDoesNotMakeANodeClaimToBeGuarded() throws Exception {
+    startWithAnotherMaster();
+    files.queueCommand("disarm-ha ignore");
+    until("node1 is disarmed", () -> !cluster.holdsLock(1));
+    cluster.killDaemon(1);
+    files.queueCommand("arm-ha");
+    until("HA is armed", () -> files.managerStatus().disarm() == null);
+    makeResourcesUnreadable();
+    var published = new FutureTask<>(() -> files.lrmStatus(NODE1).orElseThrow());
+    cluster.beforeArming =
+        id -> {
+          if (id == 1) {
+            published.run();
+          }
+        };
+
+    cluster.start(1);
+
+    until("node1 arms its watchdog", published::isDone);
+    assertThat(published.get().unguarded()).isTrue();
+  }
+
+  private void makeResourcesUnreadable() throws IOException {
+    Path directory = Files.createSymbolicLink(cluster.etcPve.resolve("link"), cluster.etcPve);
+    Files.move(
+        directory, cluster.etcPve.resolve(HaFiles.RESOURCES), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private void startWithAnotherMaster() {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -72,6 +73,8 @@ final class FakeCluster implements AutoCloseable {
   final Set<String> violations = ConcurrentHashMap.newKeySet();
   final ConcurrentLinkedQueue<String> agentRuns = new ConcurrentLinkedQueue<>();
   final Set<Integer> watchdogs = ConcurrentHashMap.newKeySet();
+
+  volatile IntConsumer beforeArming = _ -> {};
 
   FakeCluster(Path directory) throws IOException {
     etcPve = Files.createDirectories(directory.resolve("etc-pve"));
@@ -283,6 +286,7 @@ final class FakeCluster implements AutoCloseable {
 
       @Override
       public void open() {
+        beforeArming.accept(id);
         watchdogs.add(id);
       }
 

@@ -72,6 +72,14 @@ abstract class HostGuestsContract extends GuestsContract {
   }
 
   @Test
+  void aRunningGuestIsSeenWhileTheClustersFilesAreUnreadable() throws IOException {
+    Guests guests = guests();
+    assertThat(guests.start(guest)).isTrue();
+    Files.createDirectory(etcPve().resolve(HeldStates.PATH));
+    assertThat(guests.running(Set.of(guest))).containsExactly(guest);
+  }
+
+  @Test
   void aRunningGuestWithReplicatedDisksMigrates() throws IOException {
     Files.writeString(config("node1"), "memory: 96\nscsi0: local-zfs:vm-100-disk-0\n");
     Guests guests = guests();

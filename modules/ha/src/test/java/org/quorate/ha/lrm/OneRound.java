@@ -23,13 +23,14 @@ public final class OneRound {
 
   public Map<NodeName, NodeState> nodes = Map.of(ONE, NodeState.ONLINE, TWO, NodeState.ONLINE);
   public Map<ServiceId, ServiceRecord> records = Map.of();
-  public Map<ServiceId, ServiceConfig> services = Map.of();
+  public @Nullable Map<ServiceId, ServiceConfig> services = Map.of();
   public Set<ServiceId> running = Set.of();
   List<FinishedJob> finished = List.of();
   Set<NodeName> missing = Set.of();
   @Nullable ShutdownRequest shutdown;
   @Nullable Disarm disarm;
   boolean quorate = true;
+  boolean fresh = true;
   boolean readable = true;
   boolean maintenance;
   boolean toldUnguarded;
@@ -46,7 +47,7 @@ public final class OneRound {
         0,
         ONE,
         quorate,
-        quorate,
+        quorate && fresh,
         readable ? status() : null,
         readable ? services : null,
         running,
