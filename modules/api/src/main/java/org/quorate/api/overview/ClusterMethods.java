@@ -177,7 +177,7 @@ public final class ClusterMethods implements MethodSet {
   private Object rows(Call call, String type) {
     List<Map<String, Object>> out = new ArrayList<>();
     if (type.isEmpty() || type.equals("vm")) {
-      out.addAll(ResourceVisibility.guests(call, resources.guestRows()));
+      out.addAll(ResourceVisibility.guests(call, resources.shownGuestRows()));
     }
     if (type.isEmpty() || type.equals("node")) {
       out.addAll(ResourceVisibility.nodes(call, resources.nodeRows()));

@@ -60,7 +60,7 @@ public final class ResourceVisibility {
 
   /** Guests and storages, as far as the caller sees them. */
   public static List<Map<String, Object>> members(Call call, ClusterResources resources) {
-    List<Map<String, Object>> rows = new ArrayList<>(guests(call, resources.guestRows()));
+    List<Map<String, Object>> rows = new ArrayList<>(guests(call, resources.shownGuestRows()));
     rows.addAll(storages(call, resources.storageRows()));
     return rows;
   }

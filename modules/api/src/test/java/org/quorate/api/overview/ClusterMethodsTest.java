@@ -45,6 +45,7 @@ class ClusterMethodsTest {
   @TempDir private Path etcPve;
   private final Map<String, String> published = new HashMap<>();
   private MethodTable table;
+  private boolean n2Responds = true;
 
   @BeforeEach
   void cluster() throws IOException {
@@ -192,6 +193,14 @@ class ClusterMethodsTest {
   }
 
   @Test
+  void theGuestsOfAnUnresponsiveMemberHaveNoKnownStatus() {
+    n2Responds = false;
+    List<?> rows = get("/cluster/resources", Map.of("type", "vm"));
+    assertThat(row(rows, "qemu/101")).extracting("node", "status").containsExactly("n2", "unknown");
+    assertThat(row(rows, "qemu/100").get("status")).isEqualTo("running");
+  }
+
+  @Test
   void oneFileThatIsNotAsUsualTakesNoOthersAway() throws IOException {
     Path n1 = etcPve.resolve("nodes/n1/qemu-server");
     Files.write(n1.resolve("103.conf"), "#B\u00fcro\nname: old\n".getBytes(ISO_8859_1));
@@ -333,7 +342,7 @@ class ClusterMethodsTest {
           99,
           List.of(
               new ClusterNode(new NodeName("n1"), 1, true, true, "10.0.0.1"),
-              new ClusterNode(new NodeName("n2"), 2, true, true, "10.0.0.2"),
+              new ClusterNode(new NodeName("n2"), 2, true, n2Responds, "10.0.0.2"),
               new ClusterNode(new NodeName("n3"), 3, false, false, "10.0.0.3")));
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,10 +73,23 @@ public final class ClusterResources {
     this.managerStatus = guests.etcPve().resolve("ha/manager_status");
   }
 
+  /**
+   * For decisions: the guests of an unresponsive member keep their last status, as they may run.
+   */
   public List<Map<String, Object>> guestRows() {
+    return rowsOfGuests(online());
+  }
+
+  /** For users: the status of those guests is unknown. */
+  public List<Map<String, Object>> shownGuestRows() {
+    Set<NodeName> responding = new HashSet<>(online());
+    cluster.info().unresponsive().forEach(responding::remove);
+    return rowsOfGuests(responding);
+  }
+
+  private List<Map<String, Object>> rowsOfGuests(Set<NodeName> online) {
     Map<NodeName, Map<String, Map<String, Object>>> states = new HashMap<>();
     Map<String, String> haStates = haStates();
-    Set<NodeName> online = online();
     Map<String, String> poolOf = new HashMap<>();
     for (Pool pool : pools.get()) {
       pool.guests().forEach(id -> poolOf.put(id, pool.name()));
