@@ -51,6 +51,12 @@ keep_journal() { # node; a container's is read from its files, because it may ha
   fi
 }
 
+cgroups_of() { # node: its directory in each hierarchy in which systemd tracks units
+  { findmnt -rno TARGET -t cgroup2 || true; findmnt -rno TARGET -t cgroup -O name=systemd || true; } |
+    sed -n "\,^/sys/fs/cgroup,s,\$,/$(space "$1"),p"
+}
+remove_cgroups() { cgroups_of "$1" | xargs -I{} find {} -depth -type d -delete 2>/dev/null || true; }
+
 clean() {
   local node
   for node in 1 2 3; do
@@ -61,6 +67,7 @@ clean() {
       within 10 gone "$(cat "$work/$node/nspawn")" || kill -KILL "$(cat "$work/$node/nspawn")" || true
     fi
     [ ! -e "$work/$node/machine" ] || kill -KILL "$(cat "$work/$node/machine")" 2>/dev/null || true
+    remove_cgroups "$node"
     umount -l "$work/$node/root" 2>/dev/null || true
     ip netns del "$(space "$node")" 2>/dev/null || true
   done
@@ -120,11 +127,22 @@ power_off() { # node: as sudden as pulling the plug
   within 10 gone "$(cat "$work/$1/nspawn")"
 }
 
+# Hosts in one cgroup would remove each other's units.
+in_own_cgroup() { # node, command that replaces this process
+  local cgroup
+  while read -r cgroup; do
+    mkdir -p "$cgroup"
+    echo $BASHPID >"$cgroup/cgroup.procs"
+  done < <(cgroups_of "$1")
+  exec "${@:2}"
+}
+
 power_on() { # node
   local node=$1 at=$work/$1 part
-  setsid systemd-nspawn -q -D "$at/root" -M "$(space "$node")" --hostname="$host$node" --register=no --keep-unit \
-    --network-namespace-path="/run/netns/$(space "$node")" --resolv-conf=off --console=pipe --bind=/dev/fuse \
-    --capability=all --tmpfs=/dev/shm:mode=1777 -b >"$at/console" 2>&1 </dev/null &
+  remove_cgroups "$node"
+  in_own_cgroup "$node" setsid systemd-nspawn -q -D "$at/root" -M "$(space "$node")" --hostname="$host$node" \
+    --register=no --keep-unit --network-namespace-path="/run/netns/$(space "$node")" --resolv-conf=off --console=pipe \
+    --bind=/dev/fuse --capability=all --tmpfs=/dev/shm:mode=1777 -b >"$at/console" 2>&1 </dev/null &
   echo $! >"$at/nspawn"
   within 60 booted "$node"
   says noexec "$node" findmnt -no OPTIONS /run
@@ -136,7 +154,7 @@ power_on() { # node
 # The first child that nspawn has is not yet the host's first process.
 booted() {
   pgrep -P "$(cat "$work/$1/nspawn")" >"$work/$1/leader" &&
-    on "$1" systemctl is-system-running 2>/dev/null | grep -qE 'running|degraded'
+    [[ $(on "$1" systemctl is-system-running 2>/dev/null) =~ running|degraded ]]
 }
 
 # Writes files and says which were taken, until it is ended; reads them.
