@@ -136,7 +136,8 @@ public final class ClusterModule {
     caRenewer.schedule(scheduler);
     resync.schedule(scheduler);
     clocks.schedule(scheduler);
-    new QDeviceReconciler(FILES.etcPve(), FILES.etcCorosync(), services).schedule(scheduler);
+    new QDeviceReconciler(FILES.etcPve(), FILES.etcCorosync(), services, state::now)
+        .schedule(scheduler);
     QDeviceMonitor.schedule(scheduler, etcPve, self, clusterFs);
   }
 

@@ -79,7 +79,6 @@ public final class ClusterLock implements AutoCloseable {
     try {
       var unused =
           ReloadRetry.run(
-              () -> true,
               "no quorum",
               () -> {
                 LockRelease.of(directory);

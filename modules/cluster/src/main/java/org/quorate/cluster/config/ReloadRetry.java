@@ -31,7 +31,13 @@ public final class ReloadRetry {
     return run(state::isMember, timeout, writes);
   }
 
-  static <T> T run(BooleanSupplier writable, String timeout, Writes<T> writes)
+  /** As above, but repeats only writes that were refused for lack of quorum. */
+  public static <T> T run(String timeout, Writes<T> writes)
+      throws IOException, InterruptedException {
+    return run(() -> true, timeout, writes);
+  }
+
+  private static <T> T run(BooleanSupplier writable, String timeout, Writes<T> writes)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + LIMIT.toNanos();
     while (true) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.quorate.cluster.config.ClusterState;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.host.system.Services;
 import org.quorate.model.io.DurableFile;
@@ -30,15 +31,19 @@ public final class QDeviceReconciler {
   private final QDeviceKeys keys;
   private final Services services;
 
+  private final ClusterState.Source state;
+
   /** Whether the service was started since this daemon began. */
   private boolean begun;
 
-  public QDeviceReconciler(Path etcPve, Path etcCorosync, Services services) {
+  public QDeviceReconciler(
+      Path etcPve, Path etcCorosync, Services services, ClusterState.Source state) {
     Path device = etcCorosync.resolve("qdevice/net");
     this.etcPve = etcPve;
     this.marker = device.resolve("from-cluster");
     this.keys = new QDeviceKeys(device.resolve("nssdb"), Program::run);
     this.services = services;
+    this.state = state;
   }
 
   /** Checks once and applies the missing steps. */
@@ -47,7 +52,8 @@ public final class QDeviceReconciler {
     if (!Files.exists(file)) {
       return;
     }
-    boolean wanted = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(file)).witness().isPresent();
+    CorosyncConf conf = CorosyncConf.parse(ReadLimit.DEFAULT.readBytes(file));
+    boolean wanted = conf.witness().isPresent();
     Optional<SharedQDeviceKeys> shared = SharedQDeviceKeys.read(etcPve.resolve("priv/qdevice"));
     boolean ours = Files.exists(marker);
     if (wanted && shared.isPresent()) {
@@ -62,13 +68,18 @@ public final class QDeviceReconciler {
         services.start(SERVICE);
       }
       begun = true;
-    } else if (!wanted && ours) {
+    } else if (!wanted && ours && isLoaded(conf)) {
       services.stop(SERVICE);
       keys.remove();
       Files.delete(marker);
       begun = false;
       LOG.info("this node no longer uses a QDevice");
     }
+  }
+
+  /** Until Corosync has reloaded, it expects the device's vote, and quorum may depend on that. */
+  private boolean isLoaded(CorosyncConf conf) throws IOException {
+    return Long.compareUnsigned(state.info().configVersion(), conf.configVersion()) >= 0;
   }
 
   public void schedule(Scheduler scheduler) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.cluster.config.CorosyncConfiguration;
+import org.quorate.cluster.config.ReloadRetry;
 import org.quorate.cluster.link.InterfaceAddress;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
@@ -168,7 +169,15 @@ public final class QDeviceSetup {
     } else if (resting.address().isEmpty()) {
       throw new Refused("the cluster has no QDevice");
     }
-    SharedQDeviceKeys.remove(shared);
+    var unused =
+        ReloadRetry.run(
+            "the QDevice is no longer in corosync.conf, but its keys cannot be removed without"
+                + " quorum: restore quorum, then delete "
+                + shared,
+            () -> {
+              SharedQDeviceKeys.remove(shared);
+              return shared;
+            });
   }
 
   public Map<String, String> status() throws IOException, InterruptedException {
