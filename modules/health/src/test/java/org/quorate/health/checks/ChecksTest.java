@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -302,8 +303,10 @@ class ChecksTest {
 
   @Test
   void aNewScheduleOrASecondJobHasMissedNoRun() throws Exception {
-    String yearly = DAILY.replace("02:00", "yearly") + "\texclude 100\n";
-    String hourly = yearly.replace("yearly", "hourly");
+    int distantMonth = cluster.now.atZone(ZoneOffset.UTC).plusMonths(6).getMonthValue();
+    String schedule = "*-" + distantMonth + "-01 00:00";
+    String yearly = DAILY.replace("02:00", schedule) + "\texclude 100\n";
+    String hourly = yearly.replace(schedule, "hourly");
     cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
     cluster.publish(1, PublishedStatus.TASKS, "[]");
     for (String jobs : List.of(hourly, yearly + "\n" + hourly.replace("daily", "second"))) {
