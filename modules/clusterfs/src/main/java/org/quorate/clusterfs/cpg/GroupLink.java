@@ -143,7 +143,7 @@ final class GroupLink implements AutoCloseable {
     // LOST needs no handling here: the listener is notified, and the message's outcome is unknown.
     Cpg now = cpg;
     outbox.sent();
-    if (now == null || !isAccepted(now, message)) {
+    if (now == null || now.mcast(message, BUSY_MAX) == SendOutcome.BUSY) {
       outbox.cameBack();
       events.notSent(group, connection, message);
       if (group == Group.DCDB
@@ -155,17 +155,6 @@ final class GroupLink implements AutoCloseable {
         disconnect();
       }
     }
-  }
-
-  private static boolean isAccepted(Cpg cpg, byte[] message) {
-    long began = System.nanoTime();
-    while (cpg.mcast(message) == SendOutcome.BUSY) {
-      if (Thread.currentThread().isInterrupted()
-          || System.nanoTime() - began >= BUSY_MAX.toNanos()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private CpgListener listener(long number) {

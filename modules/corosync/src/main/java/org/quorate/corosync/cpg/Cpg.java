@@ -7,10 +7,12 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.ffm.CorosyncHandle;
 import org.quorate.corosync.ffm.CsResult;
 import org.quorate.corosync.ffm.DispatchLoop;
+import org.quorate.corosync.ffm.Retries;
 import org.quorate.corosync.ffm.UpcallGuard;
 
 /**
@@ -110,9 +112,14 @@ public final class Cpg implements AutoCloseable {
    * is interrupted; a listener that blocks here receives nothing meanwhile.
    */
   public SendOutcome mcast(byte[] message) {
+    return mcast(message, Retries.USUAL_LIMIT);
+  }
+
+  /** As {@link #mcast(byte[])}, with another limit for the retries. */
+  public SendOutcome mcast(byte[] message, Duration limit) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment iovec = iovec(arena, message);
-      return outcome(handle.requestPatiently(h -> mcastJoined(h, iovec)));
+      return outcome(Retries.patiently(() -> handle.request(h -> mcastJoined(h, iovec)), limit));
     }
   }
 

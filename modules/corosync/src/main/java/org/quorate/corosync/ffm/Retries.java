@@ -1,5 +1,6 @@
 package org.quorate.corosync.ffm;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -14,7 +15,7 @@ public final class Retries {
   static final long FAST_PAUSE_MICROS = 200;
 
   /** The same retries as pmxcfs, so that mixed clusters behave alike: 100 times 100 ms. */
-  static final int SLOW_TRIES = 100;
+  public static final Duration USUAL_LIMIT = Duration.ofSeconds(10);
 
   static final long SLOW_PAUSE_MICROS = 100_000;
 
@@ -51,8 +52,14 @@ public final class Retries {
    * the thread is interrupted (it stays interrupted).
    */
   public static CsResult patiently(Supplier<CsResult> request) {
+    return patiently(request, USUAL_LIMIT);
+  }
+
+  /** As {@link #patiently(Supplier)}, with pauses that add up to this limit. */
+  public static CsResult patiently(Supplier<CsResult> request, Duration limit) {
+    long slowTries = TimeUnit.MICROSECONDS.convert(limit) / SLOW_PAUSE_MICROS;
     CsResult result = request.get();
-    for (int tries = 0; tries < FAST_TRIES + SLOW_TRIES; tries++) {
+    for (long tries = 0; tries < FAST_TRIES + slowTries; tries++) {
       if (!result.equals(CsResult.TRY_AGAIN)) {
         return result;
       }
