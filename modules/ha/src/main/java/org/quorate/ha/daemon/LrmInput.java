@@ -47,6 +47,9 @@ final class LrmInput {
   /** The HA guests; kept while the resources are unreadable, since those guests may still run. */
   private Set<ServiceId> known = Set.of();
 
+  /** From this node's published status; kept while that is damaged, so it is published again. */
+  private boolean toldUnguarded;
+
   /**
    * @param blocked guests that cannot start on this node
    */
@@ -82,7 +85,7 @@ final class LrmInput {
     Reader reader = new Reader(once);
     HaFiles files = node.files();
     // First: if this fails, the master's status is unknown too, and the LRM publishes nothing.
-    boolean toldUnguarded = toldUnguarded(reader);
+    readOwnStatus(reader);
     ManagerStatus status = reader.read(HaFiles.MANAGER_STATUS, files::managerStatus);
     seen = status;
     List<FinishedJob> ends = finished.get();
@@ -105,6 +108,9 @@ final class LrmInput {
         status,
         resources == null ? Map.of() : resources.managed(),
         running == null ? Set.of() : running);
+    if (reader.fresh()) {
+      repairRequests();
+    }
     Set<ServiceId> waiting = new HashSet<>(orders.waiting());
     waiting.addAll(blocked.get());
     return new LrmReading(
@@ -127,6 +133,16 @@ final class LrmInput {
         leftLock.getAsBoolean(),
         locked == null ? Set.of() : locked,
         missing());
+  }
+
+  /** A failure does not outdate the input: another node may merely hold the lock for edits. */
+  private void repairRequests() {
+    try {
+      guests.repairRequests();
+      once.over("requested states");
+    } catch (IOException | InvalidInput later) {
+      once.warn("requested states", later.getMessage() + "; will retry");
+    }
   }
 
   private Set<NodeName> missing() {
@@ -152,10 +168,12 @@ final class LrmInput {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  private boolean toldUnguarded(Reader reader) {
+  private void readOwnStatus(Reader reader) {
     Optional<LrmStatus> own =
         reader.read(HaFiles.lrmPath(node.self()), () -> node.files().lrmStatus(node.self()));
-    return own != null && own.filter(LrmStatus::unguarded).isPresent();
+    if (own != null) {
+      toldUnguarded = own.filter(LrmStatus::unguarded).isPresent();
+    }
   }
 
   /** The proof with which the master has recovered the service, as last read. */

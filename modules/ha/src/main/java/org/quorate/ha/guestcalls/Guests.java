@@ -17,6 +17,11 @@ public interface Guests {
   Set<ServiceId> running(Set<ServiceId> services) throws IOException;
 
   /**
+   * Restores the requested states that an interrupted operation left changed in {@code /etc/pve}.
+   */
+  default void repairRequests() throws IOException {}
+
+  /**
    * Those of these services that this host may still write for, although they need not run:
    * containers whose volumes are not proven released, and VMs whose writes may be pending.
    */

@@ -67,7 +67,7 @@ abstract class HostGuestsContract extends GuestsContract {
     assertThat(files.resources().managed().get(guest).requested())
         .as("for the managers nothing changed")
         .isEqualTo(RequestedState.STARTED);
-    assertThat(guests.running(Set.of(guest))).isEmpty();
+    guests.repairRequests();
     assertThat(etcPve().resolve(HaFiles.RESOURCES)).hasContent(resources);
   }
 

@@ -32,6 +32,7 @@ public final class OneRound {
   boolean quorate = true;
   boolean fresh = true;
   boolean readable = true;
+  boolean rechecks = true;
   boolean maintenance;
   boolean toldUnguarded;
   boolean leftLock;
@@ -54,7 +55,7 @@ public final class OneRound {
         finished,
         shutdown,
         Workers.of(Workers.DEFAULT),
-        true,
+        rechecks,
         Set.of(),
         true,
         toldUnguarded,

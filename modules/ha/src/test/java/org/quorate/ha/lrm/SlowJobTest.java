@@ -8,7 +8,8 @@ import static org.quorate.ha.lrm.OneRound.TWO;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.status.ExitCode;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -18,10 +19,11 @@ import org.quorate.model.NodeName;
 
 /** A job that takes several rounds is started once, and its result is kept. */
 class SlowJobTest {
+  private final OneRound round = new OneRound();
   private LrmMemory memory = LrmMemory.initial();
 
   private List<LrmCommand> round(NodeName home, List<FinishedJob> finished) {
-    OneRound round = new OneRound();
+
     round.records =
         Map.of(GUEST, ServiceRecord.of(ServiceState.MIGRATE, ONE, "uid").withTarget(TWO));
     round.services = Map.of(GUEST, ServiceConfig.of(RequestedState.STARTED, home));
@@ -32,8 +34,10 @@ class SlowJobTest {
     return done.commands();
   }
 
-  @Test
-  void aMigrationOfThreeRounds() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMigrationOfThreeRounds(boolean rechecks) {
+    round.rechecks = rechecks;
     List<LrmCommand> first = round(ONE, List.of());
     List<LrmCommand> second = round(ONE, List.of());
     Job job = memory.running().get(GUEST);

@@ -88,12 +88,12 @@ public final class HostGuests implements Guests {
   }
 
   @Override
+  public void repairRequests() throws IOException {
+    control.giveBackLeft(tasks);
+  }
+
+  @Override
   public Set<ServiceId> running(Set<ServiceId> services) {
-    try {
-      control.giveBackLeft(tasks);
-    } catch (IOException later) {
-      LOG.warn("{}; will retry", later.getMessage());
-    }
     Set<ServiceId> running = new HashSet<>();
     services.stream().filter(this::runs).forEach(running::add);
     return running;
