@@ -77,14 +77,12 @@ public final class ClusterResources {
    * For decisions: the guests of an unresponsive member keep their last status, as they may run.
    */
   public List<Map<String, Object>> guestRows() {
-    return rowsOfGuests(online());
+    return rowsOfGuests(online(cluster.info()));
   }
 
   /** For users: the status of those guests is unknown. */
   public List<Map<String, Object>> shownGuestRows() {
-    Set<NodeName> responding = new HashSet<>(online());
-    cluster.info().unresponsive().forEach(responding::remove);
-    return rowsOfGuests(responding);
+    return rowsOfGuests(responding());
   }
 
   private List<Map<String, Object>> rowsOfGuests(Set<NodeName> online) {
@@ -218,9 +216,12 @@ public final class ClusterResources {
     return out;
   }
 
-  /** Every node's view of its storages; those of an offline node are omitted. */
+  /** Every node's view of its storages; those of an offline or unresponsive node are omitted. */
   public List<Map<String, Object>> storageRows() {
-    return online().stream().sorted().flatMap(node -> published.storages(node).stream()).toList();
+    return responding().stream()
+        .sorted()
+        .flatMap(node -> published.storages(node).stream())
+        .toList();
   }
 
   /** A node outside the membership is offline, whatever it last published. */
@@ -240,8 +241,14 @@ public final class ClusterResources {
     };
   }
 
-  private Set<NodeName> online() {
+  private Set<NodeName> responding() {
     ClusterInfo info = cluster.info();
+    Set<NodeName> responding = new HashSet<>(online(info));
+    info.unresponsive().forEach(responding::remove);
+    return responding;
+  }
+
+  private static Set<NodeName> online(ClusterInfo info) {
     return info.nodes().stream()
         .filter(node -> isOnline(info, node))
         .map(ClusterNode::name)
