@@ -161,9 +161,23 @@ public record Lease(
    */
   public Lease outlasting(long waitMs) {
     long stopMs = renewMs + waitMs + WRITE_MS;
-    return stopMs <= stopGuestsMs
+    return outlasts(waitMs)
         ? this
         : new Lease(renewMs, (renewMs + stopMs) / 2, stopMs, stopMs + STOP_MS, grantMs, pauseMs);
+  }
+
+  /**
+   * This lease with more frequent refreshes, if it would not outlast the wait otherwise. For a
+   * lease that the lock's lifetime keeps from growing.
+   */
+  public Lease renewedToOutlast(long waitMs) {
+    long neededMs = Math.clamp(stopGuestsMs - waitMs - WRITE_MS, Math.min(renewMs, 3_000), renewMs);
+    return new Lease(neededMs, startMs, stopGuestsMs, feedMs, grantMs, pauseMs);
+  }
+
+  /** Whether the guests keep running if no lock can be refreshed for this long. */
+  public boolean outlasts(long waitMs) {
+    return renewMs + waitMs + WRITE_MS <= stopGuestsMs;
   }
 
   /**

@@ -82,7 +82,8 @@ public record ProfileChoice(
           obstacle.get(),
           facts.multiplexer()
               ? Lease.behindMultiplexer(waitMs(facts.ring()))
-              : Lease.compatible(settings.watchdogSeconds() * 1_000L),
+              : Lease.compatible(settings.watchdogSeconds() * 1_000L)
+                  .renewedToOutlast(waitMs(facts.ring())),
           OptionalLong.empty(),
           settings.guestsFirst().orElse(false));
     }
@@ -107,7 +108,9 @@ public record ProfileChoice(
    */
   private static ProfileChoice besideProxmoxVe(ProfileSettings settings, RingFacts ring) {
     Lease lease = Lease.behindMultiplexer(waitMs(ring));
-    boolean patient = BESIDE_THE_RING_MS + waitMs(ring) <= lease.stopGuestsMs();
+    boolean patient =
+        BESIDE_THE_RING_MS + TOKENS * ring.tokenMs() <= Lease.behindMultiplexer().stopGuestsMs()
+            && lease.outlasts(waitMs(ring));
     return new ProfileChoice(
         Profile.FAST,
         "all nodes run Quorate's HA manager; failover from a node without a fence device"

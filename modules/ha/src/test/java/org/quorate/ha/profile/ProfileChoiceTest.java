@@ -155,6 +155,32 @@ class ProfileChoiceTest {
     assertThat(lease.fitsTheLock()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "1000,0,true",
+    "1000,12000,true",
+    "1000,21000,true",
+    "1000,30000,false",
+    "3000,0,false"
+  })
+  void proxmoxVeHostsStopGuestsFirstOnlyIfNoOtherNodeCanCauseThat(
+      long tokenMs, long deviceMs, boolean guestsFirst) {
+    var ring = new RingFacts(deviceMs > 0 ? Voting.FFSPLIT : Voting.MAJORITY, tokenMs, deviceMs);
+    var facts = new ProfileChoice.Facts(Optional.of("pmxcfs"), ring, true, true, true, false);
+    assertThat(ProfileChoice.of(settings("profile=auto"), facts).guestsFirst())
+        .isEqualTo(guestsFirst);
+  }
+
+  @Test
+  void aCompatibleLeaseWithASlowWatchdogOutlastsTheWaitForTheQDevice() {
+    var ring = new RingFacts(Voting.FFSPLIT, 3_000, 16_000);
+    var facts = new ProfileChoice.Facts(Optional.empty(), ring, false, false, true, true);
+    Lease lease =
+        ProfileChoice.of(settings("profile=compatible,watchdog-timeout=28"), facts).lease();
+    assertThat(lease.mustStopGuests(lease.renewMs() + 16_000 + 3_000)).isFalse();
+    assertThat(lease.fitsTheLock()).isTrue();
+  }
+
   @Test
   void hostsThatKeepProxmoxVeAreFastWhenAllGaveTheirHaAway() {
     Optional<String> files = Optional.of("a node runs pmxcfs");

@@ -137,7 +137,7 @@ final class HaProcess {
       return Terms.COMPATIBLE;
     }
     if (world.around.proxmoxVe()) {
-      return node.seesForeignManagers() ? Terms.BESIDE_OTHERS : Terms.BESIDE;
+      return Terms.beside(world.around.witness(), !node.seesForeignManagers());
     }
     if (node.seesForeigners()) {
       return Terms.MIXED;

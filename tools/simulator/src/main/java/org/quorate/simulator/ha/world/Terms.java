@@ -28,12 +28,15 @@ record Terms(Lease lease, OptionalLong promiseMs, boolean guestsFirst) {
   /** With a witness that withdraws its vote before it gives it to another partition. */
   static final Terms WITH_WITNESS = fast(QuorumDevice.SILENCE_MAX_MS);
 
-  /** On a host that runs Proxmox VE, while foreign managers take part. */
-  static final Terms BESIDE_OTHERS =
-      new Terms(Lease.behindMultiplexer(), OptionalLong.empty(), false);
-
-  /** On such a host once all managers are Quorate's. */
-  static final Terms BESIDE = new Terms(Lease.behindMultiplexer(), OptionalLong.empty(), true);
+  /**
+   * On a host that runs Proxmox VE.
+   *
+   * @param managersOurs no foreign manager takes part
+   */
+  static Terms beside(boolean witness, boolean managersOurs) {
+    Lease lease = Lease.behindMultiplexer(witness ? QuorumDevice.SILENCE_MAX_MS : 0);
+    return new Terms(lease, OptionalLong.empty(), managersOurs);
+  }
 
   private static Terms fast(long witnessMs) {
     Lease lease = Lease.fast(LEASE_MS, WATCHDOG_MS, TOKEN_MS, true).outlasting(witnessMs);
