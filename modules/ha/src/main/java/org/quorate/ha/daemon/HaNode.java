@@ -116,7 +116,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 this::wakeFencer,
                 this::proofChanged),
             watchdog,
-            new OwnLedger(self, files, cluster, guard::stopAll, agents, HaNode::monotonicMs),
+            new OwnLedger(
+                self, files, cluster, guard::stopAll, agents, HaNode::monotonicMs, this::rejoined),
             HaNode::monotonicMs);
     this.crm = new CrmRounds(node, settings, this::leasesCount, this::wakeCrm);
     RemedyQueue remedies = new RemedyQueue();
@@ -282,6 +283,11 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   private void wakeFencer() {
     fencerRounds.wake();
+  }
+
+  private void rejoined() {
+    wakeLrm();
+    wakeFencer();
   }
 
   private void proofChanged() {

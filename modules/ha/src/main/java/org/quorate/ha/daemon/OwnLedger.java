@@ -43,9 +43,11 @@ final class OwnLedger {
   private final BooleanSupplier endGuests;
   private final Agents storages;
   private final LongSupplier monotonicMs;
+  private final Runnable whenClosed;
 
   /**
    * @param endGuests returns whether it is proven that no HA guest runs here any more
+   * @param whenClosed wakes the rounds that waited for it
    */
   OwnLedger(
       NodeName self,
@@ -53,7 +55,9 @@ final class OwnLedger {
       Cluster cluster,
       BooleanSupplier endGuests,
       Agents storages,
-      LongSupplier monotonicMs) {
+      LongSupplier monotonicMs,
+      Runnable whenClosed) {
+    this.whenClosed = whenClosed;
     this.self = self;
     this.files = files;
     this.cluster = cluster;
@@ -75,6 +79,7 @@ final class OwnLedger {
       if (info.get().synced()) { // until then the local ledger may predate the loss
         close();
         closed = true;
+        whenClosed.run();
       }
     } else if (!storages.refusing().isEmpty()) {
       closed = false; // the next check stops the local guests

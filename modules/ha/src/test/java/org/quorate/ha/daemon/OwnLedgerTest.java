@@ -47,6 +47,7 @@ class OwnLedgerTest {
         }
       };
 
+  private final List<Boolean> closedAtWakeUp = new ArrayList<>();
   private OwnLedger ledger;
 
   @BeforeEach
@@ -63,7 +64,8 @@ class OwnLedgerTest {
                         SELF, 2, true, quorate, synced, false, "demo", 1, 1, List.of())),
             () -> done.add("guests ended"),
             storages,
-            () -> nowMs);
+            () -> nowMs,
+            () -> closedAtWakeUp.add(ledger.closed()));
   }
 
   private void refusedByCeph() throws IOException {
@@ -101,5 +103,15 @@ class OwnLedgerTest {
     ledger.look();
     assertThat(ledger.closed()).isTrue();
     assertThat(done).containsExactly("guests ended", "readmitted [ceph]");
+  }
+
+  /** The LRM's round for the new membership may have run before; its next one is seconds away. */
+  @Test
+  void eachReturnOfQuorumWakesTheRoundsOnceTheyMayTakeLocks() throws IOException {
+    for (boolean now : List.of(true, true, false, true, true)) {
+      quorate = now;
+      ledger.look();
+    }
+    assertThat(closedAtWakeUp).containsExactly(true, true);
   }
 }
