@@ -247,6 +247,10 @@ final class Jobs {
         && (!reading.fresh() || reading.services() == null);
   }
 
+  private boolean lacksResources() {
+    return reading.armsFirst() && reading.services() == null;
+  }
+
   private int workers(Job job) {
     Workers limits = reading.workers();
     return job.command() == ServiceState.STARTED ? limits.starts() : limits.others();
@@ -264,6 +268,9 @@ final class Jobs {
     if (!TYPES.contains(sid.type())) {
       report(HaEvent.problem("unknown_service_type", "service", sid));
       return ExitCode.UNKNOWN_TYPE;
+    }
+    if (job.uid() == null && lacksResources()) {
+      return stop(job); // the node goes down
     }
     ServiceConfig config = reading.services() == null ? null : reading.services().get(sid);
     if (config == null) {
@@ -289,14 +296,19 @@ final class Jobs {
     }
     return switch (job.command()) {
       case STARTED -> runs ? attend(job, config) : perform(new LrmCommand.StartGuest(job));
-      case REQUEST_STOP, STOPPED ->
-          runs ? perform(new LrmCommand.StopGuest(job)) : (Integer) ExitCode.SUCCESS;
+      case REQUEST_STOP, STOPPED -> stop(job);
       case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> beginMove(job, runs);
       case REQUEST_START, FENCE, RECOVERY, FREEZE, ERROR -> {
         report(HaEvent.problem("unknown_lrm_command", "service", sid));
         yield ExitCode.UNKNOWN_COMMAND;
       }
     };
+  }
+
+  private @Nullable Integer stop(Job job) {
+    return reading.runningGuests().contains(job.service())
+        ? perform(new LrmCommand.StopGuest(job))
+        : (Integer) ExitCode.SUCCESS;
   }
 
   /**
@@ -451,7 +463,7 @@ final class Jobs {
     }
     ServiceConfig config = reading.services() == null ? null : reading.services().get(sid);
     int tries = startTries.getOrDefault(sid, 0);
-    if (config == null || tries >= config.maxRestart()) {
+    if (config == null ? !lacksResources() : tries >= config.maxRestart()) {
       report(HaEvent.problem("restart_policy_exhausted", "service", sid, "retries", tries));
       startTries.remove(sid);
       return ExitCode.ERROR;

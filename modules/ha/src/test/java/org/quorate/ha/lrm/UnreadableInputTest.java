@@ -3,6 +3,7 @@ package org.quorate.ha.lrm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.ha.lrm.OneRound.ONE;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,39 @@ class UnreadableInputTest {
 
     round.services = services;
     round.fresh = true;
+    assertThat(round.after(memory).commands())
+        .hasAtLeastOneElementOfType(LrmCommand.StopGuest.class);
+  }
+
+  private static OneRound started(ServiceId sid) {
+    OneRound round = new OneRound();
+    round.records = Map.of(sid, ServiceRecord.of(ServiceState.STARTED, ONE, "uid"));
+    round.services = Map.of(sid, ServiceConfig.of(RequestedState.STARTED, ONE));
+    return round;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"vm:100", "ct:100"})
+  void aFailedStartKeepsItsRestarts(String service) {
+    ServiceId sid = ServiceId.parse(service);
+    OneRound round = started(sid);
+    LrmMemory memory = round.after(LrmMemory.initial()).memory();
+    round.finished = List.of(new FinishedJob(memory.running().get(sid), false));
+    round.services = null;
+    assertThat(round.after(memory).memory().results()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"vm:100", "ct:100"})
+  void aNodeThatPowersOffStopsItsGuests(String service) {
+    ServiceId sid = ServiceId.parse(service);
+    OneRound round = started(sid);
+    round.running = Set.of(sid);
+    LrmMemory memory = round.after(LrmMemory.initial()).memory();
+    round.services = null;
+    round.shutdown =
+        new ShutdownRequest(
+            ShutdownRequest.Kind.POWER_OFF_NODE, ShutdownRequest.Policy.CONDITIONAL);
     assertThat(round.after(memory).commands())
         .hasAtLeastOneElementOfType(LrmCommand.StopGuest.class);
   }
