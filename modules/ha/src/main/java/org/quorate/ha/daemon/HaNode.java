@@ -178,7 +178,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.peers = new ShutdownPeers(node);
     this.announcement = new Rounds("running", settings.period(), peers::announceRunning);
     this.lostHolds =
-        new Rounds("held", settings.period(), new HeldStateRecovery(node, settings.period()));
+        new Rounds(
+            "held", settings.period(), new HeldStateRecovery(node, guests, settings.period()));
     this.cephRounds = new Rounds("ceph", settings.period(), new CephRounds(node, settings));
     this.lossReads = new Rounds("losses", settings.period(), fencer::readLosses);
     this.storagePreparations =
@@ -286,6 +287,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   private void rejoined() {
+    lostHolds.wake();
     wakeLrm();
     wakeFencer();
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.files.HeldStates;
+import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.model.NodeName;
 import org.slf4j.Logger;
@@ -15,8 +16,11 @@ import org.slf4j.LoggerFactory;
  * Restores the requested states that a lost node had set to {@code ignored} for a call of {@code
  * qm}. A Proxmox VE master takes that state literally and would never recover the guest. It still
  * fences the node before recovery.
+ *
+ * <p>It also restores those that this node has left. Both may wait for the lock of a failed node,
+ * so neither is part of the LRM's round, on which the lease depends.
  */
-record HeldStateRecovery(Node node, Duration period) implements Rounds.Round {
+record HeldStateRecovery(Node node, Guests guests, Duration period) implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("lrm");
 
   @Override
@@ -34,6 +38,9 @@ record HeldStateRecovery(Node node, Duration period) implements Rounds.Round {
                     }
                     return holder;
                   });
+    }
+    if (node.quorate() && node.synced()) {
+      guests.repairRequests();
     }
     return period;
   }

@@ -108,9 +108,7 @@ final class LrmInput {
         status,
         resources == null ? Map.of() : resources.managed(),
         running == null ? Set.of() : running);
-    if (reader.fresh()) {
-      repairRequests();
-    }
+
     Set<ServiceId> waiting = new HashSet<>(orders.waiting());
     waiting.addAll(blocked.get());
     return new LrmReading(
@@ -133,16 +131,6 @@ final class LrmInput {
         leftLock.getAsBoolean(),
         locked == null ? Set.of() : locked,
         missing());
-  }
-
-  /** A failure does not outdate the input: another node may merely hold the lock for edits. */
-  private void repairRequests() {
-    try {
-      guests.repairRequests();
-      once.over("requested states");
-    } catch (IOException | InvalidInput later) {
-      once.warn("requested states", later.getMessage() + "; will retry");
-    }
   }
 
   private Set<NodeName> missing() {
