@@ -167,7 +167,7 @@ final class ActiveDatabase implements AutoCloseable {
       IpcService.start(engine, ReaderGroup.number()).ifPresent(toClose::push);
     }
     if (settings.realTime()) {
-      RealTime.raise();
+      RealTime.raiseAfterWarmUp();
     }
   }
 

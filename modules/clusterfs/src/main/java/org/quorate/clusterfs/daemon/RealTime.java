@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
@@ -46,13 +48,25 @@ final class RealTime {
               Linker.nativeLinker().defaultLookup().findOrThrow("sched_setscheduler"),
               FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
 
+  /**
+   * A thread that loads a class may spin in the JVM until another has left a table. Real-time
+   * threads that do so on all CPUs keep that one from running, for seconds. Nearly all classes are
+   * loaded within this time.
+   */
+  private static final long WARM_UP_SECONDS = 5;
+
   private RealTime() {}
+
+  /** Returns at once. */
+  static void raiseAfterWarmUp() {
+    CompletableFuture.delayedExecutor(WARM_UP_SECONDS, TimeUnit.SECONDS).execute(RealTime::raise);
+  }
 
   /**
    * Raises the priority. If that is not permitted, it is logged and the daemon runs at normal
    * priority.
    */
-  static void raise() {
+  private static void raise() {
     try {
       Set<Integer> raised = new HashSet<>();
       boolean more = true;

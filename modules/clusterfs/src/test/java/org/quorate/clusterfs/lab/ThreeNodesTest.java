@@ -72,7 +72,10 @@ class ThreeNodesTest {
 
   @Test
   void theThreadsAChangePassesThroughHaveCorosyncsPriority() throws Exception {
-    List<String> known = Priorities.of(cluster.daemon(1));
+    await().untilAsserted(() -> assertRaised(Priorities.of(cluster.daemon(1))));
+  }
+
+  private static void assertRaised(List<String> known) {
     assertThat(known).contains("engine 2 99", "fuse-reader 2 99", "VM Thread 2 99");
     assertThat(known).anyMatch(thread -> thread.startsWith("cpg-") && thread.endsWith(" 2 99"));
     assertThat(known).contains("history 0 0");
