@@ -97,6 +97,7 @@ prepare() { # node
   echo 'tmpfs /run tmpfs nosuid,nodev,noexec,mode=755 0 0' >>"$at/root/etc/fstab" # as Debian's initramfs mounts it
   echo QUORATE_ALLOW_EMULATION=1 >"$at/root/etc/default/quorate-api" # the containers have no KVM
   install -D -m 644 -t "$at/root/etc/systemd/system/quorate-aot-cache.service.d" "$root/dist/src/test/hosts/without-training.conf"
+  install -D -m 644 -t "$at/root/etc/systemd/system/quorate-clusterfs.service.d" "$root/dist/src/test/hosts/cpu-weight.conf"
   # With real-time priority, two Corosync processes that spin during a join take both CPUs of this machine.
   mkdir -p "$at/root/etc/systemd/system/corosync.service.d"
   printf '[Service]\nRestrictRealtime=yes\n' >"$at/root/etc/systemd/system/corosync.service.d/test.conf"
