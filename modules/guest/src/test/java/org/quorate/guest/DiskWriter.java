@@ -22,6 +22,11 @@ public final class DiskWriter {
   private static final int BLOCK_KIB = 32;
   private static final Duration PAUSE = Duration.ofMillis(3);
 
+  /**
+   * The machine with ZFS has one emulated CPU, which constant writes would leave to nobody else.
+   */
+  private static final boolean EMULATED = Boolean.getBoolean("quorate.test.zfs");
+
   private final Path socket;
   private final String device;
   private final int[] patterns = new int[BLOCKS];
@@ -44,8 +49,10 @@ public final class DiskWriter {
 
   private int write() throws IOException, InterruptedException {
     while (!stopped) {
+      long beganNs;
       // One connection for both commands, so that no pause can begin or end between them.
       try (QmpClient qmp = QmpClient.connect(socket, TwoNodes.LIMIT)) {
+        beganNs = System.nanoTime();
         String state = qmp.execute("query-status", TwoNodes.LIMIT).path("status").asString("");
         if (state.endsWith("migrate")) {
           break;
@@ -54,7 +61,8 @@ public final class DiskWriter {
           writeOnce(qmp);
         }
       }
-      Thread.sleep(PAUSE);
+      Duration took = Duration.ofNanos(System.nanoTime() - beganNs);
+      Thread.sleep(EMULATED ? took.multipliedBy(10) : PAUSE);
     }
     return count;
   }
