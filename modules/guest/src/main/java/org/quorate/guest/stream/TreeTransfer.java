@@ -22,13 +22,17 @@ public final class TreeTransfer {
                 "--create",
                 "--format=posix",
                 "--sparse",
+                "--acls", // a receiver of 0.3.0 clears the ACLs that are not also sent as text
                 "--warning=no-file-ignored",
                 "--anchored",
                 "--exclude=./.zfs",
                 "."));
   }
 
-  /** Unpacks into an empty directory. */
+  /**
+   * Unpacks into an empty directory. ACLs are set as extended attributes, which hold IDs: {@code
+   * --acls} would use the sender's account names, which can have other IDs here.
+   */
   public static Transfer receiver(Path directory) {
     return connection -> {
       // syncfs(2) reports the write errors since its descriptor was opened.
@@ -56,7 +60,6 @@ public final class TreeTransfer {
                 "--file=-",
                 "--directory=" + directory,
                 "--numeric-owner",
-                "--acls",
                 "--xattrs",
                 "--xattrs-include=*"));
     argv.addAll(List.of(arguments));

@@ -11,12 +11,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.lxc.rootfs.TestRoot;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
+import org.quorate.testing.Suite;
 
 /** Transfers over loopback, without encryption. */
 class StreamTest {
@@ -111,6 +114,33 @@ class StreamTest {
           .hasMessageContaining("missing");
       assertThat(server.isComplete()).isFalse();
     }
+  }
+
+  @Tag(Suite.CONTAINERS)
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTreeKeepsWhiteoutsAndTheIdsInItsAcls(boolean otherAccounts) throws Exception {
+    Path source = Files.createDirectory(dir.resolve("source"));
+    Path target = Files.createDirectory(dir.resolve("target"));
+    TestRoot.run(
+        "env",
+        "-C",
+        source,
+        "sh",
+        "-ec",
+        "mkdir d; touch d/file d/plain; mknod d/gone c 0 0; setfacl -m u:1:rw d d/file; setfacl -dm u:1:r . d");
+    String renaming = "tar -cC \"$0\" --acls --xattrs . | sed s/user:daemon/user:nobody/";
+    try (StreamServer server = server(TreeTransfer.receiver(target))) {
+      send(
+          server.endpoint(),
+          otherAccounts
+              ? connection ->
+                  connection.sendOutput(List.of("sh", "-c", renaming, source.toString()))
+              : TreeTransfer.sender(source));
+    }
+    String list = "getfacl -n . d d/*; stat -c %F:%t:%T d/gone";
+    assertThat(TestRoot.run("env", "-C", target, "sh", "-ec", list))
+        .isEqualTo(TestRoot.run("env", "-C", source, "sh", "-ec", list));
   }
 
   @Test
