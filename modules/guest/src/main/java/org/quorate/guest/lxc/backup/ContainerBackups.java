@@ -262,7 +262,6 @@ public record ContainerBackups(
     try (StandIns standIns = standIns(vmid, archive);
         MountedTree tree = mount(vmid, standIns, Access.LIVE, progress)) {
       RootCopy copy = new RootCopy(tree.root(), root, archive.config().idMap(), excludes);
-      progress.line("copying the running container to '" + temporary.directory() + "'");
       // A stop has to wait until rsync has left the volumes.
       Uninterruptible.Action goOn =
           () -> {
@@ -270,7 +269,10 @@ public record ContainerBackups(
               throw new IOException(
                   "CT " + vmid + " was stopped while it was being copied: try again");
             }
+            temporary.requireRoom(0);
           };
+      temporary.requireRoom(copy.survey(goOn, progress));
+      progress.line("copying the running container to '" + temporary.directory() + "'");
       mounts.flush(vmid);
       copy.approximate(archive.options().bytesPerSecond(), goOn);
       archive.options().pointInTime().take(() -> complete(vmid, copy, goOn, progress));
@@ -281,7 +283,12 @@ public record ContainerBackups(
   private void complete(VmId vmid, RootCopy copy, Uninterruptible.Action goOn, Progress progress)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
-    snapshots.freeze().whileProcessesFrozen(vmid, () -> copy.complete(goOn));
+    Uninterruptible.Action whileFrozen =
+        () -> {
+          goOn.run();
+          snapshots.freeze().requireFrozen(vmid);
+        };
+    snapshots.freeze().whileProcessesFrozen(vmid, () -> copy.complete(whileFrozen));
     progress.line(
         "the container was frozen for "
             + Duration.ofNanos(System.nanoTime() - start).toMillis()

@@ -1,6 +1,7 @@
 package org.quorate.guest.lxc.backup;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
@@ -26,6 +28,12 @@ record TemporaryCopy(Path directory) {
   /** Network file systems refuse or lose owners, ACLs and extended attributes. */
   private static final Set<String> LOCAL =
       Set.of("btrfs", "ext2", "ext3", "ext4", "f2fs", "tmpfs", "xfs", "zfs");
+
+  /** Enough for config.db, logs and what is written between two checks of the free space. */
+  private static final long MAX_RESERVE_BYTES = 2L << 30;
+
+  /** A small file system keeps a tenth free instead. */
+  private static final int RESERVE_DIVISOR = 10;
 
   TemporaryCopy {
     if (!directory.isAbsolute() || !String.valueOf(directory.getFileName()).startsWith(PREFIX)) {
@@ -64,6 +72,22 @@ record TemporaryCopy(Path directory) {
             directory,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
         .resolve("rootfs");
+  }
+
+  /** Throws unless the file system keeps its reserve after this many more bytes. */
+  void requireRoom(long bytes) throws IOException {
+    FileStore store = Files.getFileStore(directory);
+    long free = store.getUsableSpace();
+    long reserve = Math.min(MAX_RESERVE_BYTES, store.getTotalSpace() / RESERVE_DIVISOR);
+    if (bytes > free - reserve) {
+      throw new IOException(
+          "the temporary copy of mode suspend needs %s in '%s', which has %s free and keeps a reserve of %s. Choose another directory with --tmpdir, or use mode stop"
+              .formatted(
+                  bytes == 0 ? "more space" : ByteSize.text(bytes),
+                  directory.getParent(),
+                  ByteSize.text(free),
+                  ByteSize.text(reserve)));
+    }
   }
 
   /** rm(1) follows no link, and copes with paths longer than PATH_MAX. */

@@ -87,6 +87,7 @@ public final class RootArchive {
             "--warning=no-unknown-keyword");
     try (StreamProcess tar = ConfinedTar.start(root, ids, arguments)) {
       OutputStream toTar = inputOf(tar);
+      ArchiveAcls acls = new ArchiveAcls(ids, progress);
       long devices = 0;
       for (Optional<TarEntry> next = entries.next(); next.isPresent(); next = entries.next()) {
         TarEntry entry = next.get();
@@ -97,14 +98,14 @@ public final class RootArchive {
             || options.excluded().stream().anyMatch(top -> (path + "/").startsWith(top + "/"))) {
           continue;
         }
-        if (!entry.isDevice() || ids.isIdentity()) {
+        if (!entry.isDevice() || ids.isIdentity() || entries.isWhiteout()) {
+          acls.translate(entries, path);
           entries.copyTo(toTar);
         } else if (devices++ == 0) {
-          progress.warn(
-              "skipping '%s' and all other device nodes: an unprivileged container cannot have them"
-                  .formatted(Quoted.of(path)));
+          progress.warn(skippingDevices(path));
         }
       }
+      acls.finish();
       toTar.write(new byte[2 * TarReader.BLOCK]);
       toTar.close();
       int code = tar.await();
@@ -114,7 +115,7 @@ public final class RootArchive {
             failure("unpack", code, tar)
                 + " Check the ID map, or skip such files with --ignore-unpack-errors.");
       }
-      tar.messages().forEach(code == 0 ? progress::line : progress::warn);
+      report(tar, code, progress);
     }
   }
 
@@ -173,7 +174,23 @@ public final class RootArchive {
             failure("create", code, tar)
                 + " Files whose owner is outside the ID map cannot be read: change their owner, or exclude them.");
       }
-      tar.messages().forEach(code == 0 ? progress::line : progress::warn);
+      report(tar, code, progress);
+    }
+  }
+
+  static String skippingDevices(String first) {
+    return "skipping '%s' and all other device nodes: an unprivileged container cannot have them"
+        .formatted(Quoted.of(first));
+  }
+
+  /** tar exits with 0 even if it cannot read or set an ACL or an extended attribute. */
+  private static void report(StreamProcess tar, int code, Progress progress) {
+    for (String message : tar.messages()) {
+      if (code == 0 && message.startsWith("tar: Removing leading")) {
+        progress.line(message);
+      } else {
+        progress.warn(message);
+      }
     }
   }
 

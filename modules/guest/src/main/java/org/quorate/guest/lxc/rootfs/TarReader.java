@@ -40,6 +40,15 @@ public final class TarReader implements AutoCloseable {
   /** All header blocks of the current entry. */
   private final ByteArrayOutputStream headers = new ByteArrayOutputStream();
 
+  /** The ACL records of the current entry's pax header, with one character for each byte. */
+  private final Map<String, String> aclRecords = new HashMap<>();
+
+  /** Where the current entry's pax header begins in {@link #headers}, if it has one. */
+  private int paxAt;
+
+  /** Where the current entry's own header block begins in {@link #headers}. */
+  private int entryAt;
+
   /** The bytes of the current entry that have not been read, with their padding. */
   private long unread;
 
@@ -62,6 +71,7 @@ public final class TarReader implements AutoCloseable {
   public Optional<TarEntry> next() throws IOException {
     copyData(OutputStream.nullOutputStream());
     headers.reset();
+    aclRecords.clear();
     Map<String, String> extended = new HashMap<>();
     Set<Byte> kinds = new HashSet<>();
     while (true) {
@@ -81,15 +91,20 @@ public final class TarReader implements AutoCloseable {
       switch (block[156]) {
         case 'L' -> extended.putIfAbsent("path", text(header(padded(size)), 0, (int) size));
         case 'K' -> extended.putIfAbsent("linkpath", text(header(padded(size)), 0, (int) size));
-        case 'x', 'X' -> readRecords(header(padded(size)), (int) size, extended);
+        case 'x', 'X' -> {
+          paxAt = headers.size() - BLOCK;
+          readRecords(header(padded(size)), (int) size, extended);
+        }
         case 'g' -> {
           // A global header could change the names and sizes that tar sees, so it is dropped.
           header(padded(size));
           headers.reset();
           extended.clear();
+          aclRecords.clear();
           kinds.clear();
         }
         default -> {
+          entryAt = headers.size() - BLOCK;
           return Optional.of(entry(block, size, extended));
         }
       }
@@ -138,7 +153,55 @@ public final class TarReader implements AutoCloseable {
     return Arrays.copyOf(data.toByteArray(), (int) entry.bytes());
   }
 
-  /** Writes the current entry as it is stored. */
+  /** Whether the current entry is a character device 0:0, overlayfs's mark of a deleted file. */
+  boolean isWhiteout() {
+    byte[] all = headers.toByteArray();
+    return all[entryAt + 156] == '3'
+        && text(all, entryAt + 329, 8).strip().matches("0+")
+        && text(all, entryAt + 337, 8).strip().matches("0+");
+  }
+
+  /** A pax record of the current entry that holds an ACL, with one character for each byte. */
+  Optional<String> aclRecord(String key) {
+    return Optional.ofNullable(aclRecords.get(key));
+  }
+
+  /** Appends a record to the current entry's pax header, which must exist. The last one applies. */
+  void overrideRecord(String key, String value) throws IOException {
+    String rest = " " + key + "=" + value + "\n";
+    int digits = Integer.toString(rest.length()).length();
+    int length = rest.length() + Integer.toString(rest.length() + digits).length();
+    byte[] all = headers.toByteArray();
+    int size = (int) number(all, paxAt + 124, 12);
+    int next = paxAt + BLOCK + (int) padded(size);
+    setNumber(all, paxAt, 124, 12, (long) size + length);
+    headers.reset();
+    headers.write(all, 0, paxAt + BLOCK + size);
+    headers.writeBytes((length + rest).getBytes(ISO_8859_1));
+    headers.writeBytes(new byte[Math.floorMod(-headers.size(), BLOCK)]);
+    entryAt += headers.size() - next;
+    headers.write(all, next, all.length - next);
+  }
+
+  /** Clears all other bits in the current entry's mode. */
+  void limitMode(int bits) throws IOException {
+    byte[] all = headers.toByteArray();
+    setNumber(all, entryAt, 100, 8, number(all, entryAt + 100, 8) & bits);
+    headers.reset();
+    headers.writeBytes(all);
+  }
+
+  private static void setNumber(byte[] all, int block, int field, int length, long value) {
+    ByteBuffer.wrap(all).put(block + field, octal(value, length));
+    ByteBuffer.wrap(all).put(block + 148, octal(checksum(all, block), 8));
+  }
+
+  private static byte[] octal(long value, int length) {
+    String digits = Long.toOctalString(value);
+    return ("0".repeat(length - 1 - digits.length()) + digits + "\0").getBytes(ISO_8859_1);
+  }
+
+  /** Writes the current entry with its headers. */
   void copyTo(OutputStream out) throws IOException {
     headers.writeTo(out);
     copyData(out);
@@ -179,8 +242,7 @@ public final class TarReader implements AutoCloseable {
   }
 
   /** Records of the form {@code LENGTH KEY=VALUE\n}. */
-  private static void readRecords(byte[] data, int size, Map<String, String> into)
-      throws IOException {
+  private void readRecords(byte[] data, int size, Map<String, String> into) throws IOException {
     String all = new String(data, 0, size, ISO_8859_1);
     for (int at = 0; at < size; ) {
       int blank = all.indexOf(' ', at);
@@ -190,16 +252,24 @@ public final class TarReader implements AutoCloseable {
         throw damaged("an extended header is invalid");
       }
       at += (int) length;
-      into.put(all.substring(blank + 1, equals), text(data, equals + 1, at - equals - 2));
+      String key = all.substring(blank + 1, equals);
+      into.put(key, text(data, equals + 1, at - equals - 2));
+      if (key.startsWith(ArchiveAcls.TEXT) || key.startsWith(ArchiveAcls.BINARY)) {
+        aclRecords.put(key, all.substring(equals + 1, at - 1));
+      }
     }
   }
 
-  private static void requireChecksum(byte[] block) throws IOException {
+  private static long checksum(byte[] all, int block) {
     long sum = 0;
     for (int i = 0; i < BLOCK; i++) {
-      sum += i >= 148 && i < 156 ? ' ' : block[i] & 0xff;
+      sum += i >= 148 && i < 156 ? ' ' : all[block + i] & 0xff;
     }
-    if (sum != number(block, 148, 8)) {
+    return sum;
+  }
+
+  private static void requireChecksum(byte[] block) throws IOException {
+    if (checksum(block, 0) != number(block, 148, 8)) {
       throw damaged("a header has a wrong checksum");
     }
   }

@@ -2,6 +2,9 @@ package org.quorate.guest.lxc.snapshot;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.Progress;
@@ -30,24 +33,79 @@ public record ContainerFreeze(
   /** Processes stop at once, unless they wait for storage or a FUSE server. */
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
+  /**
+   * The longest outage. A backup in mode suspend copies some 60 GB from a hard disk in this time.
+   */
+  private static final Duration MAX_FROZEN = Duration.ofMinutes(10);
+
   /** Runs the action while the processes are frozen, and fails unless they were until its end. */
   public void whileProcessesFrozen(VmId vmid, Uninterruptible.Action action)
+      throws IOException, InterruptedException {
+    whileProcessesFrozen(vmid, MAX_FROZEN, action);
+  }
+
+  /**
+   * Thaws the container at the limit, even if the action is blocked, and fails once that returns. A
+   * long action calls {@link #requireFrozen} to end early. A suspended container has no limit.
+   */
+  public void whileProcessesFrozen(VmId vmid, Duration limit, Uninterruptible.Action action)
       throws IOException, InterruptedException {
     ContainerCgroup cgroup = processes.cgroup(vmid);
     Operation record = KIND.of(vmid.toString()).inPhase(cgroup.isFrozen() ? SUSPENDED : RUNNING);
     try (RunningOperation frozen = journal.begin(record)) {
       try {
         cgroup.freeze(LIMIT);
-        action.run();
-        if (!cgroup.isRunning() || !cgroup.isFrozen()) {
-          throw new IOException(
-              "CT " + vmid + " was stopped or resumed while it was being copied: try again");
-        }
+        runWithin(limit, record, action);
+        requireFrozen(vmid);
       } finally {
         Uninterruptible.run(() -> thaw(record));
         frozen.finish();
       }
     }
+  }
+
+  /** Throws if the container has been stopped or thawed. */
+  public void requireFrozen(VmId vmid) throws IOException {
+    ContainerCgroup cgroup = processes.cgroup(vmid);
+    if (!cgroup.isRunning() || !cgroup.isFrozen()) {
+      throw new IOException(
+          "CT " + vmid + " was stopped or resumed while it was being copied: try again");
+    }
+  }
+
+  private void runWithin(Duration limit, Operation record, Uninterruptible.Action action)
+      throws IOException, InterruptedException {
+    CountDownLatch ended = new CountDownLatch(1);
+    AtomicBoolean expired = new AtomicBoolean();
+    Runnable thawAtLimit =
+        () -> {
+          try {
+            if (record.phase().equals(RUNNING)
+                && !ended.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+              expired.set(true);
+              thaw(record);
+            }
+          } catch (IOException | InterruptedException failed) {
+            // The caller thaws again, and reports the failure.
+          }
+        };
+    Thread timer = Thread.ofPlatform().daemon().name("freeze-limit").start(thawAtLimit);
+    try {
+      action.run();
+    } catch (IOException failed) {
+      throw expired.get() ? new IOException(exceeded(record, limit), failed) : failed;
+    } finally {
+      ended.countDown();
+      Uninterruptible.run(timer::join);
+    }
+    if (expired.get()) {
+      throw new IOException(exceeded(record, limit));
+    }
+  }
+
+  private static String exceeded(Operation record, Duration limit) {
+    return "CT %s was thawed at the freeze limit of %d s, before its copy was complete. Check the storage; for a backup in mode suspend, exclude large files that change, or use another mode"
+        .formatted(record.subject(), limit.toSeconds());
   }
 
   /**

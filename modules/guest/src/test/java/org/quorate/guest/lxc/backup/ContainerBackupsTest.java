@@ -129,6 +129,67 @@ class ContainerBackupsTest extends WithCopyNode {
         .isEqualTo("kept\n100000:755");
   }
 
+  @ParameterizedTest
+  @CsvSource({"snapshot", "suspend"})
+  void whiteoutsSurviveAndOtherDevicesAreNamed(String mode) throws Exception {
+    node.container("pool", "0T", "");
+    node.start();
+    node.inTree(
+        CT,
+        "mkdir up; cd up; mknod gone c 0 0; mknod 'g*' c 1 3; mknod \"$(printf 'g\\351')\" b 0 0; chown -R 100000:100000 .");
+    node.restore(node.backUp(Map.of("mode", mode)), OTHER, false, Map.of());
+    assertThat(node.inTree(OTHER, "stat -c '%n %F %t:%T' up/*"))
+        .isEqualTo("up/gone character special file 0:0");
+    assertThat(node.log).anyMatch(line -> line.startsWith("WARN: skipping '/up/g"));
+  }
+
+  @Test
+  void theTemporaryCopyLeavesAReserve() throws Exception {
+    node.container("store", "0T", "");
+    node.start();
+    node.inTree(CT, "yes | head -c 20M >big; truncate -s 20M holes; chown 100000:100000 big holes");
+    CopyNode.sh(directory, "mkdir small; mount -t tmpfs -o size=16m small small");
+    Path small = directory.resolve("small");
+    try {
+      assertThatThrownBy(() -> node.backUp(Map.of("tmpdir", small.toString())))
+          .hasMessageContainingAll("needs 2", "16.0 MiB", "--tmpdir");
+      Map<String, String> fitting = Map.of("tmpdir", small.toString(), "exclude-path", "/big");
+      assertThat(entries(node.backUp(fitting))).contains("./holes");
+
+      node.hook =
+          step -> {
+            if (step.startsWith("copying the running container")) {
+              CopyNode.sh(small, "fallocate -l 15M other");
+            }
+          };
+      assertThatThrownBy(() -> node.backUp(fitting)).hasMessageContaining("reserve of 1.6 MiB");
+      assertThat(CopyNode.names(small)).containsExactly("other");
+    } finally {
+      CopyNode.sh(directory, "umount -l small");
+    }
+    node.assertClean();
+  }
+
+  @Test
+  void aFreezeEndsAtItsLimitWhileTheCopyIsBlocked() throws Exception {
+    node.container("store", "0T", "");
+    node.start();
+    var freeze = node.wiring.copies.freeze;
+    Uninterruptible.Action blocked =
+        () -> await().until(() -> !node.wiring.run.processes.cgroup(CT).isFrozen());
+    Uninterruptible.Action noticing =
+        () -> {
+          blocked.run();
+          freeze.requireFrozen(CT);
+        };
+    for (Uninterruptible.Action copy : List.of(blocked, noticing)) {
+      assertThatThrownBy(() -> freeze.whileProcessesFrozen(CT, Duration.ZERO, copy))
+          .hasMessageContaining("freeze limit");
+    }
+    assertThat(node.containers.driver().running(CT)).isTrue();
+    node.assertClean();
+  }
+
   @Test
   void theSecondPassCopiesWhatChangedSinceTheFirst() throws Exception {
     Path tree = Files.createDirectory(directory.resolve("tree"));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.compression.StreamProcess;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -96,6 +97,85 @@ class RootArchiveTest {
         .doesNotContain("rootid");
     assertThat(TestRoot.run("getfattr", "-d", back.at("/ping"))).contains("kept");
     assertThat(back.mode("/ping")).isEqualTo(04750);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--acls", "--xattrs-include=*"})
+  void theAclsThatTheHostsTarWroteAreRestored(String option) throws Exception {
+    TestRoot from = new TestRoot(Files.createDirectory(directory.resolve("from")));
+    String file = "/srv/" + "long".repeat(40);
+    from.write(file, "x");
+    from.write("/srv/plain", "x");
+    TestRoot.run("truncate", "-s", "1M", from.at(file));
+    TestRoot.run("chmod", "2700", from.at(file), from.at("/srv"));
+    TestRoot.run("setfacl", "-m", "u:33:rw,u:4242:r,g:4:r", from.at(file), from.at("/srv"));
+    TestRoot.run("setfacl", "-dm", "g:4:rx", from.at("/srv"));
+    Path archive = directory.resolve("foreign.tar");
+    TestRoot.run("tar", "-cSf", archive, "--numeric-owner", option, "-C", from.root, ".");
+
+    RootArchive.unpack(archive, guest.root, guest.owned(false), UnpackOptions.BACKUP, guest);
+
+    for (String path : List.of(file, "/srv", "/srv/plain")) {
+      assertThat(acl(guest.at(path))).isEqualTo(acl(from.at(path)));
+      assertThat(guest.mode(path)).isEqualTo(from.mode(path));
+    }
+    assertThat(guest.at(file)).hasSameBinaryContentAs(from.at(file));
+    assertThat(guest.warnings).isEmpty();
+  }
+
+  private static String acl(Path file) throws Exception {
+    return TestRoot.run("getfacl", "-ncE", file).strip().replace('\n', ',');
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "user:no-such-name:rw-, r--, r--",
+    "user:70000:rw-, r--, r--",
+    "user:no-such-name:---, ---, ---",
+    "group:no-such-name:---, r--, ---",
+    "nonsense, ---, ---"
+  })
+  void anAclEntryThatIsLeftOutWidensNoAccess(String entry, String group, String other)
+      throws Exception {
+    String stored =
+        "user::rw-,user:www-data:rw-,user:bsdtar:r--:77,%s,group::r--,mask::rw-,other::r--";
+    unpack(
+        new Tar().extended("SCHILY.acl.access", stored.formatted(entry)).file("secret", "x"),
+        guest.owned(true),
+        false);
+    assertThat(acl(guest.at("/secret")))
+        .isEqualTo(
+            "user::rw-,user:100033:rw-,user:100077:r--,group::%s,mask::rw-,other::%s",
+            group, other);
+    assertThat(guest.warnings).singleElement().asString().contains("/secret", entry);
+  }
+
+  @Test
+  void aVolumeWithoutAclsDoesNotGiveTheMaskToTheGroup() throws Exception {
+    Tar tar =
+        new Tar()
+            .extended("SCHILY.acl.access", "user::rwx,user:33:r-x,group::---,mask::r-x,other::r-x")
+            .file("secret", "x");
+    TestRoot.run("mount", "-t", "ramfs", "volume", guest.root);
+    try {
+      unpack(tar, guest.owned(false), false);
+      assertThat(guest.mode("/secret")).isEqualTo(0705);
+      assertThat(guest.warnings).anyMatch(line -> line.contains("secret"));
+    } finally {
+      TestRoot.run("umount", guest.root);
+    }
+  }
+
+  @Test
+  void aPrivilegedContainerKeepsTheOpaqueDirectoriesOfAnOverlay() throws Exception {
+    guest.write("/upper/new", "x");
+    TestRoot.run("setfattr", "-n", "trusted.overlay.opaque", "-v", "y", guest.at("/upper"));
+    Path synced = directory.resolve("synced");
+    new RootCopy(guest.root, synced, IdMap.PRIVILEGED, List.of()).complete(() -> {});
+    for (Path root : List.of(synced, copy(guest, IdMap.PRIVILEGED, "restored", false).root)) {
+      assertThat(TestRoot.run("getfattr", "-m-", root.resolve("upper"))).contains("overlay.opaque");
+    }
+    assertThat(copy(guest, IdMap.PRIVILEGED, "converted", true).warnings).isNotEmpty();
   }
 
   private TestRoot copy(TestRoot from, IdMap ids, String name, boolean unprivileged)
