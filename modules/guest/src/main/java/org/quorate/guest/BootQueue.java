@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
@@ -28,11 +29,14 @@ public final class BootQueue {
   private static final Object FILES = new Object();
 
   private final Path directory;
+  private final Consumer<VmId> settled;
 
   /**
    * @param run normally {@code /run/qemu-server}
+   * @param settled cancels the guest's other pending starts
    */
-  public BootQueue(Path run) {
+  public BootQueue(Path run, Consumer<VmId> settled) {
+    this.settled = settled;
     directory = run.resolveSibling("quorate").resolve("onboot");
   }
 
@@ -55,6 +59,7 @@ public final class BootQueue {
    * only logged: it must not prevent a guest from being stopped.
    */
   public void settle(VmId vmid) {
+    settled.accept(vmid);
     synchronized (FILES) {
       try {
         Files.createDirectories(directory);

@@ -171,7 +171,8 @@ public final class ApiDaemon implements AutoCloseable {
                 new LocalGuestStates(
                     List.of(guests.driver(), guests.containers().driver()), metrics.store())));
     publishing.set(publisher);
-    localGuests.recoverWhenMounted(node.scheduler(), settings.etcPve());
+    localGuests.recoverWhenMounted(
+        node.scheduler(), settings.etcPve(), backup::registerRestartRecovery);
     localGuests.rehearseForFailover(
         node.scheduler(), node.tree(), node.runDirectory().resolve("rehearsal"));
     bulk.schedule(update::isEmptied);

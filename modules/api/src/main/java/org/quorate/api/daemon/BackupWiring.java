@@ -13,12 +13,14 @@ import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.overview.ResourceVisibility;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupJobs;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.recovery.RestartRecovery;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
@@ -35,6 +37,7 @@ final class BackupWiring {
   private final SectionFile jobs;
   private final BackupDefaults.Source defaults;
   private final BackupRunner runner;
+  private final HaRequests ha;
 
   BackupWiring(
       NodeContext node,
@@ -47,6 +50,7 @@ final class BackupWiring {
     this.guests = guests;
     this.storages = storages;
     this.users = users;
+    this.ha = ha;
     jobs = node.sectionFile("jobs.cfg");
     defaults = BackupDefaults.in(node.settings().etcPve().resolveSibling("vzdump.conf"));
     runner =
@@ -56,6 +60,7 @@ final class BackupWiring {
                 new BackupRunner.Source(
                     guests.containers().driver(), guests.containers().backups())),
             storages,
+            node.journal(),
             node.name(),
             vmid ->
                 ha.steered(GuestType.VM.service(vmid))
@@ -84,6 +89,20 @@ final class BackupWiring {
             configs::config,
             pool -> poolGuests(users, pool),
             defaults));
+  }
+
+  /** Restarts the guests that an interrupted backup or restart migration has shut down. */
+  void registerRestartRecovery() {
+    node.journal()
+        .register(
+            PendingRestart.KIND,
+            new RestartRecovery(
+                node.journal(),
+                List.of(guests.driver(), guests.containers().driver()),
+                guests.ownership(),
+                guests.containers().migration().node().cluster(),
+                service -> ha.steered(service) || ha.obstacle(service).isPresent(),
+                node.clock()));
   }
 
   void schedule() {

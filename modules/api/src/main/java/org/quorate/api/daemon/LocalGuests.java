@@ -33,8 +33,12 @@ final class LocalGuests {
     this.findings = findings;
   }
 
-  /** Finds the guests that outlived the previous daemon, as soon as /etc/pve is readable. */
-  void recoverWhenMounted(Scheduler scheduler, Path etcPve) {
+  /**
+   * Finds the guests that outlived the previous daemon, as soon as /etc/pve is readable.
+   *
+   * @param afterDetection runs once, when the interrupted operations are in the journal
+   */
+  void recoverWhenMounted(Scheduler scheduler, Path etcPve, Runnable afterDetection) {
     AtomicBoolean started = new AtomicBoolean();
     scheduler.until(
         "guest-startup",
@@ -46,6 +50,7 @@ final class LocalGuests {
             }
             guests.recovery().start(scheduler, findings);
             guests.containers().supervise(scheduler);
+            afterDetection.run();
             started.set(true);
             guests.warmUp();
             guests.containers().warmUp();

@@ -79,6 +79,7 @@ class BackupMethodsTest {
         new BackupRunner(
             List.of(new BackupRunner.Source(guests.driver(), guests.backups()::take)),
             storages,
+            guests.recovery().journal(),
             NODE,
             vmid -> false,
             pool -> List.of(new VmId(101)),

@@ -175,6 +175,7 @@ class DisclosureTest {
         new BackupRunner(
             List.of(new BackupRunner.Source(guests.driver(), guests.backups()::take)),
             storages,
+            guests.recovery().journal(),
             NODE,
             vmid -> false,
             pool -> List.of(),

@@ -7,7 +7,9 @@ import static org.quorate.api.recovery.GuestNode.PEER;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.migration.Arrival;
 import org.quorate.guest.lxc.migration.Departures;
@@ -30,7 +32,7 @@ final class ContainerMoveScenarios {
   private ContainerMoveScenarios() {}
 
   static List<CrashScenario> all() {
-    return List.of(departure(), arrival(), syncView());
+    return List.of(departure(), arrival(), syncView(), restart());
   }
 
   private static Path file(GuestNode node, NodeName owner) throws IOException {
@@ -114,5 +116,16 @@ final class ContainerMoveScenarios {
                   .inPhase(phase));
         },
         (node, phase) -> isHere(node));
+  }
+
+  /** The container was moved by hand, so nothing starts it. */
+  private static CrashScenario restart() {
+    return GuestScenarios.staged(
+        PendingRestart.KIND,
+        (node, phase) -> {
+          Files.writeString(file(node, PEER), UNLOCKED);
+          PendingRestart.begin(node.journal, CT, Instant.MAX).close();
+        },
+        (node, phase) -> isOnPeerOnly(node));
   }
 }

@@ -12,10 +12,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.recovery.RestartRecovery;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -97,6 +99,15 @@ final class GuestNode implements Cluster {
     idle.close();
     guests.recovery().start(idle, (vmid, what) -> findings.add(vmid + ": " + what));
     guests.containers().supervise(idle);
+    journal.register(
+        PendingRestart.KIND,
+        new RestartRecovery(
+            journal,
+            List.of(guests.driver(), guests.containers().driver()),
+            guests.ownership(),
+            this,
+            _ -> false,
+            InstantSource.system()));
   }
 
   Path configFile(NodeName node, VmId vmid) {

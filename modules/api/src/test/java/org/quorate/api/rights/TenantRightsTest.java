@@ -94,6 +94,7 @@ class TenantRightsTest {
         new BackupRunner(
             List.of(new BackupRunner.Source(guests.driver(), guests.backups()::take)),
             storages,
+            guests.recovery().journal(),
             NODE,
             vmid -> false,
             pool -> List.of(),

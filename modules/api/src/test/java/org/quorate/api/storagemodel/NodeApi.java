@@ -96,6 +96,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
                 new BackupRunner.Source(
                     guests.containers().driver(), guests.containers().backups())),
             storages,
+            guests.recovery().journal(),
             node,
             vmid -> false,
             pool -> List.of(),

@@ -35,6 +35,7 @@ import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
@@ -441,5 +442,12 @@ class RunningBackupTest {
     assertThatThrownBy(() -> node.backUpAsVma(VM, "other", "0", Progress.SILENT))
         .isInstanceOf(IOException.class);
     assertThat(node.guests.config(VM).get("lock")).isEmpty();
+  }
+
+  @Test
+  void theRecoveryOfModeStopRestoresThePowerState() throws Exception {
+    create(Map.of("scsi0", "store:0.01"));
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    new Restarts(node.guests).verifyBackups(node.guests.driver(), VM);
   }
 }

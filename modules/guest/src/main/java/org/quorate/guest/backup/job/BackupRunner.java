@@ -17,6 +17,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -46,6 +47,7 @@ public final class BackupRunner {
 
   private final List<Source> sources;
   private final Storages storages;
+  private final Journal journal;
   private final NodeName node;
   private final Steered ha;
   private final Function<String, List<VmId>> pools;
@@ -59,6 +61,7 @@ public final class BackupRunner {
       GuestDriver driver,
       Archiver archiver,
       Storages storages,
+      Journal journal,
       NodeName node,
       Steered ha,
       Function<String, List<VmId>> pools,
@@ -67,6 +70,7 @@ public final class BackupRunner {
     this(
         List.of(new Source(driver, archiver)),
         storages,
+        journal,
         node,
         ha,
         pools,
@@ -84,6 +88,7 @@ public final class BackupRunner {
   public BackupRunner(
       List<Source> sources,
       Storages storages,
+      Journal journal,
       NodeName node,
       Steered ha,
       Function<String, List<VmId>> pools,
@@ -95,6 +100,7 @@ public final class BackupRunner {
     this.defaults = defaults;
     this.sources = List.copyOf(sources);
     this.storages = storages;
+    this.journal = journal;
     this.node = node;
     this.ha = ha;
     this.pools = pools;
@@ -184,7 +190,7 @@ public final class BackupRunner {
       hook = hook.with("STOREID", request.storage().value());
     }
     GuestBackup.Run run =
-        new GuestBackup.Run(request, storages, node, cluster, ha, prunable, clock, report);
+        new GuestBackup.Run(request, storages, journal, node, cluster, ha, prunable, clock, report);
     boolean ended = false;
     try {
       hook.run(Phase.JOB_INIT);

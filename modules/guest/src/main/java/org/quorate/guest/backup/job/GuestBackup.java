@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupHook.Phase;
 import org.quorate.model.InvalidInput;
@@ -22,6 +23,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.Retention;
@@ -36,6 +38,7 @@ final class GuestBackup {
   record Run(
       BackupRequest request,
       Storages storages,
+      Journal journal,
       NodeName node,
       Supplier<String> cluster,
       BackupRunner.Steered ha,
@@ -155,21 +158,57 @@ final class GuestBackup {
   private Archive whileShutDown(DirectoryFiles files, String name)
       throws IOException, InterruptedException {
     hook.run(Phase.PRE_STOP);
-    boolean down = false;
+    PendingRestart restart = null;
     try {
-      driver.shutdown(vmid, request.stopWait(), false, false, progress);
-      down = true;
+      restart = shutDown();
       return write(files, name, BackupOptions.PointInTime.PLAIN);
     } finally {
-      restartPhase(Phase.PRE_RESTART);
-      try {
-        if (down) {
-          driver.start(vmid, StartOptions.DEFAULT, progress);
+      try (PendingRestart pending = restart) {
+        restartPhase(Phase.PRE_RESTART);
+        try {
+          if (pending != null) {
+            startAgain(pending);
+          }
+        } finally {
+          restartPhase(Phase.POST_RESTART);
         }
-      } finally {
-        restartPhase(Phase.POST_RESTART);
       }
     }
+  }
+
+  /**
+   * If the wait fails or is cancelled, the guest may still go down; the recovery then starts it.
+   */
+  private PendingRestart shutDown() throws IOException, InterruptedException {
+    PendingRestart restart =
+        PendingRestart.begin(run.journal(), vmid, run.clock().instant().plus(request.stopWait()));
+    boolean down = false;
+    try {
+      restart.keepDuring(() -> driver.shutdown(vmid, request.stopWait(), false, false, progress));
+      down = true;
+      return restart;
+    } catch (Refused refused) {
+      if (driver.running(vmid)) {
+        restart.finish();
+      }
+      throw refused;
+    } finally {
+      if (!down) {
+        restart.close();
+      }
+    }
+  }
+
+  private void startAgain(PendingRestart restart) throws IOException, InterruptedException {
+    String guest = driver.type().label(vmid);
+    if (restart.isCancelled()) {
+      progress.line(guest + " is not restarted: another task has stopped, started or migrated it");
+    } else if (run.ha().isSteered(vmid)) {
+      progress.line(guest + " is managed by HA, which decides whether it starts");
+    } else {
+      driver.start(vmid, StartOptions.DEFAULT, progress);
+    }
+    restart.finish();
   }
 
   private void betweenStopAndRestart(Uninterruptible.Action step)

@@ -14,6 +14,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery.Outcome;
@@ -56,6 +57,12 @@ public record Departures(MigrationContext node) {
             FORMER_LOCK,
             config.get("lock").filter(lock -> !lock.equals(ConfigLock.MIGRATE)).orElse(""))
         .withAllocated(copied);
+  }
+
+  /** Whether a migration of the container is neither rolled back nor adopted by its target. */
+  public static boolean isUndecided(Journal journal, VmId vmid) throws IOException {
+    return journal.list(KIND).stream()
+        .anyMatch(one -> one.subject().startsWith(vmid + ".") && !one.phase().equals(ARRIVED));
   }
 
   private Migration migration(Operation operation) {

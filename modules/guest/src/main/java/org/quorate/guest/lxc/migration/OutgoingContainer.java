@@ -3,11 +3,15 @@ package org.quorate.guest.lxc.migration;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -54,8 +58,8 @@ final class OutgoingContainer {
   /** What the target has allocated; filled by {@link #prepare}. */
   private final List<VolumeRequest> requests = new ArrayList<>();
 
-  /** Whether the container ran when its shutdown was requested. */
-  private boolean wasRunning;
+  /** Set before the shutdown of a running container, unless HA starts it again. */
+  private @Nullable PendingRestart restart;
 
   OutgoingContainer(
       ContainerMigration parts, ContainerMigrationRequest request, Progress progress) {
@@ -86,6 +90,16 @@ final class OutgoingContainer {
   }
 
   void run() throws IOException, InterruptedException {
+    try {
+      migrate();
+    } finally {
+      if (restart != null) {
+        restart.close();
+      }
+    }
+  }
+
+  private void migrate() throws IOException, InterruptedException {
     VolumeRoute route;
     ContainerConfig config;
     RunningOperation operation;
@@ -122,11 +136,21 @@ final class OutgoingContainer {
       new UnenforcedFirewall(node.store().root())
           .warn(config.type(), vmid, config.values(), progress);
       startThere();
+      Objects.requireNonNull(restart).finish();
     }
   }
 
-  private boolean restarts() {
-    return wasRunning && request.ha() == MigrationRequest.HaRole.NONE;
+  private boolean restarts() throws IOException {
+    return restart != null && !restart.isCancelled();
+  }
+
+  private void keepingRestart(Uninterruptible.Action step)
+      throws IOException, InterruptedException {
+    if (restart == null) {
+      step.run();
+    } else {
+      restart.keepDuring(step);
+    }
   }
 
   /** Does what can fail, or take long, while the container still runs. */
@@ -163,9 +187,11 @@ final class OutgoingContainer {
   private void shutDown() throws IOException, InterruptedException {
     if (isRunning()) {
       request.validate(true);
-      wasRunning = true;
+      if (request.ha() == MigrationRequest.HaRole.NONE) {
+        restart = PendingRestart.begin(node.journal(), vmid, Instant.now().plus(request.timeout()));
+      }
       progress.line("shutting down CT " + vmid);
-      boolean clean = parts.stop().shutdown(vmid, request.timeout(), true, true, progress);
+      keepingRestart(() -> parts.stop().shutdown(vmid, request.timeout(), true, true, progress));
     }
   }
 
@@ -190,8 +216,11 @@ final class OutgoingContainer {
       }
       requireReleased();
       parts.ownership().requirePresent("cannot migrate CT " + vmid);
+      if (restart != null) {
+        restart.allowOn(there, Instant.now());
+      }
       handOver();
-      parts.stop().bootQueue().settle(vmid);
+      keepingRestart(() -> parts.stop().bootQueue().settle(vmid));
     }
   }
 
@@ -272,12 +301,13 @@ final class OutgoingContainer {
 
   private void abort(RunningOperation operation) throws InterruptedException {
     boolean over = end(operation);
-    if (!restarts()) {
-      return;
-    }
     try {
+      if (!restarts()) {
+        return;
+      }
       if (!over || node.store().read(vmid).isEmpty()) {
-        progress.warn("CT " + vmid + " remains stopped");
+        progress.warn(
+            "CT " + vmid + " will be started in the background: see 'quorate operations'");
       } else if (!isRunning()) {
         progress.line("starting CT " + vmid + " again on this node");
         parts
@@ -289,7 +319,7 @@ final class OutgoingContainer {
                 progress);
       }
     } catch (IOException | Refused | InvalidInput failed) {
-      progress.warn("CT " + vmid + " remains stopped: " + failed.getMessage());
+      progress.warn("CT " + vmid + " did not start, will retry: " + failed.getMessage());
     }
   }
 

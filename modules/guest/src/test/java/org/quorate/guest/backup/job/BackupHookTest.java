@@ -25,9 +25,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.GuestDriver;
+import org.quorate.guest.PendingRestart;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.directory.PartialFile;
@@ -113,6 +115,7 @@ class BackupHookTest {
     new BackupRunner(
             List.of(new BackupRunner.Source(driver(), archiver)),
             storages,
+            Journal.in(dir),
             NODE,
             _ -> false,
             _ -> List.of(),
@@ -237,5 +240,23 @@ class BackupHookTest {
     assertThat(steps()).endsWith("backup-end backup-abort job-abort");
     // A killed process has no command line, also before it is reaped.
     await("the end of the child").until(() -> children.getFirst().info().commandLine().isEmpty());
+  }
+
+  @Test
+  void aGuestThatTheUserStoppedMeanwhileStaysStopped() throws Exception {
+    script("echo $1");
+    log =
+        new BackupLog() {
+          @Override
+          public void line(String text) {
+            if (text.equals("INFO: pre-restart")) {
+              PendingRestart.cancel(Journal.in(dir), GUEST);
+            }
+          }
+        };
+
+    backUp("stop");
+
+    assertThat(steps()).contains("SHUTDOWN ARCHIVE pre-restart post-restart backup-end");
   }
 }

@@ -30,6 +30,7 @@ import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.RootCopy;
+import org.quorate.guest.recovery.Restarts;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
@@ -262,6 +263,7 @@ class ContainerBackupsTest extends WithCopyNode {
             node.containers.driver(),
             node.containers.backups(),
             node.storages,
+            node.wiring.node.journal(),
             CopyNode.NODE,
             CT::equals,
             _ -> List.of(),
@@ -370,6 +372,7 @@ class ContainerBackupsTest extends WithCopyNode {
             node.containers.driver(),
             node.containers.backups(),
             node.storages,
+            node.wiring.node.journal(),
             CopyNode.NODE,
             _ -> false,
             _ -> List.of(),
@@ -408,6 +411,7 @@ class ContainerBackupsTest extends WithCopyNode {
                 new BackupRunner.Source(node.guests.driver(), node.guests.backups()::take),
                 new BackupRunner.Source(node.containers.driver(), node.containers.backups())),
             node.storages,
+            node.wiring.node.journal(),
             CopyNode.NODE,
             _ -> false,
             _ -> List.of(),
@@ -448,5 +452,12 @@ class ContainerBackupsTest extends WithCopyNode {
     assertThat(reports.getLast().guests())
         .extracting(BackupReport.GuestResult::name)
         .containsExactly("vm", "web");
+  }
+
+  @Test
+  void theRecoveryOfModeStopRestoresThePowerState() throws Exception {
+    node.container("store", "0T", "");
+    node.start();
+    new Restarts(node.guests).verifyBackups(node.containers.driver(), CT);
   }
 }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.DirectReplicas;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.driver.ContainerWiring;
@@ -199,6 +200,7 @@ abstract class ContainerNodes implements Progress {
   void assertSettledOn(NodeName owner) throws IOException {
     for (NodeName node : List.of(NODE1, NODE2, NODE3)) {
       assertThat(Files.exists(file(node))).as("the file on " + node).isEqualTo(node.equals(owner));
+      assertThat(wiring(node).node.journal().list(PendingRestart.KIND)).isEmpty();
       assertThat(operations(node)).as("the journal of " + node).isEmpty();
     }
     assertThat(containers(owner).config(CT).get("lock")).isEmpty();

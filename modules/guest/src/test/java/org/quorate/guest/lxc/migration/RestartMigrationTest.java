@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -22,6 +23,7 @@ import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
+import org.quorate.guest.recovery.Restarts;
 import org.quorate.model.NodeName;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.process.Program;
@@ -233,5 +235,47 @@ class RestartMigrationTest extends ContainerNodes {
     assertSettledOn(NODE2);
     assertThat(log.indexOf("starting CT " + CT + " on node 'node2'"))
         .satisfies(start -> assertThat(log.get(start - 1)).startsWith("WARN: the firewall of CT"));
+  }
+
+  private Restarts crashAt(String step) throws Exception {
+    start("own:0");
+    hook =
+        now -> {
+          if (now.equals(step)) {
+            throw new Restarts.Crash();
+          }
+        };
+    assertThatThrownBy(
+            () -> containers(NODE1).migration().migrate(request(HaRole.NONE, false, true), this))
+        .satisfiesAnyOf(
+            one -> assertThat(one).isInstanceOf(Restarts.Crash.class),
+            one -> assertThat(one).hasRootCauseInstanceOf(Restarts.Crash.class));
+    hook = now -> {};
+    restart(NODE1);
+    return new Restarts(guests(NODE1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"before confirm, node1", "before arrive, node2", "before start, node2"})
+  void afterACrashItIsStartedOnTheNodeThatHasIt(String step, NodeName owner) throws Exception {
+    Restarts restarts = crashAt(step);
+    assertThat(restarts.recover()).isEqualTo(step.equals("before start"));
+
+    recover(NODE1);
+    assertThat(restarts.recover()).isTrue();
+
+    assertSettledOn(owner);
+    assertThat(mountedOn()).containsExactly(owner);
+    assertThat(inside(owner, "cat /note")).isEqualTo("first");
+  }
+
+  @Test
+  void aLateRecoveryDoesNotStartItOnTheTarget() throws Exception {
+    Restarts restarts = crashAt("before start");
+    restarts.delay = Duration.ofHours(1);
+
+    assertThat(restarts.recover()).isTrue();
+
+    assertThat(mountedOn()).isEmpty();
   }
 }

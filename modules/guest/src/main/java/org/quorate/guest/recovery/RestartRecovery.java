@@ -1,0 +1,127 @@
+package org.quorate.guest.recovery;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.PendingRestart;
+import org.quorate.guest.StartObstacle;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.lxc.migration.Departures;
+import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.ContainerTarget;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery;
+
+/**
+ * Recovers {@link PendingRestart#KIND}: starts the guest once the interrupted operation is cleaned
+ * up. Register it after {@link GuestRecovery#start}, which detects what it waits for.
+ */
+public record RestartRecovery(
+    Journal journal,
+    List<GuestDriver> drivers,
+    Ownership ownership,
+    Cluster cluster,
+    HaControl ha,
+    InstantSource clock)
+    implements Recovery {
+  /** Reports the guests that only HA may start. */
+  @FunctionalInterface
+  public interface HaControl {
+    boolean covers(ServiceId service) throws IOException;
+  }
+
+  @Override
+  public Outcome recover(Operation operation, Progress log)
+      throws IOException, InterruptedException {
+    VmId vmid = PendingRestart.vmid(operation);
+    if (!ownership.isPresent() || Departures.isUndecided(journal, vmid)) {
+      return Outcome.RETRY;
+    }
+    for (GuestDriver driver : drivers) {
+      Optional<NodeName> owner = driver.owner(vmid);
+      if (owner.isEmpty()) {
+        continue;
+      }
+      String guest = driver.type().label(vmid);
+      if (ha.covers(driver.type().service(vmid))) {
+        log.line(guest + " is managed by HA, which decides whether it starts");
+        return Outcome.DONE;
+      }
+      if (driver.local().contains(vmid)) {
+        return startHere(operation, driver, log);
+      }
+      if (owner.equals(PendingRestart.target(operation)) && !isOverdue(operation)) {
+        ContainerTarget target = cluster.containers(owner.get());
+        requireNone(target.obstacles(vmid), guest);
+        return start(
+            operation, guest + " on node '" + owner.get() + "'", () -> target.start(vmid), log);
+      }
+      log.warn(guest + " is now on node '" + owner.get() + "': start it there if it is stopped");
+    }
+    return doneIfQuorate();
+  }
+
+  private Outcome startHere(Operation operation, GuestDriver driver, Progress log)
+      throws IOException, InterruptedException {
+    VmId vmid = PendingRestart.vmid(operation);
+    if (driver.running(vmid)) { // it may still be shutting down
+      return isOverdue(operation) ? Outcome.DONE : Outcome.RETRY;
+    }
+    if (journal.find(Reattach.KIND, vmid.toString()).isPresent()
+        || !journal.list(StorageDaemon.KIND).isEmpty()
+        || driver.option(vmid, "lock").filter(ConfigLock.BACKUP::equals).isPresent()) {
+      return Outcome.RETRY;
+    }
+    String guest = driver.type().label(vmid);
+    if (driver.option(vmid, "hookscript").isEmpty()) { // a script may provide what is missing
+      requireNone(driver.startObstacles(vmid), guest);
+    }
+    return start(operation, guest, () -> driver.start(vmid, StartOptions.DEFAULT, log), log);
+  }
+
+  /** A failed start is not repeated, because each attempt runs the guest's hook script. */
+  private Outcome start(
+      Operation operation, String guest, Uninterruptible.Action start, Progress log)
+      throws IOException, InterruptedException {
+    if (journal.find(PendingRestart.KIND, operation.subject()).isEmpty()) {
+      return Outcome.DONE; // cancelled during the checks
+    }
+    log.line("starting " + guest + ", because it ran before this task");
+    try {
+      start.run();
+      return Outcome.DONE;
+    } catch (IOException | Refused | InvalidInput failed) {
+      log.warn("the start of " + guest + " failed: " + failed.getMessage());
+      return doneIfQuorate();
+    }
+  }
+
+  /** The journal shows the reason and retries. */
+  private static void requireNone(List<StartObstacle> obstacles, String guest) {
+    if (!obstacles.isEmpty()) {
+      throw new Refused("cannot start " + guest + ": " + StartObstacle.text(obstacles));
+    }
+  }
+
+  /** Without /etc/pve, a guest seems not to exist and its start is refused. */
+  private Outcome doneIfQuorate() {
+    return ownership.isPresent() ? Outcome.DONE : Outcome.RETRY;
+  }
+
+  private boolean isOverdue(Operation operation) {
+    return clock.instant().isAfter(PendingRestart.deadline(operation));
+  }
+}
