@@ -222,6 +222,7 @@ public final class BackupRunner {
               .formatted(
                   report.failures(), chosen.size(), chosen.size() == 1 ? "guest" : "guests"));
     }
+    log.line(VzdumpLines.JOB_SUCCEEDED);
   }
 
   /** An option may have an effect on one type of guest only, so a run of both says on which. */

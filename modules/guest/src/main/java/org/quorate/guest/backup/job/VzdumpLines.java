@@ -14,6 +14,9 @@ import org.quorate.model.VmId;
  * them, so their wording is an interface. They say "VM" for a container too.
  */
 final class VzdumpLines {
+  /** The last line of a run in which nothing failed. */
+  static final String JOB_SUCCEEDED = "INFO: Backup job finished successfully";
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 

@@ -148,6 +148,7 @@ class BackupHookTest {
         .isEqualTo("job-init job-start backup-start " + middle + " backup-end log-end job-end");
     assertThat(log.lines)
         .contains("INFO: args job-start", "INFO: args backup-start " + told + " 100");
+    assertThat(log.lines).endsWith("INFO: Backup job finished successfully");
     assertThat(old).doesNotExist();
     assertThat(oldLog).doesNotExist();
   }
@@ -192,6 +193,7 @@ class BackupHookTest {
     script("[ $1 != log-end ] || test -s \"$LOGFILE\" || exit; [ $1 != " + phase + " ] || exit 3");
     assertThatThrownBy(() -> backUp("stop")).isInstanceOf(IOException.class);
     assertThat(steps()).endsWith(last);
+    assertThat(log.lines).doesNotContain(VzdumpLines.JOB_SUCCEEDED);
     assertThat(running).isTrue();
     assertThat(Files.exists(old)).isEqualTo(oldKept);
     assertThat(log.warnings).noneMatch(line -> line.contains("log-end"));
