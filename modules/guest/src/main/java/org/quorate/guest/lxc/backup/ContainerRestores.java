@@ -62,8 +62,8 @@ public record ContainerRestores(
    * The options of a restore.
    *
    * @param options override the archive's; with {@code rootfs}, none of its mount points is used
-   * @param storage for the archive's volumes; empty for {@code local} if that holds containers, and
-   *     else for their original storages
+   * @param storage for the archive's volumes; empty for those of the replaced container, else for
+   *     {@code local} if that holds containers, and else for their original storages
    * @param replace whether to overwrite a container with that ID
    * @param unique whether to generate new MAC addresses
    * @param bytesPerSecond the bandwidth limit; 0 for none
@@ -139,16 +139,20 @@ public record ContainerRestores(
   }
 
   private ContainerConfig planned(RestorePlan plan, Request request) throws IOException {
-    Optional<StorageId> all =
-        request.storage().isPresent()
-            ? request.storage()
-            : storages
-                .config()
-                .storage(LOCAL)
-                .filter(
-                    local -> local.holdsContainers() && local.refusal(settings.node()).isEmpty())
-                .map(StorageDefinition::id);
-    ContainerConfig config = plan.config(all::orElse);
+    Optional<StorageId> fallback =
+        storages
+            .config()
+            .storage(LOCAL)
+            .filter(local -> local.holdsContainers() && local.refusal(settings.node()).isEmpty())
+            .map(StorageDefinition::id);
+    ContainerConfig config =
+        plan.config(
+            (mount, was) ->
+                request
+                    .storage()
+                    .or(() -> plan.presentStorage(mount))
+                    .or(() -> fallback)
+                    .orElse(was));
     List<String> invalid = config.invalidOptions();
     if (!invalid.isEmpty()) {
       throw new InvalidInput(

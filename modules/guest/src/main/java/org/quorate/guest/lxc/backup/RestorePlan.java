@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
@@ -73,9 +75,9 @@ record RestorePlan(
   /**
    * The configuration with each volume to create as {@code STORAGE:SIZE}.
    *
-   * @param target the storage for a volume that was on the given one
+   * @param target the storage for a mount point of the archive, which was on the given one
    */
-  ContainerConfig config(UnaryOperator<StorageId> target) {
+  ContainerConfig config(BiFunction<MountPoint, StorageId, StorageId> target) {
     ContainerConfig config = inherited();
     for (MountPoint mount : config.mountPoints()) {
       if (mount.hostPath().isEmpty() && !stays(mount)) {
@@ -87,7 +89,7 @@ record RestorePlan(
         BigDecimal bytes = BigDecimal.valueOf(mount.size().orElse(DEFAULT_SIZE).bytes());
         String size =
             bytes.divide(GIB, DECIMALS, RoundingMode.FLOOR).stripTrailingZeros().toPlainString();
-        config = config.with(mount.withSource(target.apply(was) + ":" + size));
+        config = config.with(mount.withSource(target.apply(mount, was) + ":" + size));
       }
     }
     for (Map.Entry<String, String> option : options.entrySet()) {
@@ -116,6 +118,24 @@ record RestorePlan(
     }
     requireDistinctPaths(config);
     return config;
+  }
+
+  /**
+   * Where the replaced container has this mount point, or else its root. On another storage, the
+   * container might no longer fail over.
+   */
+  Optional<StorageId> presentStorage(MountPoint mount) {
+    return storageOfOld(other -> other.path().equals(mount.path()))
+        .or(() -> storageOfOld(other -> other.key().equals(mount.key())))
+        .or(() -> storageOfOld(MountPoint::isRoot));
+  }
+
+  private Optional<StorageId> storageOfOld(Predicate<MountPoint> which) {
+    return readable(old).stream()
+        .filter(which)
+        .flatMap(mount -> mount.volume().stream())
+        .map(VolumeId::storage)
+        .findFirst();
   }
 
   /** The upper of two volumes at one path would get the files, and hide the other. */

@@ -163,4 +163,39 @@ class ContainerRestoresTest extends WithCopyNode {
     assertThat(node.containers.configs().local()).isEmpty();
     node.assertClean();
   }
+
+  @Test
+  void aReplacedContainerStaysOnItsStoragesUnlessOneIsGiven() throws Exception {
+    CopyNode.sh(directory, "sed -i 's/content iso/content rootdir/' pve/storage.cfg");
+    Path archive =
+        node.plainArchive(
+            ROOT
+                + "mp0: gone:vm-100-disk-1,mp=/data,backup=1,size=32M\n"
+                + "mp1: gone:vm-100-disk-2,mp=/removed,backup=1,size=32M\n");
+    node.restore(archive, CT, false, Map.of("rootfs", "pool:0.03", "mp5", "store:0.03,mp=/data"));
+    ContainerRestores restores = node.containers.restores();
+    ContainerRestores.Request force = CopyNode.request(true, Map.of());
+
+    restores.restore(
+        archive,
+        CT,
+        force,
+        checked ->
+            assertThat(checked.text()).contains("rootfs: pool:", "mp0: store:", "mp1: pool:"),
+        node);
+
+    assertThat(node.config(CT).text()).contains("rootfs: pool:", "mp0: store:", "mp1: pool:");
+    assertThat(restores.check(archive, OTHER, force).text()).contains("rootfs: local:");
+    ContainerRestores.Request elsewhere =
+        new ContainerRestores.Request(
+            Map.of(),
+            Optional.of(new StorageId("local")),
+            true,
+            false,
+            Credentials.NONE,
+            false,
+            0,
+            true);
+    assertThat(restores.check(archive, CT, elsewhere).text()).doesNotContain("pool:", "store:");
+  }
 }

@@ -50,22 +50,22 @@ class RestorePlanTest {
             "",
             Map.of("unprivileged", "1", "rootfs", "fast:2"));
     plan.requireHarmless();
-    assertThat(plan.config(was -> was).text()).isEqualTo("rootfs: fast:2\nunprivileged: 1\n");
+    assertThat(plan.config((_, was) -> was).text()).isEqualTo("rootfs: fast:2\nunprivileged: 1\n");
   }
 
   @Test
   void anArchiveCannotAttachTheVolumeOfAnotherGuest() {
     String foreign = "tank:subvol-200-disk-0,mp=/loot,size=1G";
     String both = SAFE + "mp0: " + foreign + "\n";
-    assertThat(plan(both, both, Map.of()).config(was -> was).volumes()).isEmpty();
-    assertThatThrownBy(() -> plan(SAFE, "", Map.of("mp0", foreign)).config(was -> was))
+    assertThat(plan(both, both, Map.of()).config((_, was) -> was).volumes()).isEmpty();
+    assertThatThrownBy(() -> plan(SAFE, "", Map.of("mp0", foreign)).config((_, was) -> was))
         .hasMessageContaining("cannot attach");
   }
 
   @Test
   void noExistingRootIsUnpackedInto() {
     for (String root : List.of("/srv/root", "tank:subvol-100-disk-0")) {
-      assertThatThrownBy(() -> plan(SAFE, SAFE, Map.of("rootfs", root)).config(was -> was))
+      assertThatThrownBy(() -> plan(SAFE, SAFE, Map.of("rootfs", root)).config((_, was) -> was))
           .hasMessageContaining("must be a new volume");
     }
   }
@@ -89,7 +89,7 @@ class RestorePlanTest {
   void aVolumeGetsItsArchivedSize(@ForAll @IntRange(min = 0, max = 9_000_000) int mebibytes) {
     ContainerConfig config =
         plan("rootfs: tank:subvol-100-disk-0,size=" + mebibytes + "M\n", "", Map.of())
-            .config(was -> was);
+            .config((_, was) -> was);
     assertThat(config.rootfs().orElseThrow().newVolume().orElseThrow().size().bytes())
         .isEqualTo((long) mebibytes << 20);
   }
@@ -107,7 +107,7 @@ class RestorePlanTest {
             SAFE + "mp0: tank:subvol-100-disk-1,mp=/a,backup=1\n",
             "",
             Map.of("mp1", "fast:1,mp=/a"));
-    assertThatThrownBy(() -> plan.config(was -> was))
+    assertThatThrownBy(() -> plan.config((_, was) -> was))
         .hasMessageContaining("both have the path '/a'");
   }
 }
