@@ -57,12 +57,21 @@ public record ContainerFiles(ContainerCommands commands) {
       [ -z "$3" ] || chmod "$3" "$1"\
       """;
 
+  /** Prints a line with the file's mode, then its content. */
   private static final String SEND =
-      "[ -f \"$1\" ] || { echo 'no such regular file' >&2; exit 1; }; exec cat \"$1\"";
+      """
+      [ -f "$1" ] || { echo 'no such regular file' >&2; exit 1; }; \
+      stat -L -c %a "$1" 2>/dev/null || echo 600; \
+      exec cat "$1"\
+      """;
 
   private static final String PUSH = "file=$1; shift; cat -- \"$file\" | \"$@\" >/dev/null";
 
-  /** Arguments: file, owner, mode, the size limit in KiB, then the sender. */
+  /**
+   * Arguments: file, owner, mode, the size limit in KiB, then the sender. The sender's mode is
+   * untrusted. Only attributes that the caller gave must be applied, because /etc/pve has fixed
+   * ones.
+   */
   private static final String PULL =
       """
       set -e
@@ -71,9 +80,17 @@ public record ContainerFiles(ContainerCommands commands) {
       shift 4
       partial=$(mktemp -- "$file.XXXXXX")
       trap 'rm -f -- "$partial"' EXIT
-      "$@" </dev/null | cat >"$partial"
+      sent=$("$@" </dev/null | { read -r -n 8 line && cat >"$partial" && echo "$line"; })
+      [[ $sent =~ ^[0-7]{1,4}$ ]] || { echo 'stat printed an invalid mode' >&2; exit 1; }
+      if [ -z "$mode" ]; then
+        if [[ -f $file && ! -L $file && ! -u $file && ! -g $file ]]; then
+          cp --attributes-only --preserve=mode,ownership -- "$file" "$partial" || :
+        else
+          chmod "$(printf %o $((8#$sent & 0755)))" -- "$partial" || :
+        fi 2>/dev/null
+      fi
       [ -z "$owner" ] || chown "$owner" -- "$partial"
-      chmod "$mode" -- "$partial"
+      [ -z "$mode" ] || chmod "$mode" -- "$partial"
       mv -T -- "$partial" "$file"
       """;
 
@@ -99,7 +116,10 @@ public record ContainerFiles(ContainerCommands commands) {
     run(failure, PUSH, arguments);
   }
 
-  /** Copies a file of the container to the host, where it replaces the destination atomically. */
+  /**
+   * Copies a file of the container to the host, where it replaces the destination atomically.
+   * Without a mode, the copy gets the one that cp(1) would give it, but no set-ID bits.
+   */
   public void pull(VmId vmid, String path, Path destination, Attributes attributes)
       throws IOException, InterruptedException {
     Path file = destination.toAbsolutePath();
@@ -114,7 +134,7 @@ public record ContainerFiles(ContainerCommands commands) {
             List.of(
                 file.toString(),
                 attributes.owner(),
-                attributes.permissions().orElse("644"),
+                attributes.permissions().orElse(""),
                 Long.toString(limitKib)));
     arguments.addAll(inside(vmid, SEND, absolute(path)));
     run(failure, PULL, arguments);

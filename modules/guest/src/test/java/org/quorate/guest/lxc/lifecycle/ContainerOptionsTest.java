@@ -209,6 +209,27 @@ class ContainerOptionsTest {
   }
 
   @Test
+  void aPulledFileGetsTheModeThatCpWouldGiveIt() throws Exception {
+    host.start("unprivileged: 1");
+    host.inside("echo key >/key; chmod 600 /key; echo tool >/tool; chmod 6777 /tool");
+    assertThat(pull("/key", "key", Optional.empty())).isEqualTo("600");
+    assertThat(pull("/tool", "tool", Optional.empty())).isEqualTo("755");
+    assertThat(pull("/key", "key", Optional.of("0640"))).isEqualTo("640");
+
+    Files.setAttribute(dir.resolve("key"), "unix:gid", 44);
+    assertThat(pull("/tool", "key", Optional.empty())).isEqualTo("640");
+    assertThat(Files.getAttribute(dir.resolve("key"), "unix:gid")).isEqualTo(44);
+    assertThat(dir.resolve("key")).hasContent("tool");
+  }
+
+  /** Returns the copy's mode. */
+  private String pull(String path, String name, Optional<String> mode) throws Exception {
+    var attributes = new ContainerFiles.Attributes(Optional.empty(), Optional.empty(), mode);
+    host.containers.files().pull(CT, path, dir.resolve(name), attributes);
+    return Integer.toOctalString((int) Files.getAttribute(dir.resolve(name), "unix:mode") & 07777);
+  }
+
+  @Test
   @Tag(Suite.KERNEL_CONTAINERS)
   void filesAreCopiedWithinTheContainersRoot() throws Exception {
     host.start("unprivileged: 1", "arch: i386");
