@@ -144,6 +144,8 @@ public record ContainerStart(
         GuestSetup.atStart(processes.paths().rootfs(vmid), vmid, config, progress);
       }
       InitPath.requireInside(processes.paths().rootfs(vmid), config);
+      GuestSetup.nestingWarning(processes.paths().rootfs(vmid), vmid, config)
+          .ifPresent(warning -> progress.line("WARN: " + warning));
       boolean running;
       try {
         running = launcher.launch(files, LAUNCH_LIMIT);

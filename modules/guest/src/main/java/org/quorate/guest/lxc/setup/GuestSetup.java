@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.rootfs.GuestRoot;
 import org.quorate.model.Progress;
@@ -46,6 +47,34 @@ public final class GuestSetup {
       attempt("host name", progress, () -> names.writeHostname(system));
       attempt("time zone", progress, () -> TimeZoneFiles.write(files, config.timezone()));
       attempt("gettys", progress, () -> Gettys.write(files, config.ttys()));
+    }
+  }
+
+  /**
+   * A warning if an unprivileged container boots systemd without nesting: AppArmor then denies the
+   * mounts for its services' sandboxes. Nesting would weaken a privileged container's confinement.
+   */
+  public static Optional<String> nestingWarning(Path root, VmId vmid, ContainerConfig config) {
+    boolean customized =
+        config.entrypoint().isPresent()
+            || config.rawLines().stream()
+                .anyMatch(
+                    line ->
+                        line.key().startsWith("lxc.apparmor.")
+                            || line.key().equals("lxc.init.cmd"));
+    if (customized || !config.isUnprivileged() || config.features().nesting()) {
+      return Optional.empty();
+    }
+    try (GuestRoot guest = GuestRoot.open(root, config)) {
+      return guest
+          .readLink("/sbin/init")
+          .filter(init -> init.endsWith("/systemd"))
+          .map(
+              _ ->
+                  "CT %s runs systemd without nesting, so some of its services may fail: add nesting=1 to the option 'features'"
+                      .formatted(vmid));
+    } catch (IOException unreadable) {
+      return Optional.empty(); // LXC reports an init that it cannot run
     }
   }
 

@@ -374,4 +374,19 @@ class GuestSetupTest {
       guest.write(file, "old\n");
     }
   }
+
+  @Test
+  void systemdWithoutNestingIsAWarning() throws IOException {
+    assertThat(nestingWarning("unprivileged: 1")).isEmpty();
+    guest.link("/sbin", "usr/sbin");
+    guest.link("/usr/sbin/init", "../lib/systemd/systemd");
+
+    assertThat(nestingWarning("unprivileged: 1")).contains("add nesting=1");
+    assertThat(nestingWarning("unprivileged: 1\nfeatures: nesting=1")).isEmpty();
+    assertThat(nestingWarning("unprivileged: 1\nentrypoint: /bin/sh")).isEmpty();
+  }
+
+  private String nestingWarning(String options) throws IOException {
+    return GuestSetup.nestingWarning(guest.root, CT, guest.config(options + "\n")).orElse("");
+  }
 }
