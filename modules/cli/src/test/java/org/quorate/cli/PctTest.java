@@ -82,7 +82,7 @@ snapshot 200 one | POST CT/snapshot {snapname=one}
 rollback 200 one --start | POST CT/snapshot/one/rollback {start=1}
 clone 200 201 --full | POST CT/clone {full=1, newid=201}
 migrate 200 node2 --restart | POST CT/migrate {restart=1, target=node2}
-pull 200 /etc/a.conf a.conf | POST CT/quorate/pull {destination=/a.conf, path=/etc/a.conf}
+pull 200 /etc/a.conf a.conf | POST CT/quorate/pull {destination=/a.conf, path=/etc/a.conf, umask=0022}
 """)
   void aCommandIsOneCall(String line, String call) {
     assertThat(pct(line, null).called).containsExactly(call.replace("CT", CT));

@@ -82,6 +82,10 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
             attributes()
                 .required("path", FILE, "File in the container")
                 .required("destination", FILE, "Path on the node")
+                .optional(
+                    "umask",
+                    Type.text(1, 4),
+                    "Umask for a new file without 'perms', in octal (default: 0022)")
                 .build(),
             Permission.rootOnly(),
             this::pull));
@@ -144,17 +148,26 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
 
   private Object pull(Call call) throws IOException {
     Path file = hostFile(call, "destination");
+    int umask = umask(call);
     ContainerFiles.Attributes attributes = attributes(call);
     containers.config(call.vmid());
     return GuestTasks.start(
         call,
         "pull_file",
-        log -> containers.files().pull(call.vmid(), call.string("path"), file, attributes));
+        log -> containers.files().pull(call.vmid(), call.string("path"), file, attributes, umask));
   }
 
   private static ContainerFiles.Attributes attributes(Call call) {
     return new ContainerFiles.Attributes(
         call.optional("user"), call.optional("group"), call.optional("perms"));
+  }
+
+  private static int umask(Call call) {
+    String octal = call.optional("umask").orElse("0022");
+    if (!octal.matches("0?[0-7]{1,3}")) {
+      throw ApiException.parameter("umask", "The umask must be octal, such as 0022.");
+    }
+    return Integer.parseInt(octal, 8);
   }
 
   private static Path hostFile(Call call, String parameter) {

@@ -24,15 +24,15 @@ final class CommandText {
     json.append(",\"rows\":").append(DEFAULT_ROWS);
     json.append(",\"tty\":").append(Boolean.getBoolean("quorate.tty"));
     json.append(",\"env\":{");
-    String separator = "";
+    json.append("\"UMASK\":");
+    quote(json, System.getProperty("quorate.umask", "0022"));
     for (String name : List.of("LANG", "LC_ALL", "TERM")) {
       String value = System.getenv(name);
       if (value != null) {
-        json.append(separator);
+        json.append(',');
         quote(json, name);
         json.append(':');
         quote(json, value);
-        separator = ",";
       }
     }
     return json.append("}}").toString();

@@ -1,11 +1,15 @@
 package org.quorate.cli.pct;
 
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cli.schema.TaskFollower;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,9 +45,19 @@ final class VolumeCommands {
             .converted("file", VolumeCommands::hostFile)
             .example("pct push 200 app.conf /etc/app.conf --user www-data --perms 0640"),
         own("pull")
+            .fixed("umask", "0022")
+            .calling((given, path) -> pull(session, given, path))
             .arguments("path", "destination")
             .converted("destination", VolumeCommands::hostFile)
             .example("pct pull 200 /var/log/syslog syslog"));
+  }
+
+  private static int pull(CommandSession session, Map<String, String> given, String path)
+      throws Exception {
+    Map<String, String> parameters = new LinkedHashMap<>(given);
+    Optional.ofNullable(session.env().get("UMASK"))
+        .ifPresent(mask -> parameters.put("umask", mask));
+    return TaskFollower.show(session, session.calls().call(Verb.POST, path, parameters));
   }
 
   private static ApiCommand own(String name) {

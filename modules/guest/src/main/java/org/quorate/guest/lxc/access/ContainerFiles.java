@@ -68,16 +68,16 @@ public record ContainerFiles(ContainerCommands commands) {
   private static final String PUSH = "file=$1; shift; cat -- \"$file\" | \"$@\" >/dev/null";
 
   /**
-   * Arguments: file, owner, mode, the size limit in KiB, then the sender. The sender's mode is
-   * untrusted. Only attributes that the caller gave must be applied, because /etc/pve has fixed
-   * ones.
+   * Arguments: file, owner, mode, the size limit in KiB, the umask, then the sender. The sender's
+   * mode is untrusted. Only attributes that the caller gave must be applied, because /etc/pve has
+   * fixed ones.
    */
   private static final String PULL =
       """
       set -e
-      file=$1 owner=$2 mode=$3
+      file=$1 owner=$2 mode=$3 mask=$5
       ulimit -f "$4"
-      shift 4
+      shift 5
       partial=$(mktemp -- "$file.XXXXXX")
       trap 'rm -f -- "$partial"' EXIT
       sent=$("$@" </dev/null | { read -r -n 8 line && cat >"$partial" && echo "$line"; })
@@ -86,7 +86,7 @@ public record ContainerFiles(ContainerCommands commands) {
         if [[ -f $file && ! -L $file && ! -u $file && ! -g $file ]]; then
           cp --attributes-only --preserve=mode,ownership -- "$file" "$partial" || :
         else
-          chmod "$(printf %o $((8#$sent & 0755)))" -- "$partial" || :
+          chmod "$(printf %o $((8#$sent & 0777 & ~mask)))" -- "$partial" || :
         fi 2>/dev/null
       fi
       [ -z "$owner" ] || chown "$owner" -- "$partial"
@@ -120,7 +120,7 @@ public record ContainerFiles(ContainerCommands commands) {
    * Copies a file of the container to the host, where it replaces the destination atomically.
    * Without a mode, the copy gets the one that cp(1) would give it, but no set-ID bits.
    */
-  public void pull(VmId vmid, String path, Path destination, Attributes attributes)
+  public void pull(VmId vmid, String path, Path destination, Attributes attributes, int umask)
       throws IOException, InterruptedException {
     Path file = destination.toAbsolutePath();
     String failure = "cannot copy '%s' of CT %s to '%s'".formatted(Quoted.of(path), vmid, file);
@@ -135,7 +135,8 @@ public record ContainerFiles(ContainerCommands commands) {
                 file.toString(),
                 attributes.owner(),
                 attributes.permissions().orElse(""),
-                Long.toString(limitKib)));
+                Long.toString(limitKib),
+                Integer.toString(umask)));
     arguments.addAll(inside(vmid, SEND, absolute(path)));
     run(failure, PULL, arguments);
   }

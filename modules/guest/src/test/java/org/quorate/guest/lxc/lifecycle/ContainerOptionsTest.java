@@ -213,7 +213,7 @@ class ContainerOptionsTest {
     host.start("unprivileged: 1");
     host.inside("echo key >/key; chmod 600 /key; echo tool >/tool; chmod 6777 /tool");
     assertThat(pull("/key", "key", Optional.empty())).isEqualTo("600");
-    assertThat(pull("/tool", "tool", Optional.empty())).isEqualTo("755");
+    assertThat(pull("/tool", "tool", Optional.empty())).isEqualTo("750");
     assertThat(pull("/key", "key", Optional.of("0640"))).isEqualTo("640");
 
     Files.setAttribute(dir.resolve("key"), "unix:gid", 44);
@@ -225,7 +225,7 @@ class ContainerOptionsTest {
   /** Returns the copy's mode. */
   private String pull(String path, String name, Optional<String> mode) throws Exception {
     var attributes = new ContainerFiles.Attributes(Optional.empty(), Optional.empty(), mode);
-    host.containers.files().pull(CT, path, dir.resolve(name), attributes);
+    host.containers.files().pull(CT, path, dir.resolve(name), attributes, 027);
     return Integer.toOctalString((int) Files.getAttribute(dir.resolve(name), "unix:mode") & 07777);
   }
 
@@ -239,7 +239,7 @@ class ContainerOptionsTest {
         new ContainerFiles.Attributes(Optional.of("root"), Optional.of("44"), Optional.of("0640"));
     files.push(CT, source, "/tmp/a $file %n", attributes);
     assertThat(host.inside("stat -c '%u %g %a' '/tmp/a $file %n'")).isEqualTo("0 44 640");
-    files.pull(CT, "/tmp/a $file %n", dir.resolve("copy"), ContainerFiles.Attributes.DEFAULT);
+    files.pull(CT, "/tmp/a $file %n", dir.resolve("copy"), ContainerFiles.Attributes.DEFAULT, 022);
     assertThat(dir.resolve("copy")).hasContent("text");
 
     assertThatThrownBy(() -> files.push(CT, source, "/tmp/two\nlines", attributes))
@@ -247,7 +247,9 @@ class ContainerOptionsTest {
 
     host.inside("ln -s " + source + " /link");
     assertThatThrownBy(
-            () -> files.pull(CT, "/link", dir.resolve("leak"), ContainerFiles.Attributes.DEFAULT))
+            () ->
+                files.pull(
+                    CT, "/link", dir.resolve("leak"), ContainerFiles.Attributes.DEFAULT, 022))
         .hasMessageContaining("no such regular file");
     assertThat(dir).isDirectoryNotContaining("glob:**/leak*");
     assertThatThrownBy(
