@@ -75,14 +75,19 @@ class PvesrTest {
             TABLE,
             (verb, path, parameters) -> {
               called.add(verb + " " + path + " " + new TreeMap<>(parameters));
-              return Map.of();
+              return verb == Verb.GET
+                  ? Map.of("source", "node3", "freeze-warning", "it freezes")
+                  : Map.of();
             });
     assertThat(terminal.run("pvesr", "create-local-job", "100-0", "node2", "--rate", "50"))
         .isZero();
+    assertThat(terminal.complained()).isEqualTo("warning: it freezes\n");
     assertThat(terminal.run("pvesr", "disable", "100-0")).isZero();
     assertThat(called)
         .containsExactly(
             "POST /cluster/replication {id=100-0, rate=50, target=node2, type=local}",
+            "GET /cluster/replication/100-0 {}",
+            "GET /nodes/node3/replication/100-0/status {}",
             "PUT /cluster/replication/100-0 {disable=1}");
   }
 }

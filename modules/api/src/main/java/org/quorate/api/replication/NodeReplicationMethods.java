@@ -3,6 +3,7 @@ package org.quorate.api.replication;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -14,6 +15,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.guest.replication.job.JobStatus;
 import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.model.config.Section;
 
@@ -108,7 +110,10 @@ public final class NodeReplicationMethods implements MethodSet {
 
   private Object status(Call call) throws IOException {
 
-    return jobs.row(jobs.statuses(List.of(job(call))).getFirst());
+    JobStatus status = jobs.statuses(List.of(job(call))).getFirst();
+    Map<String, Object> row = jobs.row(status);
+    jobs.freezeWarning(status.job()).ifPresent(warning -> row.put("freeze-warning", warning));
+    return row;
   }
 
   private Object log(Call call) throws IOException {

@@ -1,6 +1,8 @@
 package org.quorate.cli.pvesr;
 
 import java.util.List;
+import java.util.Map;
+import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
@@ -29,6 +31,7 @@ public final class Pvesr implements Program {
         ApiCommand.of("create-local-job", Verb.POST, JOBS)
             .arguments("id", "target")
             .fixed("type", "local")
+            .calling((given, _) -> create(session, given))
             .example("pvesr create-local-job 100-0 node2 --schedule '*/5' --rate 50"),
         ApiCommand.of("list", Verb.GET, JOBS).show(JobText::list),
         ApiCommand.of("status", Verb.GET, HERE)
@@ -51,5 +54,25 @@ public final class Pvesr implements Program {
         ApiCommand.of("delete", Verb.DELETE, JOB).arguments("id").example("pvesr delete 100-0"),
         ApiCommand.of("schedule-now", Verb.POST, HERE + "/{id}/schedule_now").arguments("id"));
     return pvesr;
+  }
+
+  /** Creates the job, then asks the guest's node whether it will cause long freezes. */
+  private static int create(CommandSession session, Map<String, String> given) throws Exception {
+    session.calls().call(Verb.POST, JOBS, given);
+    String id = given.getOrDefault("id", "");
+    try {
+      if (session.calls().call(Verb.GET, JOBS + "/" + id, Map.of()) instanceof Map<?, ?> job
+          && job.get("source") instanceof String node
+          && session
+                  .calls()
+                  .call(Verb.GET, "/nodes/" + node + "/replication/" + id + "/status", Map.of())
+              instanceof Map<?, ?> status
+          && status.get("freeze-warning") instanceof String warning) {
+        session.err().println("warning: " + warning);
+      }
+    } catch (ApiException unknown) {
+      // The job exists, and the log of each sync has the warning too.
+    }
+    return 0;
   }
 }

@@ -28,7 +28,9 @@ public final class ReplicationWiring {
             runtime.storages,
             runtime.journal,
             runtime.locks,
-            new ContainerMounts(ContainerPaths.of(runtime.settings), runtime.storages));
+            new ContainerMounts(ContainerPaths.of(runtime.settings), runtime.storages),
+            ContainerPaths.of(runtime.settings),
+            SyncViews.FREEZE_LIMIT);
     VmDisks.Factory vmDisksFactory =
         new VmDisks.Factory(
             runtime.settings,

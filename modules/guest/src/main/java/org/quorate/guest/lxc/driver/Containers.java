@@ -205,4 +205,8 @@ public final class Containers {
   public ContainerInterfaces interfaces() {
     return new ContainerInterfaces(wiring.run.processes);
   }
+
+  public SyncViews syncViews() {
+    return wiring.node.moving().syncViews();
+  }
 }

@@ -2,6 +2,8 @@ package org.quorate.guest.lxc.replication;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,15 +11,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.guest.replication.source.ReplicatedDisks;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.replication.LocalDisks;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -32,9 +43,16 @@ import org.quorate.storage.node.Storages;
  * Point-in-time views of the volumes of a running container, which is frozen while they are made. A
  * view is a snapshot on ZFS and thin LVM. On a directory storage it is a hidden copy, which is
  * instant where the file system has reflinks.
+ *
+ * @param freezeLimit normally {@link #FREEZE_LIMIT}
  */
 public record SyncViews(
-    Storages storages, Journal journal, GuestLocks locks, ContainerMounts mounts) {
+    Storages storages,
+    Journal journal,
+    GuestLocks locks,
+    ContainerMounts mounts,
+    ContainerPaths paths,
+    Duration freezeLimit) {
   private static final String FROZEN = "frozen";
   private static final String VIEWING = "viewing";
 
@@ -44,7 +62,13 @@ public record SyncViews(
           .retriedEvery(Duration.ofSeconds(1));
 
   /** The container does not respond for at most this long; its clients may time out meanwhile. */
-  private static final Duration FREEZE_LIMIT = Duration.ofSeconds(30);
+  public static final Duration FREEZE_LIMIT = Duration.ofSeconds(30);
+
+  /** The file systems on which a copy can share its blocks with the original. */
+  private static final Set<String> WITH_REFLINKS = Set.of("btrfs", "xfs");
+
+  private static final String REMEDY =
+      "Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it";
 
   /** No snapshot of a user begins with an underscore. */
   private static final String SNAPSHOT = "_sync";
@@ -94,6 +118,10 @@ public record SyncViews(
       throws IOException, InterruptedException {
     ContainerCgroup cgroup = ContainerCgroup.of(vmid);
     boolean freezes = cgroup.isRunning() && !cgroup.isFrozen();
+    if (freezes) {
+      requireNoOverrun(vmid, volumes);
+      warning(vmid, volumes).ifPresent(progress::warn);
+    }
     Open views =
         new Open(
             journal.begin(
@@ -102,14 +130,19 @@ public record SyncViews(
     try {
       long start = System.nanoTime();
       if (freezes) {
-        cgroup.freeze(FREEZE_LIMIT);
+        cgroup.freeze(freezeLimit);
       }
       // Freezing empties a file system's journal, so it is at rest while the processes are frozen.
       // It is thawed at once, because a frozen file system cannot be released.
       mounts.freeze(vmid);
       mounts.thaw(vmid);
       for (VolumeId volume : volumes) {
-        take(vmid, volume, snapshot, FREEZE_LIMIT.minusNanos(System.nanoTime() - start), views);
+        if (!take(volume, snapshot, freezeLimit.minusNanos(System.nanoTime() - start), views)) {
+          if (freezes) {
+            DurableFile.writeUnsynced(overrun(vmid), names(volumes));
+          }
+          throw tooSlow(vmid, volumes);
+        }
       }
       if (freezes) {
         cgroup.thaw();
@@ -138,19 +171,20 @@ public record SyncViews(
     return !volume.isSubvolume() && !storages.definition(volume.storage()).isDirectory();
   }
 
-  private void take(VmId vmid, VolumeId volume, String snapshot, Duration limit, Open views)
+  /** Returns false if a copy has exceeded the limit. */
+  private boolean take(VolumeId volume, String snapshot, Duration limit, Open views)
       throws IOException, InterruptedException {
     Optional<ZfsStreams> dataset = storages.streams(volume);
     if (dataset.isPresent()) {
       dataset.get().take(snapshot);
-      return;
+      return true;
     }
     if (hasSnapshot(volume)) {
       storages.snapshots(volume).orElseThrow().take(SNAPSHOT);
-    } else {
-      copy(vmid, volume, limit);
-      views.paths.put(volume, copyOf(volume));
+      return true;
     }
+    views.paths.put(volume, copyOf(volume));
+    return copy(volume, limit);
   }
 
   private Path copyOf(VolumeId volume) throws IOException {
@@ -158,8 +192,7 @@ public record SyncViews(
     return path.resolveSibling("." + path.getFileName() + ".sync");
   }
 
-  private void copy(VmId vmid, VolumeId volume, Duration limit)
-      throws IOException, InterruptedException {
+  private boolean copy(VolumeId volume, Duration limit) throws IOException, InterruptedException {
     List<String> argv =
         List.of(
             "cp",
@@ -171,12 +204,87 @@ public record SyncViews(
             copyOf(volume).toString());
     try {
       run(argv, limit);
+      return true;
     } catch (Program.TimedOut slow) {
-      throw new IOException(
-          ("cannot replicate '%s': its storage has no snapshots, and a copy would freeze CT %s for more than %d s."
-                  + " Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it")
-              .formatted(volume, vmid, FREEZE_LIMIT.toSeconds()),
-          slow);
+      return false;
+    }
+  }
+
+  /** Lists the volumes of a sync that has met the limit. The container's stop removes it. */
+  private Path overrun(VmId vmid) {
+    return new LaunchFiles(paths, vmid).run("sync-overrun");
+  }
+
+  private void requireNoOverrun(VmId vmid, List<VolumeId> volumes) throws IOException {
+    try {
+      if (names(volumes).containsAll(ReadLimit.DEFAULT.readLines(overrun(vmid)))) {
+        throw tooSlow(vmid, volumes);
+      }
+    } catch (NoSuchFileException none) {
+      // No sync has met the limit since the container's start.
+    }
+  }
+
+  /** Lets the next sync freeze the container, even if an earlier one has met the limit. */
+  public void allowRetry(VmId vmid) throws IOException {
+    Files.deleteIfExists(overrun(vmid));
+  }
+
+  private IOException tooSlow(VmId vmid, List<VolumeId> volumes) throws IOException {
+    return new IOException(
+        ("cannot replicate '%s': its storage has no snapshots, and a copy would freeze CT %s for more than %d s."
+                + " %s. To try the copy again, run 'pvesr schedule-now'")
+            .formatted(
+                String.join("', '", names(copied(volumes))),
+                vmid,
+                freezeLimit.toSeconds(),
+                REMEDY));
+  }
+
+  private static List<String> names(List<VolumeId> volumes) {
+    return volumes.stream().map(VolumeId::toString).toList();
+  }
+
+  /** The volumes whose view is a copy. */
+  private List<VolumeId> copied(List<VolumeId> volumes) throws IOException {
+    List<VolumeId> copied = new ArrayList<>();
+    for (VolumeId volume : volumes) {
+      if (storages.definition(volume.storage()).isDirectory()) {
+        copied.add(volume);
+      }
+    }
+    return copied;
+  }
+
+  /** A warning if the freeze for a sync to that node grows with the container's data. */
+  public Optional<String> warning(VmId vmid, GuestConfig config, NodeName target)
+      throws IOException {
+    return warning(
+        vmid,
+        ReplicatedDisks.of(storages, vmid, config, target).disks().stream()
+            .filter(disk -> disk.use() == LocalDisks.Use.DRIVE)
+            .map(disk -> VolumeId.parse(disk.volume()))
+            .toList());
+  }
+
+  private Optional<String> warning(VmId vmid, List<VolumeId> volumes) throws IOException {
+    for (VolumeId volume : copied(volumes)) {
+      if (lacksReflinks(volume)) {
+        return Optional.of(
+            ("each sync freezes CT %s while it copies '%s', and fails after %d s:"
+                    + " the storage has neither snapshots nor reflinks. %s")
+                .formatted(vmid, volume, freezeLimit.toSeconds(), REMEDY));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean lacksReflinks(VolumeId volume) {
+    try {
+      return !WITH_REFLINKS.contains(
+          Files.getFileStore(storages.definition(volume.storage()).directory()).type());
+    } catch (IOException unknown) {
+      return false; // the copy reports a storage that is unavailable
     }
   }
 

@@ -243,7 +243,21 @@ public final class ReplicationJobs {
 
   public void scheduleNow(Section section) throws IOException {
     Section job = follow(section);
+    guests.containers().syncViews().allowRetry(ReplicationJob.guest(job.id()));
     change(job, identify(job), JobState::now);
+  }
+
+  /** A warning if the job freezes a container for a whole copy. It accesses the storages. */
+  public Optional<String> freezeWarning(Section section) throws IOException {
+    try {
+      ReplicationJob job = ReplicationJob.of(section);
+      var config = guests.containers().configs().read(job.guest());
+      return config.isEmpty()
+          ? Optional.empty()
+          : guests.containers().syncViews().warning(job.guest(), config.get(), job.target());
+    } catch (InvalidInput unreadable) {
+      return Optional.empty(); // the job's error reports it
+    }
   }
 
   /** The log of the job's last run. */
