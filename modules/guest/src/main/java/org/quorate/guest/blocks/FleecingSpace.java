@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Decides how much of a file system the fleecing images of one guest may take. */
-final class FleecingSpace {
+public final class FleecingSpace {
   /** Always granted to an image, so that an idle guest can be copied on a nearly full storage. */
   static final long MINIMUM_BYTES = 4L << 20;
 
@@ -20,8 +20,8 @@ final class FleecingSpace {
 
   private FleecingSpace() {}
 
-  /** The free space that fleecing leaves on a file system of this size. */
-  static long reserveBytes(long totalBytes) {
+  /** The free space that temporary data leaves on a file system of this size. */
+  public static long reserveBytes(long totalBytes) {
     return Math.min(MAX_RESERVE_BYTES, totalBytes / RESERVE_DIVISOR);
   }
 

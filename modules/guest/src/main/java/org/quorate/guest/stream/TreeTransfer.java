@@ -37,6 +37,7 @@ public final class TreeTransfer {
     return connection -> {
       // syncfs(2) reports the write errors since its descriptor was opened.
       try (PathHandle root = PathHandle.open(directory, PathHandle.DIRECTORY)) {
+        root.removeAcls(); // every file would inherit those of the storage's directory
         connection.receiveInput(
             tar(
                 directory,

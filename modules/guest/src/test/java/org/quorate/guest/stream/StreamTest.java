@@ -129,6 +129,7 @@ class StreamTest {
         "sh",
         "-ec",
         "mkdir d; touch d/file d/plain; mknod d/gone c 0 0; setfacl -m u:1:rw d d/file; setfacl -dm u:1:r . d");
+    TestRoot.run("setfacl", "-m", "u:2:rwx,d:u:2:rwx", target); // inherited from its storage
     String renaming = "tar -cC \"$0\" --acls --xattrs . | sed s/user:daemon/user:nobody/";
     try (StreamServer server = server(TreeTransfer.receiver(target))) {
       send(

@@ -16,6 +16,7 @@ public final class KernelException extends IOException {
   public static final int EOPNOTSUPP = 95;
   public static final int ENOTCONN = 107;
   public static final int ESTALE = 116;
+  public static final int ENODATA = 61;
 
   private static final long serialVersionUID = 1L;
 

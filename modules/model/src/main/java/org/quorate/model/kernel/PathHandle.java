@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -49,6 +50,7 @@ public final class PathHandle implements AutoCloseable {
   private static final KernelCall RENAMEAT2 = new KernelCall("renameat2");
   private static final KernelCall FCHOWN = new KernelCall("fchown");
   private static final KernelCall FCHMOD = new KernelCall("fchmod");
+  private static final KernelCall FREMOVEXATTR = new KernelCall("fremovexattr");
 
   private final int fd;
   private final String name;
@@ -169,6 +171,19 @@ public final class PathHandle implements AutoCloseable {
   public void setAttributes(int uid, int gid, int mode) throws KernelException {
     FCHOWN.require("change the owner of '" + name + "'", fd, uid, gid);
     FCHMOD.require("change the mode of '" + name + "'", fd, mode);
+  }
+
+  /** Removes this directory's access and default ACLs, if it has any. */
+  public void removeAcls() throws KernelException {
+    try (Arena arena = Arena.ofConfined()) {
+      for (String kind : List.of("access", "default")) {
+        int errno =
+            -FREMOVEXATTR.invoke(fd, arena.allocateFrom("system.posix_acl_" + kind).address());
+        if (errno != 0 && errno != KernelException.ENODATA && errno != KernelException.EOPNOTSUPP) {
+          throw new KernelException("remove the ACL of '" + name + "'", errno);
+        }
+      }
+    }
   }
 
   /** ioctl(2) with a number as its argument; {@code action} completes "cannot … NAME". */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.quorate.guest.blocks.FleecingSpace;
 import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -28,12 +29,6 @@ record TemporaryCopy(Path directory) {
   /** Network file systems refuse or lose owners, ACLs and extended attributes. */
   private static final Set<String> LOCAL =
       Set.of("btrfs", "ext2", "ext3", "ext4", "f2fs", "tmpfs", "xfs", "zfs");
-
-  /** Enough for config.db, logs and what is written between two checks of the free space. */
-  private static final long MAX_RESERVE_BYTES = 2L << 30;
-
-  /** A small file system keeps a tenth free instead. */
-  private static final int RESERVE_DIVISOR = 10;
 
   TemporaryCopy {
     if (!directory.isAbsolute() || !String.valueOf(directory.getFileName()).startsWith(PREFIX)) {
@@ -78,7 +73,7 @@ record TemporaryCopy(Path directory) {
   void requireRoom(long bytes) throws IOException {
     FileStore store = Files.getFileStore(directory);
     long free = store.getUsableSpace();
-    long reserve = Math.min(MAX_RESERVE_BYTES, store.getTotalSpace() / RESERVE_DIVISOR);
+    long reserve = FleecingSpace.reserveBytes(store.getTotalSpace());
     if (bytes > free - reserve) {
       throw new IOException(
           "the temporary copy of mode suspend needs %s in '%s', which has %s free and keeps a reserve of %s. Choose another directory with --tmpdir, or use mode stop"
