@@ -67,6 +67,7 @@ class ApiBoundaryTest {
           "daemon.NodeState",
           "guests.FirstStart",
           "guests.GuestRegistrations",
+          "guests.GuestStarter",
           "overview.NoticeSources",
           "qemu.MigrationObstacles",
           "qemu.PublishedMachines",

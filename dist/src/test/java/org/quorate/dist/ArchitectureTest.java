@@ -285,6 +285,28 @@ class ArchitectureTest {
     }
   }
 
+  /**
+   * Any other caller would have to repeat HA's rules. Within {@code guest}, bulk actions ask {@code
+   * HaControl}, and operations restart a guest that they have stopped themselves.
+   */
+  @Test
+  void onlyGuestStarterStartsAGuestForAnotherModule() {
+    assertThat(
+            ProductClasses.installed()
+                .filter(type -> !module(type).equals("guest"))
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> startsAGuest(call.getTargetOwner(), call.getName()))
+                .map(call -> topLevel(call.getOriginOwner()).getSimpleName())
+                .distinct())
+        .containsExactly("GuestStarter");
+  }
+
+  private static boolean startsAGuest(JavaClass owner, String method) {
+    return owner.isAssignableTo("org.quorate.guest.GuestDriver")
+        ? method.startsWith("start") && !method.equals("startObstacles")
+        : owner.getSimpleName().equals("HaGuestRules") && method.equals("requestStart");
+  }
+
   @TestFactory
   Stream<DynamicTest> machinesTouchNothingOfTheWorld() {
     return MACHINES.stream()

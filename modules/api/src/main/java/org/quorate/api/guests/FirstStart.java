@@ -4,8 +4,6 @@ import java.io.IOException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
-import org.quorate.guest.GuestDriver;
-import org.quorate.guest.StartOptions;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -25,19 +23,19 @@ public record FirstStart(boolean start, boolean managed) {
   public static Parameters.Builder declare(Parameters.Builder to, String noun) {
     return to.optional("start", Type.BOOLEAN, "Start the " + noun + " after it is created")
         .optional(
-            MANAGED, Type.BOOLEAN, "Add the " + noun + "  as an HA resource after it is created");
+            MANAGED, Type.BOOLEAN, "Add the " + noun + " as an HA resource after it is created");
   }
 
   public static FirstStart of(Call call) {
     return new FirstStart(call.flag("start", false), call.flag(MANAGED, false));
   }
 
-  public void begin(GuestDriver driver, HaGuestRules ha, VmId vmid, Progress log)
+  public void begin(GuestStarter starter, HaGuestRules ha, VmId vmid, Progress log)
       throws IOException, InterruptedException {
     if (managed) {
       ha.manage(vmid, start, log);
     } else if (start) {
-      driver.start(vmid, StartOptions.DEFAULT, log);
+      starter.start(vmid, log);
     }
   }
 }

@@ -14,6 +14,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.lxc.backup.ContainerRestores;
@@ -104,7 +105,7 @@ record CreationMethods(
         log -> {
           work.run(log);
           registrations.add(GuestType.CONTAINER, pool, log);
-          first.begin(containers.driver(), ha, vmid, log);
+          first.begin(GuestStarter.of(containers, ha), ha, vmid, log);
         });
   }
 }

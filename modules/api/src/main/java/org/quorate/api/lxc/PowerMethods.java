@@ -13,9 +13,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.StartOptions;
+import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.NodeName;
@@ -123,35 +125,11 @@ record PowerMethods(Containers containers, HaGuestRules ha) implements MethodSet
     StartOptions options = startOptions(call, fromHa);
     boolean debug = call.flag("debug", false);
     containers.config(vmid);
-    if (!fromHa) {
-      GuestTasks.awaitStop(call);
-    }
-    if (delegates(call)) {
-      if (debug) {
-        throw ApiException.parameter(
-            "debug",
-            "CT %s is started by HA: use 'pct set %s --debug 1' instead.".formatted(vmid, vmid));
-      }
-      return GuestTasks.start(call, "hastart", log -> ha.requestStart(vmid, log));
-    }
-    String running = "CT " + vmid + " already running";
-    if (!fromHa) {
-      if (containers.driver().running(vmid)) {
-        throw ApiException.failed(running);
-      }
-      containers.ownership().requireQuorumToStart(vmid);
-      ha.requireMayStart(vmid);
-    }
-    return GuestTasks.start(
-        call,
-        "vzstart",
-        log -> {
-          if (fromHa && containers.driver().running(vmid)) {
-            log.line(running);
-          } else {
-            containers.driver().start(vmid, options, debug, log);
-          }
-        });
+    return GuestStarter.of(containers, ha)
+        .startTask(
+            call,
+            "vzstart",
+            new GuestStarter.Request(options, fromHa, StartOverrides.NOTHING, debug));
   }
 
   private static StartOptions startOptions(Call call, boolean fromHa) {

@@ -10,15 +10,13 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.SnapshotRows;
-import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.ha.manage.commands.HaGuestRules;
-import org.quorate.model.Progress;
-import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
 
 /** The methods for a container's snapshots. */
@@ -147,19 +145,9 @@ record SnapshotMethods(Containers containers, HaGuestRules ha, Replication repli
                   (present, saved) -> OptionRights.of(call).requireReturn(present, saved),
                   log);
           if (call.flag("start", false)) {
-            start(call.vmid(), log);
+            GuestStarter.of(containers, ha).start(call.vmid(), log);
           }
         });
-  }
-
-  /** A container that HA manages runs only under HA's protection. */
-  private void start(VmId vmid, Progress log) throws IOException, InterruptedException {
-    if (ha.delegates(vmid, false, _ -> false)) {
-      ha.requestStart(vmid, log);
-    } else {
-      ha.requireMayStart(vmid);
-      containers.driver().start(vmid, StartOptions.DEFAULT, log);
-    }
   }
 
   private Object task(Call call, String type, TaskBody body) throws IOException {

@@ -16,9 +16,10 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.StartOptions;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.guest.launch.CommandPreview;
 import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.StorageId;
 
 /** The methods that control a guest's machine: pause, key presses and QEMU's monitor. */
@@ -30,9 +31,11 @@ final class MachineMethods {
   private static final String LOCK = "Ignore locks; root@pam only";
 
   private final Guests guests;
+  private final HaGuestRules ha;
 
-  MachineMethods(Guests guests) {
+  MachineMethods(Guests guests, HaGuestRules ha) {
     this.guests = guests;
+    this.ha = ha;
   }
 
   List<Method> methods() {
@@ -166,7 +169,7 @@ final class MachineMethods {
             "qmresume",
             call.vmid().toString(),
             call.user(),
-            log -> guests.driver().start(call.vmid(), StartOptions.DEFAULT, log))
+            log -> GuestStarter.of(guests, ha).start(call.vmid(), log))
         .toString();
   }
 

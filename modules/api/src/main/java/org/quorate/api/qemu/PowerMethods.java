@@ -12,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.StartOptions;
@@ -153,39 +154,10 @@ final class PowerMethods {
       throw ApiException.parameter("recovered", "Only the HA manager may use this option.");
     }
     guests.config(vmid);
-    if (!fromHa) {
-      GuestTasks.awaitStop(call);
-    }
+    StartOptions options = new StartOptions(ignoreLock, recovered, fromHa);
     StartOverrides once = new StartOverrides(call.optional(MACHINE), call.optional(FORCE_CPU));
-    if (forHa(vmid, fromHa)) {
-      if (!once.equals(StartOverrides.NOTHING)) {
-        throw ApiException.failed(
-            "VM "
-                + vmid
-                + " is managed by HA, which starts it with its configured options: change them with"
-                + " 'qm set', or remove the VM from HA first");
-      }
-      return requestStart(call);
-    }
-    if (!fromHa) {
-      if (guests.driver().running(vmid)) {
-        throw ApiException.failed("VM " + vmid + " already running");
-      }
-      guests.ownership().requireQuorumToStart(vmid);
-      ha.requireMayStart(vmid);
-    }
-    return GuestTasks.start(
-        call,
-        "qmstart",
-        log -> {
-          if (!fromHa) {
-            guests.driver().start(vmid, StartOptions.DEFAULT.withIgnoreLock(ignoreLock), once, log);
-          } else if (!guests
-              .driver()
-              .startUnlessRunning(vmid, new StartOptions(ignoreLock, recovered, true), log)) {
-            log.line("VM " + vmid + " already running");
-          }
-        });
+    return GuestStarter.of(guests, ha)
+        .startTask(call, "qmstart", new GuestStarter.Request(options, fromHa, once, false));
   }
 
   private Object stop(Call call) throws IOException {
@@ -250,19 +222,10 @@ final class PowerMethods {
   /** Without /etc/pve the HA manager cannot be asked, and the guest is stopped directly. */
   private boolean isStoppedByHa(VmId vmid, boolean fromHa) throws IOException {
     try {
-      return forHa(vmid, fromHa);
+      return ha.delegates(vmid, fromHa, guest -> guests.misplaced().find().containsKey(guest));
     } catch (Mount.Missing unknown) {
       return false;
     }
-  }
-
-  private boolean forHa(VmId vmid, boolean fromHa) throws IOException {
-    return ha.delegates(vmid, fromHa, guest -> guests.misplaced().find().containsKey(guest));
-  }
-
-  private Object requestStart(Call call) {
-    VmId vmid = call.vmid();
-    return GuestTasks.start(call, "hastart", log -> ha.requestStart(vmid, log));
   }
 
   private Object requestStop(Call call, int timeoutSeconds) {

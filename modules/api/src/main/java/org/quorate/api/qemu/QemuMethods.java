@@ -25,6 +25,7 @@ import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.ConfigChange;
@@ -84,12 +85,12 @@ public final class QemuMethods implements MethodSet {
     methods.addAll(changing());
     methods.addAll(new PowerMethods(guests, haRules).methods());
     methods.addAll(new DiskMethods(guests, speed()).methods());
-    methods.addAll(new SnapshotMethods(guests).methods());
+    methods.addAll(new SnapshotMethods(guests, haRules).methods());
     methods.addAll(new FeatureMethods(guests).methods());
     methods.addAll(new CloneMethods(guests, registrations, speed()).methods());
     methods.addAll(new AgentMethods(guests).methods());
     methods.addAll(new AgentCommands(guests).methods());
-    methods.addAll(new MachineMethods(guests).methods());
+    methods.addAll(new MachineMethods(guests, haRules).methods());
     methods.addAll(new CloudInitMethods(guests).methods());
     methods.addAll(new MigrateMethods(guests, ha, datacenter).methods());
     methods.addAll(
@@ -350,7 +351,7 @@ public final class QemuMethods implements MethodSet {
             log -> {
               guests.creation().create(vmid, options, log);
               registrations.add(GuestType.VM, pool, log);
-              first.begin(guests.driver(), haRules, vmid, log);
+              first.begin(GuestStarter.of(guests, haRules), haRules, vmid, log);
             })
         .toString();
   }

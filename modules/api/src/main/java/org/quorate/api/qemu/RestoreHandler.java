@@ -10,6 +10,7 @@ import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.VmConfig;
@@ -53,7 +54,7 @@ record RestoreHandler(
             log -> {
               guests.restores().limited(bytesPerSecond).restore(archive, vmid, request, log);
               registrations.add(GuestType.VM, pool, log);
-              first.begin(guests.driver(), ha, vmid, log);
+              first.begin(GuestStarter.of(guests, ha), ha, vmid, log);
             })
         .toString();
   }

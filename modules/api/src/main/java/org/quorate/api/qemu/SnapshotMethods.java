@@ -11,11 +11,12 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.SnapshotRows;
-import org.quorate.guest.StartOptions;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
@@ -28,9 +29,11 @@ final class SnapshotMethods implements MethodSet {
   private static final Permission MAY_TAKE = Permission.on("/vms/{vmid}", "VM.Snapshot");
 
   private final Guests guests;
+  private final HaGuestRules ha;
 
-  SnapshotMethods(Guests guests) {
+  SnapshotMethods(Guests guests, HaGuestRules ha) {
     this.guests = guests;
+    this.ha = ha;
   }
 
   @Override
@@ -152,7 +155,7 @@ final class SnapshotMethods implements MethodSet {
         log -> {
           guests.snapshots().rollback(vmid, name, log);
           if (start || guests.driver().isHibernated(vmid)) {
-            guests.driver().start(vmid, StartOptions.DEFAULT, log);
+            GuestStarter.of(guests, ha).start(vmid, log);
           }
         });
   }

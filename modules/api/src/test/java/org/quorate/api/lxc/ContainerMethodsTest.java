@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,6 +183,29 @@ unprivileged: 1
     node.call(late, ADMIN, "POST /100/status/start");
 
     assertThat(node.requests).hasSize(2).startsWith("stop [ct:100, 0]");
+  }
+
+  @Test
+  void aStartAfterARollbackFollowsTheRulesOfHa() {
+    node.write(101, "unprivileged: 1\n\n[one]\nunprivileged: 1\n");
+    String rollback = "POST /101/snapshot/one/rollback";
+    node.call(ADMIN, rollback, "start=1");
+    assertThat(node.log).last().asString().contains("CT 101 has no root volume");
+
+    node.obstacle = Optional.of("HA is disarmed");
+    node.call(ADMIN, rollback, "start=1");
+    assertThat(node.log).last().isEqualTo("TASK ERROR: cannot start CT 101: HA is disarmed");
+
+    node.managed.add(ServiceId.parse("ct:101"));
+    node.run(ADMIN, rollback, "start=1");
+    assertThat(node.requests).containsExactly("request [ct:101, STARTED]");
+  }
+
+  @Test
+  void aContainerThatIsAddedToHaBeforeItsStartTaskIsStartedByHa() {
+    node.beforeTask = () -> node.managed.add(ServiceId.parse("ct:100"));
+    node.run(ADMIN, "POST /100/status/start");
+    assertThat(node.requests).containsExactly("request [ct:100, STARTED]");
   }
 
   @Test

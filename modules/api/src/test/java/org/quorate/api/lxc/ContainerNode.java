@@ -67,6 +67,9 @@ final class ContainerNode {
 
   final List<String> requests = new ArrayList<>();
 
+  /** Why HA forbids a start that bypasses it. */
+  Optional<String> obstacle = Optional.empty();
+
   /** Runs between a call's permission check and its task. */
   Runnable beforeTask = () -> {};
 
@@ -94,7 +97,8 @@ final class ContainerNode {
         (ha, method, arguments) ->
             switch (method.getName()) {
               case "managed", "steered" -> managed.contains((ServiceId) arguments[0]);
-              case "obstacle", "await", "warning" -> Optional.empty();
+              case "obstacle" -> obstacle;
+              case "await", "warning" -> Optional.empty();
               default -> {
                 requests.add(method.getName() + " " + Arrays.toString(arguments));
                 yield List.of();

@@ -27,6 +27,7 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleBackend;
 import org.quorate.api.console.NodeConsoles;
+import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.operations.tasks.Tasks;
@@ -214,5 +215,11 @@ class RunningContainerMethodsTest {
         .isEqualTo("vzrestore");
     assertThat(node.get("/100/status/current").toString())
         .contains("\"running\"", "\"saved\"", "\"maxmem\":33554432");
+
+    node.run(ADMIN, "POST /100/status/stop");
+    node.managed.add(ServiceId.parse("ct:100"));
+    node.run(ADMIN, "POST", "vmid=100", "ostemplate=" + backup, "restore=1", "force=1", "start=1");
+    assertThat(node.requests).containsExactly("request [ct:100, STARTED]");
+    assertThat(node.get("/100/status/current").path("status").asString()).isEqualTo("stopped");
   }
 }

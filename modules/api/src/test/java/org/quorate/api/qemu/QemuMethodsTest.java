@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
@@ -30,6 +33,7 @@ import org.quorate.api.Target;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.vm.Guests;
@@ -41,7 +45,9 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
+import org.quorate.model.StorageId;
 import org.quorate.model.UserId;
+import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
@@ -447,6 +453,89 @@ class QemuMethodsTest {
             ApiException.class, refused -> assertThat(refused.errors()).containsKey("recovered"));
     assertThatThrownBy(() -> call(Verb.DELETE, GUESTS + "/100", Map.of()))
         .hasMessageContaining("is managed by HA");
+  }
+
+  /** The missing bridge shows that the driver was asked, and spares the test a QEMU. */
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "restore", "rollback"})
+  void aStartAfterAnotherOperationFollowsTheRulesOfHa(String operation) throws Exception {
+    Files.writeString(
+        dir.resolve("pve/storage.cfg"),
+        "dir: local\n\tpath " + dir.resolve("store") + "\n\tcontent images,backup\n");
+    String net = "virtio,bridge=nobr9";
+    create(Map.of("net0", net));
+    Runnable start =
+        switch (operation) {
+          case "create" ->
+              () -> {
+                assertThat(dir.resolve("pve/nodes/node1/qemu-server/100.conf").toFile().delete())
+                    .isTrue();
+                call(Verb.POST, GUESTS, Map.of("vmid", "100", "net0", net, "start", "1"));
+              };
+          case "restore" -> {
+            BackupOptions options = new BackupOptions(new StorageId("local"), "", 0);
+            LocalDateTime time = LocalDateTime.of(2026, 1, 2, 3, 4);
+            String archive =
+                guests.backups().take(new VmId(100), options, time, Progress.SILENT).toString();
+            yield () ->
+                call(
+                    Verb.POST,
+                    GUESTS,
+                    Map.of("vmid", "100", "archive", archive, "force", "1", "start", "1"));
+          }
+          default -> {
+            call(Verb.POST, GUESTS + "/100/snapshot", Map.of("snapname", "one"));
+            yield () ->
+                call(Verb.POST, GUESTS + "/100/snapshot/one/rollback", Map.of("start", "1"));
+          }
+        };
+    assertFollowsTheRulesOfHa(start, "TASK ERROR: bridge 'nobr9' does not exist on this node");
+  }
+
+  @Test
+  void aStartFromSavedMemoryFollowsTheRulesOfHa() {
+    String vm = GUESTS + "/100";
+    try {
+      create(
+          Map.of(
+              "memory", "16", "kvm", "0", "vga", "none", "vmstatestorage", "local", "start", "1"));
+      call(Verb.POST, vm + "/snapshot", Map.of("snapname", "one", "vmstate", "1"));
+      call(Verb.POST, vm + "/snapshot/one/rollback", Map.of());
+      assertThat(map(vm + "/status/current")).as("%s", log).containsEntry("status", "running");
+
+      managed.add(ServiceId.parse("vm:100"));
+      call(Verb.POST, vm + "/snapshot/one/rollback", Map.of());
+      assertThat(requests).containsExactly("vm:100 STARTED");
+      assertThat(map(vm + "/status/current")).containsEntry("status", "stopped");
+
+      log.clear();
+      call(Verb.POST, vm + "/status/start", Map.of("ha", "1"));
+      assertThat(log).anyMatch(line -> line.startsWith("loading the VM state")).endsWith("TASK OK");
+
+      call(Verb.POST, vm + "/status/suspend", Map.of("todisk", "1"));
+      requests.clear();
+      assertFollowsTheRulesOfHa(() -> call(Verb.POST, vm + "/status/resume", Map.of()), "TASK OK");
+      assertThat(map(vm + "/status/current")).containsEntry("status", "running");
+    } finally {
+      call(Verb.POST, vm + "/status/stop", Map.of("ha", "1", "skiplock", "1"));
+    }
+  }
+
+  /** Starts VM 100 under HA, under disarmed HA, and without HA. */
+  private void assertFollowsTheRulesOfHa(Runnable start, String resultWithoutHa) {
+    managed.add(ServiceId.parse("vm:100"));
+    start.run();
+    assertThat(log).last().isEqualTo("TASK OK");
+    assertThat(requests).containsExactly("vm:100 STARTED");
+
+    leftAlone = true;
+    start.run();
+    assertThat(log).last().isEqualTo("TASK ERROR: cannot start VM 100: nobody was told");
+
+    managed.clear();
+    start.run();
+    assertThat(log).last().isEqualTo(resultWithoutHa);
+    assertThat(requests).hasSize(1);
   }
 
   @Test

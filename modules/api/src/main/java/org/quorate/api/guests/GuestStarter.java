@@ -1,0 +1,148 @@
+package org.quorate.api.guests;
+
+import java.io.IOException;
+import org.quorate.api.ApiException;
+import org.quorate.api.Call;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.lifecycle.StartOverrides;
+import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.guest.vm.Guests;
+import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+
+/**
+ * Starts a guest of either type for an API method, under HA's rules. A guest that HA controls is
+ * started by HA alone: otherwise it could run on a node whose watchdog is not armed.
+ */
+public final class GuestStarter {
+  /**
+   * What the caller asks of a start.
+   *
+   * @param fromHa whether the HA manager itself is the caller
+   * @param overrides for a VM
+   * @param debug for a container: copy LXC's debug log to the task log
+   */
+  public record Request(
+      StartOptions options, boolean fromHa, StartOverrides overrides, boolean debug) {
+    private static final Request DEFAULT =
+        new Request(StartOptions.DEFAULT, false, StartOverrides.NOTHING, false);
+  }
+
+  @FunctionalInterface
+  private interface LocalStart {
+    /** Returns false if HA is the caller and the guest is already running. */
+    boolean run(VmId vmid, Request request, Progress log) throws IOException, InterruptedException;
+  }
+
+  private final GuestDriver driver;
+  private final Ownership ownership;
+  private final HaGuestRules ha;
+  private final LocalStart local;
+
+  private GuestStarter(GuestDriver driver, Ownership ownership, HaGuestRules ha, LocalStart local) {
+    this.driver = driver;
+    this.ownership = ownership;
+    this.ha = ha;
+    this.local = local;
+  }
+
+  public static GuestStarter of(Guests guests, HaGuestRules ha) {
+    return new GuestStarter(
+        guests.driver(),
+        guests.ownership(),
+        ha,
+        (vmid, request, log) -> {
+          if (request.fromHa()) {
+            return guests.driver().startUnlessRunning(vmid, request.options(), log);
+          }
+          guests.driver().start(vmid, request.options(), request.overrides(), log);
+          return true;
+        });
+  }
+
+  public static GuestStarter of(Containers containers, HaGuestRules ha) {
+    return new GuestStarter(
+        containers.driver(),
+        containers.ownership(),
+        ha,
+        (vmid, request, log) -> {
+          if (request.fromHa() && containers.driver().running(vmid)) {
+            return false;
+          }
+          containers.driver().start(vmid, request.options(), request.debug(), log);
+          return true;
+        });
+  }
+
+  /**
+   * Refuses what can be refused at once, and starts the call's guest in a task.
+   *
+   * @param type the task's type, unless the start is a request to HA
+   * @return the task's ID
+   */
+  public String startTask(Call call, String type, Request request)
+      throws IOException, InterruptedException {
+    VmId vmid = call.vmid();
+    if (!request.fromHa()) {
+      GuestTasks.awaitStop(call);
+    }
+    boolean delegated = delegates(vmid, request);
+    if (delegated) {
+      requireConfiguredOptions(vmid, request);
+    } else if (!request.fromHa()) {
+      if (driver.running(vmid)) {
+        throw ApiException.failed(alreadyRunning(vmid));
+      }
+      ownership.requireQuorumToStart(vmid);
+      ha.requireMayStart(vmid);
+    }
+    return GuestTasks.start(call, delegated ? "hastart" : type, log -> start(vmid, request, log));
+  }
+
+  /** Starts the guest as a step of a task, which must not hold the guest's lock. */
+  public void start(VmId vmid, Progress log) throws IOException, InterruptedException {
+    start(vmid, Request.DEFAULT, log);
+  }
+
+  private void start(VmId vmid, Request request, Progress log)
+      throws IOException, InterruptedException {
+    if (delegates(vmid, request)) {
+      requireConfiguredOptions(vmid, request);
+      ha.requestStart(vmid, log);
+      return;
+    }
+    if (!request.fromHa()) {
+      ha.requireMayStart(vmid);
+    }
+    if (!local.run(vmid, request, log)) {
+      log.line(alreadyRunning(vmid));
+    }
+  }
+
+  private boolean delegates(VmId vmid, Request request) throws IOException {
+    return ha.delegates(vmid, request.fromHa(), guest -> driver.misplaced().containsKey(guest));
+  }
+
+  /** A request to HA cannot carry options for a single start. */
+  private static void requireConfiguredOptions(VmId vmid, Request request) {
+    if (!request.overrides().equals(StartOverrides.NOTHING)) {
+      throw ApiException.failed(
+          "VM "
+              + vmid
+              + " is managed by HA, which starts it with its configured options: change them with"
+              + " 'qm set', or remove the VM from HA first");
+    }
+    if (request.debug()) {
+      throw ApiException.parameter(
+          "debug",
+          "CT %s is started by HA: use 'pct set %s --debug 1' instead.".formatted(vmid, vmid));
+    }
+  }
+
+  private String alreadyRunning(VmId vmid) {
+    return driver.type().label(vmid) + " already running";
+  }
+}
