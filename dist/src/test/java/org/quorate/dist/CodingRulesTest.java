@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.NullMarked;
@@ -109,6 +110,14 @@ class CodingRulesTest {
           Map.entry("QemuTool", "progress is parsed while qemu-img runs"),
           Map.entry("ZfsChanges", "a pipeline whose output grows with the disk"));
 
+  /** The classes with a pattern for several kinds of drive keys, and what it matches. */
+  private static final Map<String, String> LIST_DRIVE_KEYS =
+      Map.ofEntries(
+          Map.entry("DriveKeys", "the definition"),
+          Map.entry("Reassignment", "the keys that a reassigned disk can get"),
+          Map.entry("VmaConfig", "the drives of an archive, without leading zeros"),
+          Map.entry("HotplugPlanner", "the buses that support hotplug"));
+
   /** Use {@link org.quorate.model.io.DurableFile}, which cleans up and syncs as the place needs. */
   @Test
   void filesAreReplacedThroughDurableFile() {
@@ -166,6 +175,19 @@ class CodingRulesTest {
               }
             });
     assertThat(found).as("name the last release that needs the code, such as 0.2.0").isEmpty();
+  }
+
+  /** Use {@link org.quorate.model.config.DriveKeys}, so that no list misses a kind of drive. */
+  @Test
+  void driveKeysAreDefinedOnce() {
+    String key = "\\b(ide|sata|scsi|virtio|efidisk|tpmstate|rootfs|mp)0?(?![\\w-])";
+    Pattern alternatives = Pattern.compile(key + "[^\"\\s]*\\|[(?:]*" + key);
+    assertThat(
+            Documents.SOURCES.files().entrySet().stream()
+                .filter(file -> file.getKey().toString().matches("modules/[^/]+/src/main/.*"))
+                .filter(file -> alternatives.matcher(file.getValue()).find())
+                .map(file -> file.getKey().getFileName().toString().replace(".java", "")))
+        .containsExactlyInAnyOrderElementsOf(LIST_DRIVE_KEYS.keySet());
   }
 
   /** NullAway checks only the packages that are marked. */

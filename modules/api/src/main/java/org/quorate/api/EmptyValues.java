@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 
 /**
@@ -37,8 +38,7 @@ final class EmptyValues {
   private static final Pattern DESTRUCTIVE = Pattern.compile("unused[0-9]+|vmstate");
 
   /** The same holds for these if the call has {@code force}. */
-  private static final Pattern DISK =
-      Pattern.compile("(?:ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]+");
+  private static final Pattern DISK = DriveKeys.DRIVE_WITH_ANY_INDEX;
 
   /**
    * The parameters of a call after the rule was applied.

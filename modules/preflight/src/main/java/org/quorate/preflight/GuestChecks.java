@@ -27,6 +27,7 @@ import org.quorate.guest.qemu.Host;
 import org.quorate.guest.qemu.HostRequirement;
 import org.quorate.model.GuestType;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.LineNotice;
@@ -246,7 +247,7 @@ final class GuestChecks {
     if (message.startsWith("machine type")) {
       return Topic.MACHINE_VERSION;
     }
-    if (option.matches("bios|efidisk0|tpmstate0")) {
+    if (option.matches("bios|" + DriveKeys.FIRMWARE)) {
       return Topic.FIRMWARE;
     }
     return option.matches("cpu|vga|amd-sev|intel-tdx") ? Topic.HARDWARE : Topic.OPTION;

@@ -25,11 +25,12 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.operations.tasks.TaskBody;
 
 /** The methods for a container's volumes. Those that Proxmox VE has only as commands are root's. */
 record VolumeMethods(Containers containers, BandwidthLimit speed) implements MethodSet {
-  private static final String MOUNTED = "rootfs|mp(0|[1-9][0-9]{0,2})";
+  private static final String MOUNTED = DriveKeys.MOUNT_POINT.pattern();
   private static final Type MOUNTED_KEY = Type.matching(MOUNTED);
   private static final Type ANY_KEY = Type.matching(MOUNTED + "|unused(0|[1-9][0-9]{0,2})");
   private static final String OWN = CONTAINER + "/quorate/";

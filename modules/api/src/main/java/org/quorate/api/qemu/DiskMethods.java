@@ -26,12 +26,12 @@ import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.storage.DiskFormat;
 
 /** The methods that operate on a guest's existing disks. */
 final class DiskMethods implements MethodSet {
-  private static final String DISK =
-      "ide[0-3]|sata[0-5]|scsi([12]?[0-9]|30)|virtio(1?[0-9])|efidisk0|tpmstate0";
+  private static final String DISK = DriveKeys.DRIVE_PARAMETER.pattern();
 
   private static final String ANY_DISK = DISK + "|unused[0-9]{1,3}";
 

@@ -21,6 +21,7 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
@@ -30,9 +31,6 @@ import org.quorate.storage.VolumeId;
  * the guest, and the right to use the volumes, networks and host resources that it names.
  */
 final class OptionRights {
-  private static final Pattern DRIVE =
-      Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]+");
-
   private static final String DISK = "VM.Config.Disk";
   private static final String CDROM = "VM.Config.CDROM";
   private static final String CLOUD_INIT = "VM.Config.Cloudinit";
@@ -119,7 +117,7 @@ final class OptionRights {
         HostRights.require(call, key, value);
         Drive.of(key, value).ifPresent(this::requireDrivePrivilege);
       }
-      if (!DRIVE.matcher(key).matches()) {
+      if (!DriveKeys.DRIVE_WITH_ANY_INDEX.matcher(key).matches()) {
         call.require(path, privileges(key));
       }
     }

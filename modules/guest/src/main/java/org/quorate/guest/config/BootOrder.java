@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -28,7 +29,7 @@ public record BootOrder(List<String> devices, String legacy) {
             order -> Arrays.stream(order.split(";")).map(String::strip).forEach(devices::add));
     devices.removeIf(String::isEmpty);
     for (String device : devices) {
-      if (!device.matches("(ide|sata|scsi|virtio|net|usb|hostpci)[0-9]{1,2}")) {
+      if (!device.matches(DriveKeys.VISIBLE_DRIVE + "|(net|usb|hostpci)[0-9]{1,2}")) {
         throw new InvalidInput(
             "boot: '" + Quoted.of(device) + "' is not a device name, such as scsi0 or net0");
       }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskFormat;
@@ -59,8 +60,6 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   /** The size of a TPM state, regardless of the requested size. */
   public static final DiskSize TPM_SIZE = new DiskSize(4 << 20);
 
-  private static final Pattern KEY =
-      Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate)([0-9]{1,2})");
   private static final Pattern NEW = Pattern.compile("([^:]+):([0-9]+(?:\\.[0-9]+)?)");
   private static final Pattern NEW_SEED = Pattern.compile("([^:/]+):cloudinit");
   private static final Pattern SEED = Pattern.compile("(?:.*/)?vm-[0-9]+-cloudinit(?:\\..*)?");
@@ -138,7 +137,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
 
   /** Reads a {@code key: value} of a configuration; empty when the key is not a drive's. */
   public static Optional<Drive> of(String key, String value) {
-    Matcher m = KEY.matcher(key);
+    Matcher m = DriveKeys.DRIVE.matcher(key);
     return m.matches()
         ? Optional.of(
             parse(
@@ -255,7 +254,7 @@ public record Drive(Bus bus, int index, PropertyString properties) {
    * Whether the key is that of an EFI disk or a TPM state, which the guest does not see as drives.
    */
   public static boolean isFirmwareKey(String key) {
-    Matcher parts = KEY.matcher(key);
+    Matcher parts = DriveKeys.DRIVE.matcher(key);
     return parts.matches()
         && !Bus.valueOf(parts.group(1).toUpperCase(Locale.ROOT)).isVisibleToGuest();
   }

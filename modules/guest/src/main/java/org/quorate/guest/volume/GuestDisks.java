@@ -16,6 +16,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -76,7 +77,7 @@ public final class GuestDisks {
     Set<VolumeId> volumes = new HashSet<>();
     values.forEach(
         (key, value) -> {
-          if (key.matches("unused[0-9]+|vmstate|efidisk0|tpmstate0")) {
+          if (key.matches("unused[0-9]+|vmstate|" + DriveKeys.FIRMWARE)) {
             volumeOf(value).ifPresent(volumes::add);
           } else {
             drive(key, value).flatMap(Drive::volume).ifPresent(volumes::add);

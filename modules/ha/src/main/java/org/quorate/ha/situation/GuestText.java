@@ -10,6 +10,7 @@ import org.quorate.ha.scheduling.Demand;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
@@ -20,8 +21,8 @@ import org.quorate.model.config.PropertyString;
  */
 public final class GuestText {
   private static final Pattern VM_DISK =
-      Pattern.compile("(ide|sata|scsi|virtio)[0-9]{1,2}|efidisk0|tpmstate0");
-  private static final Pattern CONTAINER_DISK = Pattern.compile("rootfs|mp[0-9]{1,3}");
+      Pattern.compile(DriveKeys.VISIBLE_DRIVE + "|" + DriveKeys.FIRMWARE);
+  private static final Pattern CONTAINER_DISK = DriveKeys.UNVALIDATED_MOUNT_POINT;
   private static final Pattern ANY_DISK = Pattern.compile(VM_DISK + "|" + CONTAINER_DISK);
   private static final Pattern DEVICE = Pattern.compile("hostpci[0-9]{1,2}");
 

@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.FileDigest;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.OptionLine;
@@ -37,10 +38,6 @@ public record LocalDisks(
     List<String> images) {
   /** The {@code snapstate} of a snapshot that stayed on the failed node in a failover. */
   public static final String LOST = "lost";
-
-  private static final Pattern DRIVE =
-      Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate)[0-9]{1,2}");
-  private static final Pattern MOUNT_POINT = Pattern.compile("rootfs|mp[0-9]{1,3}");
 
   /** A pending mount point whose volume is allocated at the next start. */
   private static final Pattern NEW_VOLUME = Pattern.compile("[^/:]+:[0-9.]+");
@@ -126,7 +123,7 @@ public record LocalDisks(
             || sections.values().stream().anyMatch(one -> "rollback".equals(one.get("snapstate"))),
         snapshots,
         main.entrySet().stream()
-            .filter(one -> DRIVE.matcher(one.getKey()).matches())
+            .filter(one -> DriveKeys.DRIVE.matcher(one.getKey()).matches())
             .filter(one -> isLocalImage(one.getValue(), shared))
             .map(Map.Entry::getKey)
             .sorted()
@@ -158,7 +155,8 @@ public record LocalDisks(
 
   /** The type of the guest, as far as its local disks show it. */
   public GuestType type() {
-    return disks.stream().anyMatch(disk -> MOUNT_POINT.matcher(disk.key()).matches())
+    return disks.stream()
+            .anyMatch(disk -> DriveKeys.UNVALIDATED_MOUNT_POINT.matcher(disk.key()).matches())
         ? GuestType.CONTAINER
         : GuestType.VM;
   }
@@ -194,9 +192,9 @@ public record LocalDisks(
     List<Disk> disks = new ArrayList<>();
     values.forEach(
         (key, value) -> {
-          if (DRIVE.matcher(key).matches()) {
+          if (DriveKeys.DRIVE.matcher(key).matches()) {
             disk(key, value, drives, shared).ifPresent(disks::add);
-          } else if (MOUNT_POINT.matcher(key).matches()) {
+          } else if (DriveKeys.UNVALIDATED_MOUNT_POINT.matcher(key).matches()) {
             disk(key, value, drives, shared)
                 .filter(disk -> !NEW_VOLUME.matcher(disk.volume()).matches())
                 .ifPresent(disks::add);

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.OptionLine;
@@ -29,9 +30,6 @@ import org.quorate.model.tree.Mount;
  */
 final class GuestReferences {
   private static final Pattern FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
-  private static final Pattern DISK_KEY =
-      Pattern.compile(
-          "(ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|vmstate|rootfs|cdrom");
   private static final Pattern PATH_IN_ARGS = Pattern.compile("(?<=^|[\\s=:'\"])/[^\\s,'\"]+");
 
   /** Holds former values for comparison, not volumes in use. */
@@ -135,7 +133,7 @@ final class GuestReferences {
     if (option.key().equals("args")) {
       return PATH_IN_ARGS.matcher(option.value()).results().map(MatchResult::group).toList();
     }
-    if (!DISK_KEY.matcher(option.key()).matches()) {
+    if (!DriveKeys.VOLUME_REFERENCE.matcher(option.key()).matches()) {
       return List.of();
     }
     return Stream.of(option.value().replaceAll("[\"']|\\s#.*", "").split(","))

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DiskSize;
@@ -43,7 +44,6 @@ public record MountPoint(String key, PropertyString properties) {
   public static final String ROOTFS = "rootfs";
 
   private static final String VOLUME = "volume";
-  private static final Pattern KEY = Pattern.compile("rootfs|mp(?:0|[1-9][0-9]{0,2})");
   private static final Pattern NEW = Pattern.compile("([^:/]+):([0-9]+(?:\\.[0-9]+)?)");
   private static final List<String> MOUNT_OPTIONS =
       List.of("discard", "lazytime", "noatime", "nodev", "noexec", "nosuid");
@@ -116,7 +116,7 @@ public record MountPoint(String key, PropertyString properties) {
 
   /** Whether the key is {@code rootfs} or {@code mpN}. */
   public static boolean isKey(String key) {
-    return KEY.matcher(key).matches();
+    return DriveKeys.MOUNT_POINT.matcher(key).matches();
   }
 
   /** The mount points in mount order: the root first, and each path before those below it. */

@@ -34,6 +34,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
@@ -335,7 +336,7 @@ public final class MigrationPreconditions {
       return device
           + " encrypts the VM's memory with a key of this host's CPU: shut the VM down to migrate it";
     }
-    if (device.matches("(ide|sata|scsi|virtio)[0-9]+")) {
+    if (DriveKeys.VISIBLE_DRIVE.matcher(device).matches()) {
       return device
           + " has snapshot=1, and its temporary writes cannot be migrated: shut the VM down to migrate it";
     }

@@ -30,6 +30,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageConfig;
@@ -205,7 +206,7 @@ public final class MigrationToDisks {
     }
     Optional<DiskSize> size = disk.properties().get("size").map(DiskSize::parse);
     // The size of firmware state is nominal.
-    boolean nominal = disk.key().matches("efidisk0|tpmstate0");
+    boolean nominal = DriveKeys.FIRMWARE.matcher(disk.key()).matches();
     if (size.isPresent() && !nominal && !hasSize(volume, found, size.get())) {
       throw new Refused(there + "has size " + found.size() + " instead of " + size.get() + remedy);
     }
