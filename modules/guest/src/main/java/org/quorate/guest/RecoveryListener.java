@@ -1,5 +1,6 @@
 package org.quorate.guest;
 
+import java.util.function.Consumer;
 import org.quorate.model.VmId;
 
 /**
@@ -12,4 +13,26 @@ public interface RecoveryListener {
    * @param what a clause about the guest: "scsi0 stays where it was: its move is given up"
    */
   void found(VmId vmid, String what);
+
+  /** As {@link #found}, for a fault that needs an administrator even if no task was interrupted. */
+  default void fault(VmId vmid, String what) {
+    found(vmid, what);
+  }
+
+  /** This listener, with faults also written to the cluster log. */
+  default RecoveryListener loggingFaults(Consumer<String> clusterLog) {
+    RecoveryListener tasks = this;
+    return new RecoveryListener() {
+      @Override
+      public void found(VmId vmid, String what) {
+        tasks.found(vmid, what);
+      }
+
+      @Override
+      public void fault(VmId vmid, String what) {
+        tasks.fault(vmid, what);
+        clusterLog.accept("VM " + vmid + ": " + what);
+      }
+    };
+  }
 }

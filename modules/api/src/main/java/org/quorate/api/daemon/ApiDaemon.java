@@ -36,6 +36,7 @@ import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.cluster.unsupported.UnsupportedSettings;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.Watch;
+import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.vm.Guests;
 import org.quorate.health.checks.CephCheck;
 import org.quorate.health.service.HealthModule;
@@ -161,7 +162,9 @@ public final class ApiDaemon implements AutoCloseable {
         new Dispatcher(node.name(), table, node.tasks(), node.https(), node.clusterFs()::onBehalf);
 
     // Background work. It may dispatch requests, so it starts last.
-    LocalGuests localGuests = new LocalGuests(guests, node.tasks()::found);
+    RecoveryListener findings = node.tasks()::found;
+    LocalGuests localGuests =
+        new LocalGuests(guests, findings.loggingFaults(node.clusterLog()::error));
     NodeState state = new NodeState(host.status(), storage.status(), node.tasks(), metrics.store());
     publisher =
         new StatusPublisher(

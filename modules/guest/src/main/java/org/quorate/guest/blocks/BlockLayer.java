@@ -165,14 +165,21 @@ public final class BlockLayer {
     return ids;
   }
 
-  /** The name of a drive's own node: {@code drive-KEY}, with a suffix after a disk move. */
-  public static String own(String drive, Set<String> nodes) throws IOException {
-    for (String node : nodes) {
-      if (node.equals("drive-" + drive) || node.startsWith("drive-" + drive + "-")) {
-        return node;
-      }
-    }
-    throw new IOException("the running VM has no disk '" + drive + "'");
+  /**
+   * The node of the volume that a drive's device uses, below any filters and the overlay of {@code
+   * snapshot=1}. The TPM state has none, because swtpm opens it.
+   */
+  public String own(String drive) throws IOException, InterruptedException {
+    return findOwn(drive)
+        .orElseThrow(() -> new IOException("the running VM has no disk '" + drive + "'"));
+  }
+
+  /** As {@link #own}; empty if the device or its medium is missing. */
+  public Optional<String> findOwn(String drive) throws IOException, InterruptedException {
+    Optional<String> top = top(drive);
+    return top.isEmpty() || BlockGraph.isOpenedFor(drive, top.get())
+        ? top
+        : BlockGraph.of(this).volumeAt(drive, top.get());
   }
 
   /** Switches a guest's drive to another node with the same content. */
@@ -190,7 +197,9 @@ public final class BlockLayer {
   public Optional<String> top(String drive) throws IOException, InterruptedException {
     for (JsonNode block : execute("query-block", Map.of())) {
       String device = block.path("qdev").asString("");
-      if (device.equals(drive) || (device + "/").contains("/" + drive + "/")) {
+      // The flash device for the EFI variables is part of the machine, and has no id.
+      boolean flash = drive.equals("efidisk0") && device.equals("/machine/system.flash1");
+      if (flash || device.equals(drive) || (device + "/").contains("/" + drive + "/")) {
         return Optional.of(block.path("inserted").path("node-name").asString(""))
             .filter(name -> !name.isEmpty());
       }

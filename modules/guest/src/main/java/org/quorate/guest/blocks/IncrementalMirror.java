@@ -50,7 +50,7 @@ record IncrementalMirror(BlockLayer blocks, String drive) {
   void start(
       String bitmap, Mirrors.Peer peer, String export, long bytesPerSecond, BooleanSupplier there)
       throws IOException, InterruptedException {
-    String own = BlockLayer.own(drive, blocks.nodes());
+    String own = blocks.own(drive);
     String job = Mirrors.job(drive);
     blocks.start(
         job,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -61,7 +62,7 @@ public final class Mirrors {
       String drive, Peer peer, long bytesPerSecond, BooleanSupplier there, IntConsumer percent)
       throws IOException, InterruptedException {
     RemoteDisk copy = connect(drive, peer, drive);
-    String own = BlockLayer.own(drive, blocks.nodes());
+    String own = blocks.own(drive);
     ZeroFilter zeros = new ZeroFilter(blocks, job(drive));
     String target = peer.zeroed().contains(drive) ? zeros.insert(copy.node()) : copy.node();
     try (RemoteDisk.Guard guard = copy.cutUnless(there)) {
@@ -158,9 +159,9 @@ public final class Mirrors {
         new ZeroFilter(blocks, job(drive)).remove();
         DurableWrites.release(blocks, node(drive));
         Bitmaps bitmaps = new Bitmaps(blocks);
-        String own = BlockLayer.own(drive, nodes);
-        if (bitmaps.of(own, true).contains(GAP)) {
-          bitmaps.remove(own, GAP);
+        Optional<String> own = blocks.findOwn(drive);
+        if (own.isPresent() && bitmaps.of(own.get(), true).contains(GAP)) {
+          bitmaps.remove(own.get(), GAP);
         }
         blocks.remove(node(drive));
       } catch (QmpException inUse) {

@@ -76,12 +76,11 @@ public final class PointInTimeView implements AutoCloseable {
   }
 
   private void prepare(SortedMap<String, Drive> drives) throws IOException, InterruptedException {
-    Set<String> nodes = blocks.nodes();
     Set<String> readOnly = readOnlyNodes(blocks);
     SortedMap<String, Drive> fleeced = new TreeMap<>();
     for (Map.Entry<String, Drive> drive : drives.entrySet()) {
       String key = drive.getKey();
-      String own = BlockLayer.own(key, nodes);
+      String own = blocks.own(key);
       if (readOnly.contains(own)) {
         unwritable.put(key, own);
       } else {
@@ -122,7 +121,6 @@ public final class PointInTimeView implements AutoCloseable {
    */
   public void take(Still still, Map<String, String> bitmaps)
       throws IOException, InterruptedException {
-    Set<String> nodes = blocks.nodes();
     List<Map<String, Object>> filters = new ArrayList<>();
     List<Map<String, Object>> views = new ArrayList<>();
     for (Map.Entry<String, String> drive : writable.entrySet()) {
@@ -130,7 +128,7 @@ public final class PointInTimeView implements AutoCloseable {
       Map<String, Object> filter = filter(key, drive.getValue());
       String bitmap = bitmaps.get(key);
       if (bitmap != null) {
-        filter.put("bitmap", Map.of("node", BlockLayer.own(key, nodes), "name", bitmap));
+        filter.put("bitmap", Map.of("node", blocks.own(key), "name", bitmap));
       }
       filters.add(filter);
       views.add(Map.of("driver", "snapshot-access", "node-name", NODE + key, "file", FILTER + key));
@@ -221,7 +219,7 @@ public final class PointInTimeView implements AutoCloseable {
       if (filter.startsWith(FILTER)) {
         String drive = filter.substring(FILTER.length());
         if (blocks.top(drive).filter(filter::equals).isPresent()) {
-          String own = BlockLayer.own(drive, nodes);
+          String own = blocks.own(drive);
           blocks.use(drive, readOnlyNodes(blocks).contains(own) ? below(blocks, filter) : own);
         }
         blocks.remove(filter);
@@ -236,18 +234,13 @@ public final class PointInTimeView implements AutoCloseable {
    */
   private static String below(BlockLayer blocks, String filter)
       throws IOException, InterruptedException {
-    JsonNode graph = blocks.execute("x-debug-query-block-graph", Map.of());
-    Map<Long, String> names = new HashMap<>();
-    for (JsonNode node : graph.path("nodes")) {
-      names.put(node.path("id").asLong(0), node.path("name").asString(""));
-    }
-    for (JsonNode edge : graph.path("edges")) {
-      if (filter.equals(names.get(edge.path("parent").asLong(0)))
-          && edge.path("name").asString("").equals("file")) {
-        return names.getOrDefault(edge.path("child").asLong(0), "");
-      }
-    }
-    throw new IOException(
-        "cannot remove the block filter '" + filter + "': QEMU reports no block node below it");
+    return BlockGraph.of(blocks)
+        .below(filter)
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "cannot remove the block filter '"
+                        + filter
+                        + "': QEMU reports no block node below it"));
   }
 }

@@ -2,11 +2,13 @@ package org.quorate.guest.disk;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.quorate.guest.blocks.BlockGraph;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.blocks.ZeroFilter;
@@ -31,6 +33,8 @@ import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves a disk of a running guest to another volume by executing {@link Switchover}. QEMU 7.2
@@ -38,6 +42,8 @@ import org.quorate.storage.node.VolumeChains;
  * for these steps.
  */
 public final class DiskMove {
+  private static final Logger log = LoggerFactory.getLogger(DiskMove.class);
+
   private static final String JOB = "move-";
 
   private final VmConfigStore store;
@@ -264,7 +270,11 @@ public final class DiskMove {
     VmConfig config = store.require(vmid);
     VolumeId named = drive.volume().orElseThrow();
     String file = blocks.file(fresh);
-    boolean namesCopy = Image.isShownAs(storages.address(named), file);
+    String address = storages.address(named);
+    // A leftover node may show the name of the volume in use: names are reused after a deletion.
+    boolean namesCopy =
+        Image.isShownAs(address, file)
+            && (fresh.equals(used) || !Image.isShownAs(address, blocks.file(used)));
     store.write(vmid, config); // without quorum this fails immediately and blocks nothing
     Switchover end =
         run(Switchover.takenOver(namesCopy), config, () -> namesCopy ? with(config, used) : config);
@@ -315,7 +325,8 @@ public final class DiskMove {
 
     /**
      * Resolves the moves that a previous daemon left: the guest uses the volume in its
-     * configuration, and an unreferenced copy is freed. Call with the guest's lock held.
+     * configuration, an unreferenced copy is freed, and QEMU closes the volumes that nothing uses.
+     * Call with the guest's lock held.
      *
      * @param told receives the outcome for each disk
      * @throws IOException if a move cannot be resolved yet
@@ -329,16 +340,39 @@ public final class DiskMove {
         boolean begun =
             jobs.contains(JOB + drive.key()) || new ZeroFilter(blocks, JOB + drive.key()).isLeft();
         if (drive.volume().isPresent() && begun) {
-          String used = blocks.top(drive.key()).orElse("");
-          String copy =
-              blocks.nodes().stream()
-                  .filter(
-                      node -> node.matches("drive-" + drive.key() + "(-.*)?") && !node.equals(used))
-                  .findFirst()
-                  .orElse(used);
+          // The graph first: a mirror that switches meanwhile no longer uses its target.
+          BlockGraph graph = BlockGraph.of(blocks);
+          String used = blocks.findOwn(drive.key()).orElse("");
+          String copy = otherNode(blocks, graph, drive, used);
           told.accept(new DiskMove(this, vmid, drive, Progress.SILENT, copy).takeOver(used));
         }
       }
+      // A move has no job yet when it opens the copy, and none left when it closes a volume.
+      for (String node : BlockGraph.of(blocks).leftovers()) {
+        blocks.remove(node);
+        log.warn("VM {}: removed the leftover block node '{}'", vmid, node);
+      }
+    }
+
+    /**
+     * The node of a move that the device does not use: the mirror's target, or after the mirror's
+     * end preferably the configured volume. Earlier moves may have left further nodes.
+     */
+    private String otherNode(BlockLayer blocks, BlockGraph graph, Drive drive, String used)
+        throws IOException, InterruptedException {
+      List<String> others =
+          graph.openedFor(drive.key()).stream().filter(node -> !node.equals(used)).toList();
+      Optional<String> target = others.stream().filter(graph::isUsed).findFirst();
+      if (target.isPresent()) {
+        return target.get();
+      }
+      String configured = storages.address(drive.volume().orElseThrow());
+      for (String node : others) {
+        if (Image.isShownAs(configured, blocks.file(node))) {
+          return node;
+        }
+      }
+      return others.isEmpty() ? used : others.getFirst();
     }
   }
 }

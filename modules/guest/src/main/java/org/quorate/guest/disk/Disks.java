@@ -26,6 +26,7 @@ import org.quorate.guest.volume.CopyLimit;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -170,7 +171,7 @@ public final class Disks {
         storages.requireExclusive("free", old.id(), vmid);
       }
       if (running) {
-        requireMovableNow(vmid, drive);
+        requireMovableNow(vmid, drive, delete);
       }
       boolean borrowed = BorrowedVolumes.isBorrowed(vmid, old.id());
       MoveRequest request = new MoveRequest(target, format, delete);
@@ -244,9 +245,15 @@ public final class Disks {
     }
   }
 
-  private void requireMovableNow(VmId vmid, Drive drive) throws IOException {
+  private void requireMovableNow(VmId vmid, Drive drive, boolean delete)
+      throws IOException, InterruptedException {
     if (!drive.bus().isVisibleToGuest()) {
       throw new Refused(drive.key() + " can only be moved while VM " + vmid + " is shut down");
+    }
+    Optional<String> mismatch =
+        delete ? new OpenVolumes(storages, processes).mismatch(vmid, drive) : Optional.empty();
+    if (mismatch.isPresent()) {
+      throw new Refused("cannot move the disk with --delete: " + mismatch.get());
     }
   }
 

@@ -11,6 +11,7 @@ import org.quorate.guest.backup.Backups;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.RuntimeCleanup;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.migration.files.MigrationRecords;
@@ -24,6 +25,7 @@ import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -150,6 +152,25 @@ public record Reattach(
     };
   }
 
+  private void reportWrongVolumes(VmId vmid, Progress findings)
+      throws IOException, InterruptedException {
+    for (Drive drive : Drive.in(store.require(vmid).values())) {
+      try {
+        Optional<String> mismatch = new OpenVolumes(storages, processes).mismatch(vmid, drive);
+        if (mismatch.isPresent()) {
+          log.error("VM {}: {}", vmid, mismatch.get());
+          findings.warn(mismatch.get());
+        }
+      } catch (IOException | InvalidInput | Refused unknown) {
+        log.warn(
+            "VM {}: cannot check which volume {} uses: {}",
+            vmid,
+            drive.key(),
+            unknown.getMessage());
+      }
+    }
+  }
+
   private void releaseQemu(VmId vmid, Progress findings) throws InterruptedException {
     try {
       processes.blocks(vmid).endPause();
@@ -161,6 +182,7 @@ public record Reattach(
         Replication.releaseInterruptedSync(processes, vmid);
       }
       diskSnapshots.resumeAfterInterruptedSnapshot(vmid);
+      reportWrongVolumes(vmid, findings);
     } catch (IOException | InvalidInput silent) {
       log.warn("VM {}: a disk job may still be running: {}", vmid, silent.getMessage());
       findings.line("a disk job may still be running: " + silent.getMessage());

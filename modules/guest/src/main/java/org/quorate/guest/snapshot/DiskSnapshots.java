@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.guest.blocks.BlockLayer;
@@ -99,7 +98,7 @@ public final class DiskSnapshots implements DiskRollback.Volumes {
         .forEach(drive -> DiskMove.requireKept(drive, "take a snapshot"));
     List<VolumeId> outside = new ArrayList<>();
     List<Map<String, ?>> inside = new ArrayList<>();
-    Set<String> nodes = processes.blocks(vmid).nodes();
+    BlockLayer blocks = processes.blocks(vmid);
     for (Map.Entry<String, VolumeId> disk : disks.entrySet()) {
       if (guestDisks.snapshots(disk.getValue()).inside()) {
         inside.add(
@@ -107,7 +106,7 @@ public final class DiskSnapshots implements DiskRollback.Volumes {
                 "type",
                 "blockdev-snapshot-internal-sync",
                 "data",
-                Map.of("device", BlockLayer.own(disk.getKey(), nodes), "name", name)));
+                Map.of("device", blocks.own(disk.getKey()), "name", name)));
       } else {
         outside.add(disk.getValue());
       }
@@ -188,7 +187,7 @@ public final class DiskSnapshots implements DiskRollback.Volumes {
       String key = open.get(volume);
       if (key != null && guestDisks.snapshots(volume).inside()) {
         BlockLayer blocks = processes.blocks(vmid);
-        deleteOpen(vmid, BlockLayer.own(key, blocks.nodes()), name);
+        deleteOpen(vmid, blocks.own(key), name);
       } else if (storages.find(volume).isPresent() && guestDisks.snapshots(volume).has(name)) {
         guestDisks.snapshots(volume).delete(name);
       }

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +60,8 @@ public final class PointInTimeDisks implements AutoCloseable {
   /** Null before it is prepared, and for a guest that is not executing. */
   private @Nullable PointInTimeView moment;
 
-  /** The nodes of the guest's QEMU, queried once: no disk moves while the guest's lock is held. */
-  private Set<String> nodes = Set.of();
+  /** Each drive's own node, queried once: no disk moves while the guest's lock is held. */
+  private final Map<String, String> nodes = new HashMap<>();
 
   private final List<Path> aside = new ArrayList<>();
 
@@ -169,10 +168,12 @@ public final class PointInTimeDisks implements AutoCloseable {
     if (!isInGuest(disk)) {
       return disk.key();
     }
-    if (nodes.isEmpty()) {
-      nodes = guest.orElseThrow().nodes();
+    String node = nodes.get(disk.key());
+    if (node == null) {
+      node = guest.orElseThrow().own(disk.key());
+      nodes.put(disk.key(), node);
     }
-    return BlockLayer.own(disk.key(), nodes);
+    return node;
   }
 
   /** The node with the point-in-time view of the disk; call after {@link #take}. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,13 +21,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.BootSector;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.qemu.BlockNode;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
@@ -37,6 +43,7 @@ import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 
 /** Disks of guests in a real QEMU, in which only the firmware runs. */
@@ -287,6 +294,136 @@ class RunningDisksTest {
       read("scsi0", "-P 6 3M 1M");
       read("scsi0", "-P 7 4M 1M");
     }
+  }
+
+  private BlockLayer blocks() {
+    return node.runtime().processes.blocks(VM);
+  }
+
+  /** What 0.3.0 left of a move that was interrupted before its mirror: a node on a freed volume. */
+  private String leaveNode(String key) throws Exception {
+    Storages storages = node.runtime().storages;
+    Drive drive = Drive.of(key, node.guests.config(VM).get(key).orElseThrow()).orElseThrow();
+    Volume old = storages.find(drive.volume().orElseThrow()).orElseThrow();
+    Volume copy =
+        node.wiring()
+            .volumes
+            .guestDisks
+            .allocate(new StorageId("other"), VM, old.format(), old.size(), Progress.SILENT);
+    String name = "drive-" + key + "-0";
+    blocks().add(BlockNode.of(drive, storages.image(copy.id()), name));
+    storages.free(copy.id());
+    return name;
+  }
+
+  @Test
+  void aLeftoverNodeIsNotTakenForTheDrive() throws Exception {
+    move("scsi0", "store", "raw", true);
+    for (String disk : List.of("scsi0", "virtio1")) {
+      move(disk, "store", "qcow2", true);
+    }
+    leaveNode("scsi0");
+    write("scsi0", "-P 5 1M 1M");
+    var drive =
+        new PointInTimeView.Drive(
+            blocks().size(blocks().top("scsi0").orElseThrow()),
+            Files.createFile(dir.resolve("aside")));
+    try (var view = PointInTimeView.prepare(blocks(), new TreeMap<>(Map.of("scsi0", drive)))) {
+      view.take(() -> {});
+    }
+    write("scsi0", "-P 6 1M 1M");
+    read("scsi0", "-P 6 1M 1M");
+
+    node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+    write("scsi0", "-P 7 1M 1M");
+    node.guests.snapshots().rollback(VM, "first", Progress.SILENT);
+    read("scsi0", "-P 6 1M 1M");
+  }
+
+  @Test
+  void aLeftoverNodeIsRemovedByRecoveryAndByUnplugging() throws Exception {
+    String left = leaveNode("virtio1");
+    node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told -> {});
+    assertThat(blocks().nodes()).doesNotContain(left).contains("drive-virtio1", "drive-scsi0");
+
+    node.guests.changes().set(VM, ConfigChange.set(Map.of("scsi1", "store:0.01")), Progress.SILENT);
+    leaveNode("scsi1");
+    node.guests.changes().set(VM, ConfigChange.delete("scsi1"), Progress.SILENT);
+    assertThat(blocks().nodes()).noneMatch(name -> name.startsWith("drive-scsi1"));
+  }
+
+  /** Moves scsi0 up to the switchover. Its copy gets the file name of a leftover node. */
+  private void mirrorAndNameCopy() throws Exception {
+    VmConfig config = node.guests.config(VM);
+    Drive drive = Drive.of("scsi0", config.get("scsi0").orElseThrow()).orElseThrow();
+    Volume old = node.runtime().storages.find(drive.volume().orElseThrow()).orElseThrow();
+    try (NewDisks made = node.wiring().volumes.newDisksFactory.of(VM)) {
+      DiskMove move = node.wiring().volumes.diskMoveFactory.create(VM, drive, Progress.SILENT);
+      Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 0, made);
+      node.runtime()
+          .store
+          .write(VM, GuestDisks.withUnused(Disks.renamed(config, old.id(), copy), old.id()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mirroring", "switched", "dismissed"})
+  void aLeftoverNodeIsNotTakenForTheCopyOfAnInterruptedMove(String stage) throws Exception {
+    write("scsi0", "-P 5 1M 1M");
+    leaveNode("scsi0");
+    mirrorAndNameCopy();
+    if (!stage.equals("mirroring")) {
+      assertThat(blocks().complete("move-scsi0")).isEmpty();
+    }
+    if (stage.equals("dismissed")) {
+      blocks().cancel("move-scsi0");
+    }
+
+    node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told -> {});
+
+    assertThat(node.guests.config(VM).get("scsi0").orElseThrow()).startsWith("other:");
+    assertThat(blocks().nodes()).filteredOn(name -> name.startsWith("drive-scsi0")).hasSize(1);
+    write("scsi0", "-P 6 3M 1M");
+    read("scsi0", "-P 5 1M 1M");
+    read("scsi0", "-P 6 3M 1M");
+  }
+
+  /** The check of docs/upgrading.md: the names of the drives' nodes. */
+  private List<String> shownNodes(String command) throws Exception {
+    return node.guests
+        .machines()
+        .monitor(VM, command)
+        .lines()
+        .filter(line -> line.startsWith("drive-"))
+        .map(line -> line.split(":", 2)[0])
+        .toList();
+  }
+
+  @Test
+  void aLeftoverNodeThatTheDeviceUsesIsReportedAndTheVolumeIsKept() throws Exception {
+    write("scsi0", "-P 5 1M 1M");
+    String left = leaveNode("scsi0");
+    assertThat(shownNodes("info block -n"))
+        .containsExactlyInAnyOrder("drive-scsi0", left, "drive-virtio1");
+    mirrorAndNameCopy();
+    assertThat(blocks().complete("move-scsi0")).isEmpty();
+    blocks().cancel("move-scsi0");
+    blocks().use("scsi0", left); // as a backup of 0.3.0 did
+    assertThat(shownNodes("info block")).containsExactlyInAnyOrder(left, "drive-virtio1");
+
+    List<String> found = new ArrayList<>();
+    NextDaemon.recoverOnce(node.guests.recovery(), (vmid, what) -> found.add(what));
+    assertThat(found)
+        .filteredOn(line -> line.contains("configured volume"))
+        .singleElement()
+        .asString()
+        .startsWith("scsi0");
+    assertThatThrownBy(() -> move("scsi0", "store", "raw", true))
+        .hasMessageContaining("scsi0 does not use its configured volume")
+        .hasMessageContaining("a deleted file of the same name");
+
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+    read("scsi0", "-P 5 1M 1M");
   }
 
   @Test

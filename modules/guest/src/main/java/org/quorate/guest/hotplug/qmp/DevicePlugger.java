@@ -81,15 +81,17 @@ public final class DevicePlugger {
     }
   }
 
-  /** The node of a disk that was moved while the guest ran has a suffix. */
-  private String present(String node) throws IOException, InterruptedException {
+  /**
+   * Closes every volume that was opened for a drive; the node of a moved disk has a suffix. QEMU
+   * keeps a node that is in use.
+   */
+  private void dropNodes(String node) throws IOException, InterruptedException {
     for (JsonNode one : qmp.execute("query-named-block-nodes", Map.of("flat", true), LIMIT)) {
       String name = one.path("node-name").asString("");
-      if (name.startsWith(node + "-")) {
-        return name;
+      if (name.equals(node) || name.startsWith(node + "-")) {
+        drop("blockdev-del", Map.of("node-name", name));
       }
     }
-    return node;
   }
 
   /**
@@ -101,7 +103,7 @@ public final class DevicePlugger {
     for (Part part : gone.reversed()) {
       switch (part.kind()) {
         case "device" -> remove(part.id());
-        case "blockdev" -> drop("blockdev-del", Map.of("node-name", present(part.id())));
+        case "blockdev" -> dropNodes(part.id());
         case "netdev" -> drop("netdev_del", Map.of("id", part.id()));
         case "chardev" -> drop("chardev-remove", Map.of("id", part.id()));
         default -> drop("object-del", Map.of("id", part.id()));

@@ -3,6 +3,7 @@ package org.quorate.guest.migration.live;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -118,6 +120,7 @@ public final class OutgoingDisks {
    */
   void copy(Mirrors.Peer peer, long bytesPerSecond, BooleanSupplier alive)
       throws IOException, InterruptedException {
+    requireConfiguredVolumes();
     try (TlsDirectory identity = TlsDirectory.of(settings);
         QmpClient qmp = processes.qmp(vmid)) {
       identity.offer(qmp, Mirrors.TLS, "client");
@@ -127,6 +130,18 @@ public final class OutgoingDisks {
       new Mirrors(blocks).start(key, peer, bytesPerSecond, alive, DiskCopy.percent(key, progress));
     }
     progress.line("all disk mirrors are in sync");
+  }
+
+  /** The volumes that are freed in the end must be the ones that are copied. */
+  private void requireConfiguredVolumes() throws IOException, InterruptedException {
+    OpenVolumes open = new OpenVolumes(nodeStorages, processes);
+    for (Drive drive : Drive.in(store.require(vmid).values())) {
+      Optional<String> mismatch =
+          mirrored.contains(drive.key()) ? open.mismatch(vmid, drive) : Optional.empty();
+      if (mismatch.isPresent()) {
+        throw new IOException(mismatch.get());
+      }
+    }
   }
 
   /**

@@ -92,8 +92,7 @@ record ReplicaPromotion(
       String identity = catalog.get().disks().get(disk.volume().toString());
       if (drive.isPresent() && identity != null) {
         try {
-          new Bitmaps(blocks)
-              .add(BlockLayer.own(drive.get(), blocks.nodes()), SINCE_ARRIVAL, false);
+          new Bitmaps(blocks).add(blocks.own(drive.get()), SINCE_ARRIVAL, false);
           files.markOnStorage(
               disk, SyncBase.since(arrival.job(), arrival.point().forDisk(identity)));
         } catch (IOException | InvalidInput no) {
@@ -170,7 +169,7 @@ record ReplicaPromotion(
     BlockLayer blocks = blocks(guest);
     Bitmaps bitmaps = new Bitmaps(blocks);
     try {
-      String own = BlockLayer.own(drive, blocks.nodes());
+      String own = blocks.own(drive);
       try {
         bitmaps.addCopy(own, name, SINCE_ARRIVAL, disk.format() == DiskFormat.QCOW2);
       } catch (QmpException notStorable) { // read-only, or qcow2 version 2

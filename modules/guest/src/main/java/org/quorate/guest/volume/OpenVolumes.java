@@ -1,0 +1,76 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
+import org.quorate.storage.node.Storages;
+
+/** Compares the volumes that a running guest uses with its configuration. */
+public record OpenVolumes(Storages storages, QemuProcesses processes) {
+  /**
+   * Describes a disk whose device does not use the configured volume. Call when no leftover block
+   * node exists, because one may have that volume open.
+   */
+  public Optional<String> mismatch(VmId vmid, Drive drive)
+      throws IOException, InterruptedException {
+    Optional<QemuProcess> process = processes.find(vmid);
+    if (process.isEmpty() || drive.cdrom() || drive.volume().isEmpty()) {
+      return Optional.empty();
+    }
+    BlockLayer blocks = processes.blocks(vmid);
+    Optional<String> node = blocks.findOwn(drive.key());
+    if (node.isEmpty()) {
+      return Optional.empty();
+    }
+    VolumeId volume = drive.volume().orElseThrow();
+    String address = storages.address(volume);
+    String file = blocks.file(node.get());
+    // On network storage, an EFI disk has nested options, and a LUN has an address for each portal.
+    boolean comparable = drive.bus().isVisibleToGuest() && !address.startsWith("iscsi://");
+    boolean matches =
+        address.startsWith("/")
+            ? hasOpen(process.get(), Path.of(address))
+            : !comparable || Image.isShownAs(address, file);
+    if (matches) {
+      return Optional.empty();
+    }
+    String actual =
+        Image.isShownAs(address, file) ? "a deleted file of the same name" : "another image";
+    return Optional.of(
+        ("%s does not use its configured volume '%s', but %s (block node '%s'). Its writes may be lost when the VM stops."
+                + " Do not migrate or back up the VM: see 'Check for interrupted disk moves' in the upgrade guide")
+            .formatted(drive.key(), volume, actual, node.get()));
+  }
+
+  /** Asks the kernel: QEMU keeps showing the old name of a file that was renamed or deleted. */
+  private static boolean hasOpen(QemuProcess process, Path volume) throws IOException {
+    try (DirectoryStream<Path> descriptors =
+        Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/fd"))) {
+      for (Path descriptor : descriptors) {
+        if (refersTo(descriptor, volume)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean refersTo(Path descriptor, Path volume) throws IOException {
+    try {
+      return Files.readSymbolicLink(descriptor).equals(volume)
+          || Files.isSameFile(descriptor, volume);
+    } catch (NoSuchFileException closedOrDeleted) {
+      return false;
+    }
+  }
+}
