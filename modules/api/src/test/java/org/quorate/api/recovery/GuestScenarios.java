@@ -24,6 +24,7 @@ import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.migration.Migration;
@@ -136,6 +137,7 @@ final class GuestScenarios {
         replica(),
         reattach(),
         freeze(),
+        hibernation(),
         blockHelper(),
         storage());
   }
@@ -464,6 +466,20 @@ final class GuestScenarios {
           node.journal.write(GuestFreeze.KIND.of(VM.toString()));
         },
         GuestScenarios::isOnPeerOnly);
+  }
+
+  /** QEMU has ended too. InterruptedHibernationTest covers one that still exists. */
+  private static CrashScenario hibernation() {
+    String state = "vm-900210-state-suspend.raw";
+    return staged(
+        Hibernation.KIND,
+        (node, phase) -> {
+          node.image(VM, state);
+          node.configure(
+              HERE, VM, "lock: suspending\nmemory: 16\nvmstate: store:900210/" + state + "\n");
+          node.journal.write(Hibernation.KIND.of(VM.toString()).inPhase(phase));
+        },
+        (node, phase) -> assertThat(node.images(VM)).isEmpty());
   }
 
   private static CrashScenario blockHelper() {

@@ -305,14 +305,8 @@ public final class GuestStart {
     try (NewDisks gone = newDisksFactory.of(vmid)) {
       progress.line("loading the VM state from '" + volume + "'");
       storages.activate(volume); // a first attempt to start may have deactivated it
-      VmConfig config;
-      try (VolumeFile file = VolumeFile.of(settings, storages, volume)) {
-        hibernation.wake(vmid, state, file.path());
-        config = Hibernation.awake(store.require(vmid));
-        gone.replace(List.of(volume));
-        store.write(vmid, config);
-        awake = true;
-      }
+      VmConfig config = hibernation.wake(vmid, state, volume, gone);
+      awake = true;
       gone.keepAndFree(progress);
       return config;
     } finally {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.migration.StreamState;
@@ -28,6 +30,7 @@ import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -44,6 +47,9 @@ import org.quorate.model.io.ReadLimit;
 import org.quorate.model.local.LocalSocket;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -53,8 +59,19 @@ import org.quorate.storage.node.Storages;
 /**
  * Hibernates guests: their memory is stored on a volume while they are stopped. QEMU's stream goes
  * through a socket, which works with every release and storage.
+ *
+ * <p>Saved memory matches the disks only until the guest runs again. It is therefore invalidated,
+ * durably and for the whole cluster, before the guest's CPUs start.
  */
 public final class Hibernation {
+  /** The phase in which the configuration may no longer show that the guest awaits its resume. */
+  private static final String RESUMING = "resuming";
+
+  /** The subject is the VM ID. The first phase is detected by the configuration's lock. */
+  public static final OperationKind KIND =
+      OperationKind.untilReboot("hibernation", "locked", RESUMING);
+
+  private static final String SAVING = "suspending";
   private static final String ASLEEP = "suspended";
   private static final String STATE = "vmstate";
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -75,6 +92,7 @@ public final class Hibernation {
   private final GuestFreeze guestFreeze;
   private final DiskCopy diskCopy;
   private final NewDisks.Factory newDisksFactory;
+  private final Journal journal;
   private final GuestStop stop;
 
   public Hibernation(
@@ -87,6 +105,7 @@ public final class Hibernation {
       GuestFreeze guestFreeze,
       DiskCopy diskCopy,
       NewDisks.Factory newDisksFactory,
+      Journal journal,
       GuestStop stop) {
     this.settings = settings;
     this.store = store;
@@ -97,7 +116,7 @@ public final class Hibernation {
     this.guestFreeze = guestFreeze;
     this.diskCopy = diskCopy;
     this.newDisksFactory = newDisksFactory;
-
+    this.journal = journal;
     this.stop = stop;
   }
 
@@ -108,8 +127,14 @@ public final class Hibernation {
         : Optional.empty();
   }
 
+  /** Whether the guest is hibernated or being hibernated. */
+  public static boolean isLocked(VmConfig config) {
+    return config.get(STATE).isPresent()
+        && config.get("lock").filter(Set.of(SAVING, ASLEEP)::contains).isPresent();
+  }
+
   /** The configuration without its hibernation state. */
-  static VmConfig awake(VmConfig config) {
+  private static VmConfig awake(VmConfig config) {
     return config.without("lock").without(STATE);
   }
 
@@ -124,8 +149,7 @@ public final class Hibernation {
   }
 
   /**
-   * Writes the guest's memory to a volume and stops its QEMU. After any failure the guest keeps
-   * running.
+   * Writes the guest's memory to a volume and stops its QEMU. After a failure the guest is resumed.
    *
    * @param wanted the storage; by default the guest's {@code vmstatestorage}, else that of its
    *     first disk
@@ -139,16 +163,23 @@ public final class Hibernation {
       guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
       StateVolume room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
       boolean saved = false;
+      boolean mayBeValid = false;
       NewDisks fresh = newDisksFactory.of(vmid);
       try (fresh) {
         fresh.add(room.volume());
-        store.write(vmid, config.with("lock", "suspending").with(STATE, room.volume().toString()));
+        store.write(vmid, config.with("lock", SAVING).with(STATE, room.volume().toString()));
         save(vmid, room, progress);
+        mayBeValid = true;
         store.write(vmid, store.require(vmid).with("lock", ASLEEP));
         saved = true;
         fresh.keep();
+      } catch (NoQuorumException notWritten) {
+        mayBeValid = false;
+        throw notWritten;
       } finally {
-        if (!saved) {
+        if (!saved && mayBeValid) {
+          revoke(vmid, config, fresh);
+        } else if (!saved) {
           try {
             goOn(vmid);
           } finally {
@@ -162,9 +193,21 @@ public final class Hibernation {
   }
 
   /**
-   * Frees the state even if the configuration may still reference it: resuming from it would be
-   * inconsistent with disks that the guest has written to since.
+   * Resumes a guest that the cluster may regard as hibernated. It stays paused, and is left to
+   * {@link #recover}, if its configuration cannot be written.
    */
+  private void revoke(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
+    recordResume(vmid);
+    store.writeWithRetry(vmid, awake);
+    try {
+      goOn(vmid);
+      removeRecord(vmid);
+    } finally {
+      memory.undoEvenIfCancelled();
+    }
+  }
+
+  /** Frees a state that never became valid, even if the configuration still references it. */
   private void forget(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
     try {
       store.writeWithRetry(vmid, awake);
@@ -323,8 +366,117 @@ public final class Hibernation {
     }
   }
 
-  /** Loads the saved state into a waiting QEMU and resumes the guest. */
-  void wake(VmId vmid, SavedState state, Path volume) throws IOException, InterruptedException {
+  /**
+   * Loads the saved state into a waiting QEMU, invalidates it and resumes the guest. After a
+   * failure the caller must end that QEMU.
+   *
+   * @param gone receives the state volume, for the caller to free
+   * @return the new configuration
+   */
+  VmConfig wake(VmId vmid, SavedState state, VolumeId volume, NewDisks gone)
+      throws IOException, InterruptedException {
+    try (VolumeFile file = VolumeFile.of(settings, storages, volume)) {
+      load(vmid, state, file.path());
+    }
+    VmConfig asleep = store.require(vmid);
+    VmConfig awake = awake(asleep);
+    gone.replace(List.of(volume));
+    recordResume(vmid);
+    try {
+      gone.name(awake, asleep);
+      // QEMU now has the only valid copy of the memory: it is too late to cancel.
+      Uninterruptible.run(
+          () -> {
+            try (QmpClient qmp = processes.qmp(vmid)) {
+              qmp.execute("cont", Program.NO_LIMIT); // it reads the disks' metadata
+            }
+          });
+    } catch (QmpException neverRan) {
+      gone.withdraw(asleep);
+      throw neverRan;
+    } finally {
+      removeRecord(vmid);
+    }
+    return awake;
+  }
+
+  /**
+   * Recovers {@link #KIND}. A QEMU that has the guest's memory may have run, so it continues and
+   * the saved state is discarded. Call with the guest's lock held.
+   */
+  public Outcome recover(VmId vmid, boolean quorate, Progress progress)
+      throws IOException, InterruptedException {
+    VmConfig config = store.read(vmid).orElse(null);
+    if (config == null) {
+      return Outcome.DONE;
+    }
+    String state = processes.find(vmid).isEmpty() ? "" : runState(vmid);
+    if (of(config).isPresent() && (state.isEmpty() || state.equals("inmigrate"))) {
+      if (!state.isEmpty()) {
+        stop.stop(vmid, progress);
+      }
+      progress.line("VM " + vmid + " is hibernated; resume it with 'qm resume " + vmid + "'");
+      return Outcome.DONE;
+    }
+    boolean waits =
+        switch (state) {
+          case "finish-migrate", "postmigrate" -> true;
+          case "paused", "prelaunch" -> !Files.exists(processes.pauseMark(vmid));
+          default -> false;
+        };
+    if (!isLocked(config) && !(waits && isResumeRecorded(vmid))) {
+      return Outcome.DONE;
+    }
+    if (!quorate || (!isLocked(config) && config.get("lock").isPresent())) {
+      return Outcome.RETRY;
+    }
+    discard(vmid, config, waits, progress);
+    return Outcome.DONE;
+  }
+
+  private void discard(VmId vmid, VmConfig config, boolean resume, Progress progress)
+      throws IOException, InterruptedException {
+    try (NewDisks gone = newDisksFactory.of(vmid)) {
+      gone.replace(config.get(STATE).map(VolumeId::parse).stream().toList());
+      if (resume && !isResumeRecorded(vmid)) {
+        recordResume(vmid);
+      }
+      // Also if nothing changes: the previous daemon's write may not have been acknowledged.
+      store.write(vmid, awake(config));
+      if (resume) {
+        goOn(vmid);
+      }
+      removeRecord(vmid);
+      progress.line(
+          "its saved state was discarded, and it " + (resume ? "was resumed" : "is unlocked"));
+      gone.keepAndFree(progress);
+    }
+  }
+
+  private String runState(VmId vmid) throws IOException, InterruptedException {
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      return new SendingQemu(qmp).state();
+    }
+  }
+
+  private void recordResume(VmId vmid) throws IOException {
+    var record = KIND.of(vmid.toString()).inPhase(RESUMING);
+    Uninterruptible.run(() -> journal.write(record));
+  }
+
+  private boolean isResumeRecorded(VmId vmid) throws IOException {
+    return journal
+        .find(KIND, vmid.toString())
+        .filter(one -> one.phase().equals(RESUMING))
+        .isPresent();
+  }
+
+  private void removeRecord(VmId vmid) throws IOException {
+    journal.remove(KIND, vmid.toString());
+  }
+
+  private void load(VmId vmid, SavedState state, Path volume)
+      throws IOException, InterruptedException {
     Path socket = Path.of(runFiles.state(vmid));
     Files.deleteIfExists(socket);
     try (QmpClient qmp = processes.qmp(vmid)) {
@@ -333,7 +485,6 @@ public final class Hibernation {
         state.send(volume, qemu);
       }
       await(qmp);
-      qmp.execute("cont", Program.NO_LIMIT); // it reads their metadata
     } finally {
       Files.deleteIfExists(socket);
     }

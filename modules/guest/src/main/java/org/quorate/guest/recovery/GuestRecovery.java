@@ -11,6 +11,7 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.IncomingQemu;
@@ -93,6 +94,8 @@ public record GuestRecovery(
     journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
     journal.register(Snapshots.KIND, barrier.before(reports.of(changes::recover)));
     journal.register(Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(changes::recover)));
+    journal.register(
+        Hibernation.KIND, afterHelpers(barrier.before(reports.of(changes::recoverHibernation))));
     journal.register(Backups.KIND, barrier.before(reports.of(backups::recover)));
     journal.register(GuestFreeze.KIND, freeze::recover);
     journal.register(

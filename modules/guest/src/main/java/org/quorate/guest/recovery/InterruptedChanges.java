@@ -7,6 +7,7 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -16,8 +17,9 @@ import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
 
 /**
- * Recovers snapshot operations and template conversions that a daemon's death interrupted, as the
- * configurations show them. An incomplete snapshot is removed; everything else is completed.
+ * Recovers snapshot operations, hibernations and template conversions that a daemon's death
+ * interrupted, as the configurations show them. An incomplete snapshot or hibernation is undone;
+ * everything else is completed.
  */
 public record InterruptedChanges(
     VmConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
@@ -28,6 +30,9 @@ public record InterruptedChanges(
   static Optional<Operation> detect(VmId vmid, VmConfig config) {
     if (Clones.isBegun(config)) {
       return Optional.of(Clones.TEMPLATE_CONVERSION.of(vmid.toString()));
+    }
+    if (Hibernation.isLocked(config)) {
+      return Optional.of(Hibernation.KIND.of(vmid.toString()));
     }
     String snapshot = inHand(config);
     if (snapshot.isEmpty()) {
@@ -71,6 +76,17 @@ public record InterruptedChanges(
       }
       finish(vmid, progress);
       return Outcome.DONE;
+    }
+  }
+
+  /** Recovers {@link Hibernation#KIND}. */
+  Outcome recoverHibernation(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
+      return held == null
+          ? Outcome.RETRY
+          : snapshots.hibernation().recover(vmid, cluster.quorate(), progress);
     }
   }
 

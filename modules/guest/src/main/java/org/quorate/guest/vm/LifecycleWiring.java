@@ -49,6 +49,7 @@ public final class LifecycleWiring {
             runtime.guestFreeze,
             volumes.diskCopy,
             volumes.newDisksFactory,
+            runtime.journal,
             guestStop);
     guestStart = guestStart(new KernelFileLocks(Path.of("/proc/locks")));
     guardedStart =

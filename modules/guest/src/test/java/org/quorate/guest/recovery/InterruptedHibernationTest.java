@@ -1,0 +1,231 @@
+package org.quorate.guest.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.BackupLog;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.vm.GuestWiring;
+import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.testing.Suite;
+
+/** A guest never runs while its saved memory is valid, and no crash leaves it paused. */
+@Tag(Suite.GUESTS)
+class InterruptedHibernationTest {
+  private static final VmId VM = new VmId(900_139);
+  private static final int CRASHED = 42;
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private StoppedGuests node;
+
+  /** Replaced by tests. */
+  private volatile Steps steps = step -> {};
+
+  /** Is called before and after each write, with the lock that it sets: {@code after-none}. */
+  private interface Steps {
+    void reached(String step) throws IOException;
+
+    default VmConfigStore store(Path nodes, NodeName name) {
+      return new VmConfigStore(nodes, name) {
+        @Override
+        public void write(VmId vmid, VmConfig config) throws IOException {
+          String lock = config.get("lock").orElse("none");
+          reached("before-" + lock);
+          super.write(vmid, config);
+          reached("after-" + lock);
+        }
+      };
+    }
+  }
+
+  /** A daemon that hibernates and resumes the guest, and dies at a step. */
+  static final class CrashingDaemon {
+    public static void main(String[] arguments) throws Exception {
+      BackupLog crash =
+          new BackupLog() {
+            @Override
+            public void line(String step) {
+              if (step.startsWith(arguments[1])) {
+                Runtime.getRuntime().halt(CRASHED);
+              }
+            }
+          };
+      Steps steps = crash::line;
+      var driver = new StoppedGuests(Path.of(arguments[0]), steps::store).guests.driver();
+      driver.start(VM, StartOptions.DEFAULT, crash);
+      driver.hibernate(VM, Optional.empty(), crash);
+      driver.start(VM, StartOptions.DEFAULT, crash);
+      Runtime.getRuntime().halt(0);
+    }
+  }
+
+  @BeforeEach
+  void aGuest() throws Exception {
+    Steps current = step -> steps.reached(step);
+    node = new StoppedGuests(dir, current::store);
+    node.create(VM, Map.of("memory", "16", "scsi0", "store:0.01,format=qcow2"));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+  }
+
+  private void start() throws Exception {
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  private void hibernate() throws Exception {
+    node.guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT);
+  }
+
+  /** Collects QEMU's run state at each write that unlocks the guest. */
+  private List<String> statesWhenUnlocked(String failingStep) {
+    List<String> states = new ArrayList<>();
+    steps =
+        step -> {
+          if (step.equals("after-none")) {
+            Uninterruptible.run(() -> states.add(state()));
+          }
+          if (step.equals(failingStep)) {
+            throw new IOException("not acknowledged");
+          }
+        };
+    return states;
+  }
+
+  private String state() throws IOException, InterruptedException {
+    return node.runtime()
+        .processes
+        .blocks(VM)
+        .execute("query-status", Map.of())
+        .path("status")
+        .asString();
+  }
+
+  private void recover() throws Exception {
+    GuestWiring next = node.wiring();
+    NextDaemon.recoverOnce(next.recovery, (vmid, what) -> {});
+    assertThat(next.runtime.journal.pending()).isEmpty();
+  }
+
+  private void assertRunsWithoutSavedMemory() throws Exception {
+    assertThat(state()).isEqualTo("running");
+    assertThat(node.guests.config(VM).values()).doesNotContainKeys("lock", "vmstate");
+    assertThat(dir.resolve("store/images/" + VM))
+        .isDirectoryNotContaining("glob:**-state-suspend*");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void savedMemoryIsInvalidBeforeTheGuestRuns(boolean rollback) throws Exception {
+    start();
+    if (rollback) {
+      node.guests.snapshots().take(VM, "kept", "", true, Progress.SILENT);
+      node.guests.snapshots().rollback(VM, "kept", Progress.SILENT);
+    } else {
+      hibernate();
+    }
+    List<String> states = statesWhenUnlocked("");
+    start();
+    assertThat(states).containsExactly("paused");
+    assertRunsWithoutSavedMemory();
+  }
+
+  @Test
+  void anUnacknowledgedHibernationIsRevokedBeforeTheGuestRuns() throws Exception {
+    start();
+    List<String> states = statesWhenUnlocked("after-suspended");
+    assertThatThrownBy(this::hibernate).hasMessage("not acknowledged");
+    assertThat(states).containsExactly("postmigrate");
+    assertRunsWithoutSavedMemory();
+  }
+
+  @Test
+  void anUnacknowledgedResumeCanBeRepeated() throws Exception {
+    start();
+    hibernate();
+    List<String> states = statesWhenUnlocked("after-none");
+    assertThatThrownBy(this::start).hasMessage("not acknowledged");
+    assertThat(states).containsExactly("paused");
+    steps = step -> {};
+    recover();
+    assertThat(node.guests.driver().isHibernated(VM)).isTrue();
+    start();
+    assertRunsWithoutSavedMemory();
+  }
+
+  @Test
+  void theSavedMemoryOfARunningGuestIsDiscarded() throws Exception {
+    start();
+    String volume = VM + "/vm-" + VM + "-state-suspend.raw";
+    Files.write(dir.resolve("store/images/" + volume), new byte[512]);
+    node.runtime()
+        .store
+        .write(
+            VM,
+            node.guests.config(VM).with("lock", "suspended").with("vmstate", "store:" + volume));
+    recover();
+    assertRunsWithoutSavedMemory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "before-suspended,false",
+    "after-suspended,false",
+    "loading,true",
+    "before-none,false",
+    "after-none,false"
+  })
+  void theNextDaemonLeavesTheGuestRunningOrHibernated(String step, boolean hibernated)
+      throws Exception {
+    Path output = dir.resolve("daemon.log");
+    Process daemon =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                CrashingDaemon.class.getName(),
+                dir.toString(),
+                step)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(daemon.waitFor()).as(Files.readString(output)).isEqualTo(CRASHED);
+    } finally {
+      daemon.destroyForcibly();
+    }
+    recover();
+    assertThat(node.guests.driver().isHibernated(VM)).isEqualTo(hibernated);
+    if (hibernated) {
+      start();
+    }
+    assertRunsWithoutSavedMemory();
+  }
+}
