@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
@@ -19,6 +20,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.reconfigure.GuestChange;
+import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
@@ -71,6 +73,7 @@ public final class Snapshots {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final Hibernation hibernation;
+  private final GuestFreeze freeze;
   private final DiskSnapshots disks;
   private final NewDisks.Factory newDisksFactory;
   private final Journal journal;
@@ -82,6 +85,7 @@ public final class Snapshots {
       GuestLocker locker,
       QemuProcesses processes,
       Hibernation hibernation,
+      GuestFreeze freeze,
       DiskSnapshots disks,
       NewDisks.Factory newDisksFactory,
       Journal journal,
@@ -91,6 +95,7 @@ public final class Snapshots {
     this.locker = locker;
     this.processes = processes;
     this.hibernation = hibernation;
+    this.freeze = freeze;
     this.disks = disks;
     this.newDisksFactory = newDisksFactory;
 
@@ -159,7 +164,7 @@ public final class Snapshots {
           if (room.isPresent()) {
             keep(vmid, room.get(), volumes, name, progress);
           } else {
-            disks.take(vmid, volumes, name);
+            takeFrozen(vmid, config, volumes, name, progress);
           }
           done = true;
         } finally {
@@ -185,6 +190,44 @@ public final class Snapshots {
 
   private TrackedOperation track(VmId vmid, String phase) {
     return journal.track(KIND.of(vmid.toString()).inPhase(phase));
+  }
+
+  /**
+   * A failed freeze is a plain log line, because clients treat a task that ends with warnings as
+   * failed, and the snapshot is still crash-consistent. A failed thaw remains a warning.
+   */
+  private void takeFrozen(
+      VmId vmid,
+      VmConfig config,
+      SortedMap<String, VolumeId> volumes,
+      String name,
+      Progress progress)
+      throws IOException, InterruptedException {
+    AtomicBoolean freezing = new AtomicBoolean(true);
+    Progress log =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            progress.line(text);
+          }
+
+          @Override
+          public void warn(String text) {
+            if (freezing.get()) {
+              progress.line("WARN: " + text);
+            } else {
+              progress.warn(text);
+            }
+          }
+        };
+    freeze.during(
+        vmid,
+        config,
+        log,
+        () -> {
+          freezing.set(false);
+          disks.take(vmid, volumes, name);
+        });
   }
 
   private void keep(

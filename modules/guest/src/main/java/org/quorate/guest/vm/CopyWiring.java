@@ -61,6 +61,7 @@ public final class CopyWiring {
             runtime.locker,
             runtime.processes,
             lifecycle.hibernation,
+            runtime.guestFreeze,
             volumes.diskSnapshots,
             volumes.newDisksFactory,
             runtime.journal,

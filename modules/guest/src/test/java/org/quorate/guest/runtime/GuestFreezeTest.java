@@ -155,6 +155,26 @@ class GuestFreezeTest {
   }
 
   @Test
+  void onlyASnapshotWithoutMemoryFreezes() throws Exception {
+    node.guests.snapshots().take(VM, "memory", "", true, log);
+    assertThat(agent.commands).isEmpty();
+    node.guests.snapshots().take(VM, "plain", "", log);
+    assertThat(agent.commands).containsExactly("freeze", "thaw");
+
+    agent.refusesThaw = true;
+    node.guests.snapshots().take(VM, "stuck", "", log);
+    assertThat(log.warnings).singleElement().asString().contains("may still be frozen");
+  }
+
+  @Test
+  void aSnapshotSucceedsWithoutTheAgent() throws Exception {
+    Files.delete(Path.of(node.runtime().runFiles.agent(VM)));
+    node.guests.snapshots().take(VM, "plain", "", log);
+    assertThat(log.lines).anyMatch(line -> line.startsWith("WARN: cannot freeze"));
+    assertThat(log.warnings).isEmpty();
+  }
+
+  @Test
   void anAdministratorsFreezeIsLeftAlone() throws Exception {
     agent.frozen = true;
     frozenFor(PATIENCE, () -> {});
