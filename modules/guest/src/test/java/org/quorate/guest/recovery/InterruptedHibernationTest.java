@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.TestedQemu;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -208,6 +209,7 @@ class InterruptedHibernationTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Dqemu=" + TestedQemu.BINARY,
                 "-cp",
                 System.getProperty("java.class.path"),
                 CrashingDaemon.class.getName(),
