@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.CustomCloudInit;
@@ -210,7 +211,7 @@ public final class CloudInit {
   }
 
   private Seed seed(VmId vmid, VmConfig config) throws IOException {
-    return Seed.of(vmid, config.values(), custom(config));
+    return Seed.of(vmid, config.values(), custom(config), DnsSettings.ofHost());
   }
 
   /** The custom snippets: {@code user=local:snippets/user.yml,network=…}. */

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.config.IpConfig;
 import org.quorate.guest.config.MacAddress;
 
@@ -18,12 +19,9 @@ final class NetworkConfig {
   /** One network interface. */
   record Nic(String name, MacAddress mac, IpConfig config) {}
 
-  /** The DNS servers and search domains. */
-  record Resolver(List<String> servers, List<String> domains) {}
-
   private NetworkConfig() {}
 
-  static Map<String, Object> versionOne(List<Nic> cards, Resolver resolver) {
+  static Map<String, Object> versionOne(List<Nic> cards, DnsSettings resolver) {
     List<Map<String, Object>> config = new ArrayList<>();
     for (Nic card : cards) {
       Map<String, Object> one = new LinkedHashMap<>();
@@ -80,7 +78,7 @@ final class NetworkConfig {
   }
 
   /** The text of {@code /etc/network/interfaces}, which configuration drives carry. */
-  static String interfaces(List<Nic> cards, Resolver resolver) {
+  static String interfaces(List<Nic> cards, DnsSettings resolver) {
     StringBuilder text = new StringBuilder("auto lo\niface lo inet loopback\n");
     if (!resolver.servers().isEmpty()) {
       text.append("        dns-nameservers ").append(String.join(" ", resolver.servers()));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
@@ -18,6 +19,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** Reads the generated seed back as cloud-init does. */
 class SeedTest {
   private static final VmId VM = new VmId(100);
+  private static final DnsSettings HOST =
+      DnsSettings.parse(
+          "search lan\nnameserver ::1\nnameserver fe80::1%eno1\nnameserver 192.0.2.53\n");
   private static final String CONFIG =
       """
       ciuser: debian
@@ -42,7 +46,7 @@ class SeedTest {
 
   @Test
   void linuxReadsUsersKeysAndAddresses() {
-    Seed seed = Seed.of(VM, values(""), Map.of());
+    Seed seed = Seed.of(VM, values(""), Map.of(), HOST);
     assertThat(seed.label()).isEqualTo("cidata");
     assertThat(seed.files())
         .containsOnlyKeys("user-data", "meta-data", "network-config", "vendor-data");
@@ -68,15 +72,52 @@ class SeedTest {
 
   @Test
   void aChangeIsAnotherInstanceAndTheSameOptionsAreTheSame() {
-    String before = Seed.of(VM, values(""), Map.of()).files().get("meta-data");
-    assertThat(Seed.of(VM, values(""), Map.of()).files()).containsEntry("meta-data", before);
-    assertThat(Seed.of(VM, values("ciupgrade: 0\n"), Map.of()).files().get("meta-data"))
+    String before = Seed.of(VM, values(""), Map.of(), HOST).files().get("meta-data");
+    assertThat(Seed.of(VM, values(""), Map.of(), HOST).files()).containsEntry("meta-data", before);
+    assertThat(Seed.of(VM, values("ciupgrade: 0\n"), Map.of(), HOST).files().get("meta-data"))
         .isNotEqualTo(before);
   }
 
   @Test
+  void rootMayLogInOnlyIfItIsTheUser() {
+    assertThat(seed(values("")).get("user-data")).doesNotContain("disable_root");
+    assertThat(json(seed(ofRoot()).get("user-data")).path("disable_root")).hasToString("false");
+  }
+
+  @Test
+  void onlyAStaticAddressGetsTheHostsNameServers() {
+    SortedMap<String, String> values = values("");
+    values.remove("nameserver");
+    assertThat(json(seed(values).get("network-config")).toString())
+        .contains("[\"192.0.2.53\"],\"search\":[\"example.org\"]");
+    values.remove("searchdomain");
+    values.put("citype", "configdrive2");
+    assertThat(seed(values).get("openstack/content/0000"))
+        .contains("dns-nameservers 192.0.2.53\n", "dns-search lan\n");
+    values.remove("ipconfig0");
+    assertThat(seed(values).get("openstack/content/0000")).doesNotContain("dns-");
+  }
+
+  @Test
+  void theInstanceIdIsThatOfEarlierReleasesOnAnyHost() {
+    SortedMap<String, String> values = ofRoot();
+    values.remove("nameserver");
+    assertThat(seed(values).get("meta-data")).contains("ce6b47b9-7ce2-38d0-bf67-1214cc28c393");
+  }
+
+  private static SortedMap<String, String> ofRoot() {
+    SortedMap<String, String> values = values("");
+    values.put("ciuser", "root");
+    return values;
+  }
+
+  private static Map<String, String> seed(SortedMap<String, String> values) {
+    return Seed.of(VM, values, Map.of(), HOST).files();
+  }
+
+  @Test
   void windowsReadsAConfigurationDrive() {
-    Seed seed = Seed.of(VM, values("citype: configdrive2\n"), Map.of());
+    Seed seed = Seed.of(VM, values("citype: configdrive2\n"), Map.of(), HOST);
     assertThat(seed.label()).isEqualTo("config-2");
     assertThat(json(seed.files().get("openstack/latest/meta_data.json")).get("hostname").asString())
         .isEqualTo("web");
@@ -90,7 +131,7 @@ class SeedTest {
   @Test
   void whatTheAdministratorWroteReplacesAPart() {
     String own = "#cloud-config\nruncmd: [touch /here]\n";
-    assertThat(Seed.of(VM, values(""), Map.of("user", own)).files())
+    assertThat(Seed.of(VM, values(""), Map.of("user", own), HOST).files())
         .containsEntry("user-data", own);
   }
 
