@@ -22,7 +22,12 @@ import org.quorate.operations.journal.Recovery.Outcome;
  * everything else is completed.
  */
 public record InterruptedChanges(
-    VmConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
+    VmConfigStore store,
+    GuestLocks locks,
+    Cluster cluster,
+    Snapshots snapshots,
+    Clones clones,
+    Hibernation hibernation) {
   /** Any other operation on the guest has priority. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
@@ -84,9 +89,7 @@ public record InterruptedChanges(
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
-      return held == null
-          ? Outcome.RETRY
-          : snapshots.hibernation().recover(vmid, cluster.quorate(), progress);
+      return held == null ? Outcome.RETRY : hibernation.recover(vmid, cluster.quorate(), progress);
     }
   }
 

@@ -103,11 +103,6 @@ public final class Snapshots {
     this.stop = stop;
   }
 
-  /** What saves and restores the guests' memory. */
-  public Hibernation hibernation() {
-    return hibernation;
-  }
-
   /** Takes a snapshot, without the memory of a running guest. */
   public void take(VmId vmid, String name, String description, Progress progress)
       throws IOException, InterruptedException {

@@ -12,7 +12,11 @@ final class RecoveryWiring {
   private RecoveryWiring() {}
 
   static GuestRecovery build(
-      RuntimeWiring runtime, VolumeWiring volumes, CopyWiring copies, MigrationWiring migration) {
+      RuntimeWiring runtime,
+      VolumeWiring volumes,
+      LifecycleWiring lifecycle,
+      CopyWiring copies,
+      MigrationWiring migration) {
     OrphanedAllocations allocations =
         new OrphanedAllocations(
             volumes.newDisksFactory,
@@ -52,7 +56,12 @@ final class RecoveryWiring {
         allocations,
         volumes.reassignment,
         new InterruptedChanges(
-            runtime.store, runtime.locks, runtime.cluster, copies.snapshots, copies.clones),
+            runtime.store,
+            runtime.locks,
+            runtime.cluster,
+            copies.snapshots,
+            copies.clones,
+            lifecycle.hibernation),
         copies.backups,
         runtime.guestFreeze,
         migrations,
