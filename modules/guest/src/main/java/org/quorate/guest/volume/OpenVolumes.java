@@ -1,11 +1,12 @@
 package org.quorate.guest.volume;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.process.QemuProcess;
@@ -52,24 +53,31 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
             .formatted(drive.key(), volume, actual, node.get()));
   }
 
-  /** Asks the kernel: QEMU keeps showing the old name of a file that was renamed or deleted. */
+  /**
+   * Asks the kernel: QEMU keeps showing the old name of a file that was renamed or deleted. Names
+   * are compared first, because the status of another file may hang with its storage.
+   */
   private static boolean hasOpen(QemuProcess process, Path volume) throws IOException {
-    try (DirectoryStream<Path> descriptors =
-        Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/fd"))) {
-      for (Path descriptor : descriptors) {
-        if (refersTo(descriptor, volume)) {
-          return true;
-        }
-      }
+    if (Files.notExists(volume)) {
+      return false;
     }
-    return false;
+    Path real = volume.toRealPath();
+    try (Stream<Path> listed = Files.list(Path.of("/proc/" + process.pid() + "/fd"))) {
+      List<Path> descriptors = listed.toList();
+      return descriptors.stream().anyMatch(one -> refersTo(one, real, false))
+          || descriptors.stream().anyMatch(one -> refersTo(one, real, true));
+    } catch (UncheckedIOException ended) {
+      throw ended.getCause();
+    }
   }
 
-  private static boolean refersTo(Path descriptor, Path volume) throws IOException {
+  /** The descriptor may have been closed, or be of another storage that has failed. */
+  private static boolean refersTo(Path descriptor, Path volume, boolean byInode) {
     try {
-      return Files.readSymbolicLink(descriptor).equals(volume)
-          || Files.isSameFile(descriptor, volume);
-    } catch (NoSuchFileException closedOrDeleted) {
+      return byInode
+          ? Files.isSameFile(descriptor, volume)
+          : Files.readSymbolicLink(descriptor).equals(volume);
+    } catch (IOException other) {
       return false;
     }
   }
