@@ -30,6 +30,8 @@ record TemporaryCopy(Path directory) {
   private static final Set<String> LOCAL =
       Set.of("btrfs", "ext2", "ext3", "ext4", "f2fs", "tmpfs", "xfs", "zfs");
 
+  private static final Set<String> COMPRESSING = Set.of("btrfs", "zfs");
+
   TemporaryCopy {
     if (!directory.isAbsolute() || !String.valueOf(directory.getFileName()).startsWith(PREFIX)) {
       throw new InvalidInput("'" + directory + "' is not the temporary directory of a backup");
@@ -74,7 +76,8 @@ record TemporaryCopy(Path directory) {
     FileStore store = Files.getFileStore(directory);
     long free = store.getUsableSpace();
     long reserve = FleecingSpace.reserveBytes(store.getTotalSpace());
-    if (bytes > free - reserve) {
+    // With compression, only the checks during the copy can tell.
+    if ((COMPRESSING.contains(store.type()) ? 0 : bytes) > free - reserve) {
       throw new IOException(
           "the temporary copy of mode suspend needs %s in '%s', which has %s free and keeps a reserve of %s. Choose another directory with --tmpdir, or use mode stop"
               .formatted(
