@@ -10,7 +10,9 @@ import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.ha.status.GuestLock;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
 /**
@@ -111,7 +113,7 @@ public final class GuestStarter {
       throws IOException, InterruptedException {
     if (delegates(vmid, request)) {
       requireConfiguredOptions(vmid, request);
-      ha.requestStart(vmid, log);
+      ha.requestStart(vmid, () -> isStoppedHere(vmid), log);
       return;
     }
     if (!request.fromHa()) {
@@ -119,6 +121,16 @@ public final class GuestStarter {
     }
     if (!local.run(vmid, request, log)) {
       log.line(alreadyRunning(vmid));
+    }
+  }
+
+  /** A QEMU that still loads saved memory does not run the guest yet. */
+  private boolean isStoppedHere(VmId vmid) throws IOException {
+    try {
+      return driver.option(vmid, "lock").filter(GuestLock.SUSPENDED::equals).isPresent()
+          || !driver.running(vmid);
+    } catch (Refused elsewhere) {
+      return false;
     }
   }
 

@@ -137,6 +137,9 @@ record SnapshotMethods(Containers containers, HaGuestRules ha, Replication repli
         call,
         "vzrollback",
         log -> {
+          if (call.flag("start", false) && containers.driver().running(call.vmid())) {
+            ha.requireMayRestart(call.vmid());
+          }
           containers
               .snapshots()
               .rollback(

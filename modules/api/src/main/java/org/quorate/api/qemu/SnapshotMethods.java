@@ -153,6 +153,15 @@ final class SnapshotMethods implements MethodSet {
         call,
         "qmrollback",
         log -> {
+          boolean memory =
+              guests
+                  .config(vmid)
+                  .snapshot(name)
+                  .filter(saved -> saved.containsKey("vmstate"))
+                  .isPresent();
+          if ((start || memory) && guests.driver().running(vmid)) {
+            ha.requireMayRestart(vmid);
+          }
           guests.snapshots().rollback(vmid, name, log);
           if (start || guests.driver().isHibernated(vmid)) {
             GuestStarter.of(guests, ha).start(vmid, log);

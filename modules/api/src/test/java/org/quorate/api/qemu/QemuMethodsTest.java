@@ -504,6 +504,12 @@ class QemuMethodsTest {
       assertThat(map(vm + "/status/current")).as("%s", log).containsEntry("status", "running");
 
       managed.add(ServiceId.parse("vm:100"));
+      leftAlone = true;
+      call(Verb.POST, vm + "/snapshot/one/rollback", Map.of());
+      assertThat(log).last().isEqualTo("TASK ERROR: cannot start VM 100: nobody was told");
+      assertThat(map(vm + "/status/current")).containsEntry("status", "running");
+
+      leftAlone = false;
       call(Verb.POST, vm + "/snapshot/one/rollback", Map.of());
       assertThat(requests).containsExactly("vm:100 STARTED");
       assertThat(map(vm + "/status/current")).containsEntry("status", "stopped");

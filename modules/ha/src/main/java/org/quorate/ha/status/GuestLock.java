@@ -22,7 +22,7 @@ public final class GuestLock {
           "suspended");
 
   /** Does not indicate a running operation: the next start resumes the guest. */
-  private static final String SUSPENDED = "suspended";
+  public static final String SUSPENDED = "suspended";
 
   private GuestLock() {}
 

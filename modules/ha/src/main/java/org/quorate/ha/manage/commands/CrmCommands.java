@@ -37,15 +37,12 @@ public final class CrmCommands implements HaRequests {
   private final ClusterView cluster;
   private final Evacuation evacuation;
   private final RearmTimer timer;
-  private final RequestFollower follower;
 
   public CrmCommands(HaResources resources, ClusterView cluster, Evacuation evacuation) {
     this.evacuation = evacuation;
     this.resources = resources;
     this.cluster = cluster;
     this.timer = new RearmTimer(resources.files(), InstantSource.system());
-    this.follower =
-        new RequestFollower(this::observe, InstantSource.system(), System::nanoTime, Thread::sleep);
   }
 
   /** As {@link HaResources#resolve}. */
@@ -111,7 +108,26 @@ public final class CrmCommands implements HaRequests {
   @Override
   public void await(ServiceId sid, HaGoal goal, Progress log)
       throws IOException, InterruptedException {
-    follower.await(sid, goal, log);
+    follower(() -> false).await(sid, goal, log);
+  }
+
+  @Override
+  public void awaitStart(ServiceId sid, StoppedHere stopped, Progress log)
+      throws IOException, InterruptedException {
+    follower(stopped).await(sid, new HaGoal.Started(), log);
+  }
+
+  private RequestFollower follower(StoppedHere stopped) {
+    return new RequestFollower(
+        (sid, now) -> stopped.test() ? observe(sid, now).stopped() : observe(sid, now),
+        InstantSource.system(),
+        System::nanoTime,
+        Thread::sleep);
+  }
+
+  @Override
+  public void requireReady(ServiceId sid) throws IOException {
+    refuseUnlessSteered(sid, resources.files().managerStatus());
   }
 
   private ServiceObservation observe(ServiceId sid, Instant now) throws IOException {

@@ -53,6 +53,19 @@ public final class HaGuestRules {
   }
 
   /**
+   * Call it before stopping a guest that is to start again.
+   *
+   * @throws Refused if HA would prevent or defer that start
+   */
+  public void requireMayRestart(VmId vmid) throws IOException {
+    if (ha.steered(type.service(vmid))) {
+      ha.requireReady(type.service(vmid));
+    } else {
+      requireMayStart(vmid);
+    }
+  }
+
+  /**
    * Whether a guest that migrates to this node may run here.
    *
    * @param protectedHere whether this node's quorate-ha currently protects a managed guest
@@ -71,11 +84,12 @@ public final class HaGuestRules {
   }
 
   /** Requests a start, and {@linkplain HaRequests#await waits} for it. */
-  public void requestStart(VmId vmid, Progress log) throws IOException, InterruptedException {
+  public void requestStart(VmId vmid, HaRequests.StoppedHere stopped, Progress log)
+      throws IOException, InterruptedException {
     ServiceId sid = type.service(vmid);
     log.line("requesting HA to bring " + sid + " to state 'started'");
     ha.request(sid, RequestedState.STARTED);
-    ha.await(sid, new HaGoal.Started(), log);
+    ha.awaitStart(sid, stopped, log);
   }
 
   /**

@@ -72,6 +72,23 @@ public interface HaRequests {
    */
   void await(ServiceId sid, HaGoal goal, Progress log) throws IOException, InterruptedException;
 
+  /** Whether a guest is on this node and does not run. */
+  @FunctionalInterface
+  interface StoppedHere {
+    boolean test() throws IOException;
+  }
+
+  /** As {@link #await} for a start. The published status may predate a stop by the same task. */
+  default void awaitStart(ServiceId sid, StoppedHere stopped, Progress log)
+      throws IOException, InterruptedException {
+    await(sid, new HaGoal.Started(), log);
+  }
+
+  /**
+   * @throws Refused if the HA manager would not execute a request for this guest now
+   */
+  default void requireReady(ServiceId sid) throws IOException {}
+
   /** A warning about migrating a guest that HA does not control to that node; empty = none. */
   default Optional<String> warning(NodeName target) throws IOException {
     return Optional.empty();

@@ -62,6 +62,20 @@ public record ServiceObservation(
     history = List.copyOf(history);
   }
 
+  /** A copy for a guest that is known not to run, whatever its node last published. */
+  public ServiceObservation stopped() {
+    OnNode now =
+        new OnNode(
+            node.online(),
+            node.lrmActive(),
+            Optional.of(false),
+            node.lock(),
+            node.startOrder(),
+            node.obstacle());
+    return new ServiceObservation(
+        commandQueued, config, record, disarm, masterActive, now, history);
+  }
+
   /**
    * Reads the current state. The queue is read first: the master removes a command only after it
    * has written its effect.
