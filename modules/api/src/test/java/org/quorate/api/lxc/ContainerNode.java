@@ -98,7 +98,7 @@ final class ContainerNode {
             switch (method.getName()) {
               case "managed", "steered" -> managed.contains((ServiceId) arguments[0]);
               case "obstacle" -> obstacle;
-              case "await", "warning" -> Optional.empty();
+              case "await", "awaitStart", "requireReady", "warning" -> Optional.empty();
               default -> {
                 requests.add(method.getName() + " " + Arrays.toString(arguments));
                 yield List.of();
