@@ -176,7 +176,7 @@ final class FakeCluster implements AutoCloseable {
   void unmount() throws IOException {
     mounted = false;
     Files.move(etcPve, etcPve.resolveSibling("unmounted"));
-    Files.createDirectory(etcPve);
+    Files.createDirectories(etcPve); // a write in flight may have created it
     daemons.values().forEach(HaNode::membership);
   }
 
