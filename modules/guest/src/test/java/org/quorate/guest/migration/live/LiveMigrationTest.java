@@ -373,7 +373,7 @@ class LiveMigrationTest extends TwoNodes {
     NextDaemon.start(source);
     await().atMost(LIMIT).until(() -> source.config(VM).get("lock").isEmpty());
     await().atMost(LIMIT).until(() -> !Files.exists(outgoing));
-    assertThat(directory).isEmptyDirectory();
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(directory).isEmptyDirectory());
   }
 
   @Test
