@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.rootfs.GuestRoot;
 import org.quorate.model.Progress;
@@ -35,7 +36,8 @@ public final class GuestSetup {
       if (system.type().equals(GuestSystem.UNMANAGED)) {
         return;
       }
-      Resolver resolver = Resolver.of(config);
+      DnsSettings resolver =
+          new DnsSettings(config.nameServers(), config.searchDomains()).or(DnsSettings.ofHost());
       NameFiles names = new NameFiles(files, config.hostname(vmid));
       attempt("hosts file", progress, () -> names.writeHosts(config.nets(), resolver));
       attempt("DNS settings", progress, () -> names.writeResolver(resolver));

@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerNet;
 
 /** NetworkManager's connection profiles, see nm-settings-keyfile(5). */
 final class KeyFiles {
   private KeyFiles() {}
 
-  static void write(ManagedFiles files, List<ContainerNet> nets, Resolver resolver)
+  static void write(ManagedFiles files, List<ContainerNet> nets, DnsSettings resolver)
       throws IOException {
     Map<String, List<String>> contents = new LinkedHashMap<>();
     for (ContainerNet net : nets) {
@@ -32,7 +33,7 @@ final class KeyFiles {
         files, "/etc/NetworkManager/system-connections", ".*\\.nmconnection", contents, 0600);
   }
 
-  private static void section(List<String> lines, Addressing ip, Resolver resolver) {
+  private static void section(List<String> lines, Addressing ip, DnsSettings resolver) {
     String method =
         switch (ip.method()) {
           case "static" -> "manual";

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerNet;
 
 /** The files with a container's host name and name resolution. */
@@ -30,7 +31,7 @@ record NameFiles(ManagedFiles files, String hostname) {
     }
   }
 
-  void writeHosts(List<ContainerNet> nets, Resolver resolver) throws IOException {
+  void writeHosts(List<ContainerNet> nets, DnsSettings resolver) throws IOException {
     String address =
         Stream.concat(
                 nets.stream().flatMap(net -> net.staticIp().stream()),
@@ -49,7 +50,7 @@ record NameFiles(ManagedFiles files, String hostname) {
         text -> Lines.withBlock(text.isBlank() ? LOCALHOST : text, List.of(line), false));
   }
 
-  void writeResolver(Resolver resolver) throws IOException {
+  void writeResolver(DnsSettings resolver) throws IOException {
     List<String> lines = new ArrayList<>();
     if (!resolver.domains().isEmpty()) {
       lines.add("search " + String.join(" ", resolver.domains()));

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.rootfs.GuestRoot;
 import org.quorate.model.Progress;
@@ -20,7 +21,7 @@ final class NetworkSetup {
       ManagedFiles files,
       GuestSystem system,
       List<ContainerNet> all,
-      Resolver resolver,
+      DnsSettings resolver,
       Progress progress)
       throws IOException {
     List<ContainerNet> nets = all.stream().filter(net -> !net.hostManaged()).toList();

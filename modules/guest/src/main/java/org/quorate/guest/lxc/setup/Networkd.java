@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerNet;
 
 /** The files of systemd-networkd, see systemd.network(5). */
@@ -13,7 +14,7 @@ final class Networkd {
 
   private Networkd() {}
 
-  static void write(ManagedFiles files, List<ContainerNet> nets, Resolver resolver)
+  static void write(ManagedFiles files, List<ContainerNet> nets, DnsSettings resolver)
       throws IOException {
     Map<String, List<String>> contents = new LinkedHashMap<>();
     nets.stream()
@@ -30,7 +31,7 @@ final class Networkd {
     }
   }
 
-  private static List<String> lines(ContainerNet net, Resolver resolver) {
+  private static List<String> lines(ContainerNet net, DnsSettings resolver) {
     Addressing v4 = Addressing.v4(net);
     Addressing v6 = Addressing.v6(net);
     List<String> lines = new ArrayList<>(List.of("[Match]", "Name=" + net.name(), "", "[Network]"));

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerNet;
 
 /**
@@ -13,7 +14,7 @@ import org.quorate.guest.lxc.config.ContainerNet;
 final class Sysconfig {
   private Sysconfig() {}
 
-  static void writeRedHat(ManagedFiles files, List<ContainerNet> nets, Resolver resolver)
+  static void writeRedHat(ManagedFiles files, List<ContainerNet> nets, DnsSettings resolver)
       throws IOException {
     Map<String, List<String>> contents = new LinkedHashMap<>();
     for (ContainerNet net : configured(nets)) {
@@ -37,7 +38,7 @@ final class Sysconfig {
     }
   }
 
-  private static List<String> redHat(ContainerNet net, Resolver resolver) {
+  private static List<String> redHat(ContainerNet net, DnsSettings resolver) {
     Addressing v4 = Addressing.v4(net);
     Addressing v6 = Addressing.v6(net);
     List<String> lines =

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.DnsSettings;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.model.Progress;
@@ -54,7 +55,7 @@ class GuestFilesFuzzTest {
 
   @Property
   void theHostsResolverYieldsOnlyPlainWordsAndNoLoopback(@ForAll("files") String text) {
-    Resolver resolver = Resolver.parse(text);
+    DnsSettings resolver = DnsSettings.parse(text);
     assertThat(resolver.servers()).allMatch(server -> server.matches("(?!127\\.)[\\w.:%-]+"));
     assertThat(resolver.domains()).allMatch(domain -> domain.matches("[\\w.:%-]+"));
   }
