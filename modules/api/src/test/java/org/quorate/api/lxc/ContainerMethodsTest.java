@@ -190,7 +190,9 @@ unprivileged: 1
     node.write(101, "unprivileged: 1\n\n[one]\nunprivileged: 1\n");
     String rollback = "POST /101/snapshot/one/rollback";
     node.call(ADMIN, rollback, "start=1");
-    assertThat(node.log).last().asString().contains("CT 101 has no root volume");
+    // The start is attempted here. How far it gets depends on whether this host has LXC.
+    assertThat(node.log).last().asString().containsAnyOf("no root volume", "cannot start CT 101");
+    assertThat(node.requests).isEmpty();
 
     node.obstacle = Optional.of("HA is disarmed");
     node.call(ADMIN, rollback, "start=1");
