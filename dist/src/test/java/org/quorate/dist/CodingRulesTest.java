@@ -118,6 +118,36 @@ class CodingRulesTest {
           Map.entry("VmaConfig", "the drives of an archive, without leading zeros"),
           Map.entry("HotplugPlanner", "the buses that support hotplug"));
 
+  /** The classes outside the module {@code storage} with a storage type's name as a string. */
+  private static final Map<String, String> NAME_STORAGE_TYPES =
+      Map.ofEntries(
+          Map.entry("StorageTrait", "the definition"),
+          Map.entry("PoolStorages", "defines a storage for what it creates"),
+          Map.entry("DirectoryMounts", "defines a storage for what it creates"),
+          Map.entry("VolumeGroups", "defines a storage for what it creates"),
+          Map.entry("ZfsPools", "defines a storage for what it creates"),
+          Map.entry("ScanMethods", "the names of the scans"),
+          Map.entry("Pvesm", "the names of the scans"),
+          Map.entry("CephPoolMethods", "a name in Ceph"),
+          Map.entry("FileSystems", "a name in Ceph"),
+          Map.entry("Pveceph", "a name in Ceph"),
+          Map.entry("GuardedDisks", "a name in Ceph"),
+          Map.entry("Osds", "a program or its command"),
+          Map.entry("CephBlocklist", "a program or its command"),
+          Map.entry("RbdMappings", "a program or its command"),
+          Map.entry("MissingProgram", "a program or its command"),
+          Map.entry("SpaceMonitor", "a file system of the kernel"),
+          Map.entry("TemporaryCopy", "a file system of the kernel"),
+          Map.entry("SyncViews", "a file system of the kernel"),
+          Map.entry("VolumeAttachment", "a file system of the kernel"),
+          Map.entry("FileSystemKind", "a file system of the kernel"),
+          Map.entry("Mappings", "a kind of resource mapping"),
+          Map.entry("MappingConstraints", "a kind of resource mapping"),
+          Map.entry("MappingFile", "a kind of resource mapping"),
+          Map.entry("TlsDirectory", "an option of QEMU"),
+          Map.entry("GuestImages", "an option of QEMU"),
+          Map.entry("Recordings", "a message's direction"));
+
   /** Use {@link org.quorate.model.io.DurableFile}, which cleans up and syncs as the place needs. */
   @Test
   void filesAreReplacedThroughDurableFile() {
@@ -181,13 +211,30 @@ class CodingRulesTest {
   @Test
   void driveKeysAreDefinedOnce() {
     String key = "\\b(ide|sata|scsi|virtio|efidisk|tpmstate|rootfs|mp)0?(?![\\w-])";
-    Pattern alternatives = Pattern.compile(key + "[^\"\\s]*\\|[(?:]*" + key);
-    assertThat(
-            Documents.SOURCES.files().entrySet().stream()
-                .filter(file -> file.getKey().toString().matches("modules/[^/]+/src/main/.*"))
-                .filter(file -> alternatives.matcher(file.getValue()).find())
-                .map(file -> file.getKey().getFileName().toString().replace(".java", "")))
+    assertThat(sourcesWith("[^/]+", key + "[^\"\\s]*\\|[(?:]*" + key))
         .containsExactlyInAnyOrderElementsOf(LIST_DRIVE_KEYS.keySet());
+  }
+
+  /**
+   * Use {@link org.quorate.model.config.StorageTrait}, so that a new type is added in one place.
+   */
+  @Test
+  void storageTypesAreNotComparedByName() {
+    String others = "(?!storage/|web/)[^/]+";
+    String name =
+        "\"(dir|btrfs|nfs|cifs|cephfs|lvm|lvmthin|zfs|zfspool|rbd|iscsi|iscsidirect|pbs|esxi|glusterfs)\"";
+    assertThat(sourcesWith(others, name))
+        .containsExactlyInAnyOrderElementsOf(NAME_STORAGE_TYPES.keySet());
+    assertThat(sourcesWith(others, "type\\(\\)\\s*\\.equals\\(\\s*" + name)).isEmpty();
+  }
+
+  /** The classes of those modules whose source has a match. Both are regular expressions. */
+  private static Stream<String> sourcesWith(String modules, String text) {
+    Pattern wanted = Pattern.compile(text);
+    return Documents.SOURCES.files().entrySet().stream()
+        .filter(file -> file.getKey().toString().matches("modules/" + modules + "/src/main/.*"))
+        .filter(file -> wanted.matcher(file.getValue()).find())
+        .map(file -> file.getKey().getFileName().toString().replace(".java", ""));
   }
 
   /** NullAway checks only the packages that are marked. */

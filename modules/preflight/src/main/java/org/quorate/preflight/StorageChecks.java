@@ -3,13 +3,13 @@ package org.quorate.preflight;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.preflight.Reason.Topic;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -21,17 +21,6 @@ import org.quorate.storage.config.StorageNotices;
 
 /** Checks the storages of {@code storage.cfg}, and the volumes that guests have on them. */
 record StorageChecks(SiteCopy site) {
-  /** The packages that a type needs, and that Quorate's package does not bring. */
-  private static final Map<String, String> PACKAGES =
-      Map.of(
-          "btrfs", "btrfs-progs",
-          "cephfs", "ceph-common",
-          "cifs", "cifs-utils",
-          "iscsi", "open-iscsi",
-          "lvmthin", "thin-provisioning-tools",
-          "nfs", "nfs-common",
-          "rbd", "ceph-common",
-          "zfspool", "zfs-dkms and zfsutils-linux");
 
   List<Item> all() throws IOException {
     StorageConfig config = site.storages();
@@ -72,8 +61,7 @@ record StorageChecks(SiteCopy site) {
             .orElse(List.of())
             .forEach(notice -> draft.notes.add(notice.reason()));
       }
-      Optional.ofNullable(PACKAGES.get(storage.type()))
-          .ifPresent(names -> draft.notes.add("install " + names + " on the hosts"));
+      type.packages().ifPresent(names -> draft.notes.add("install " + names + " on the hosts"));
       if (storage.flag("snapshot-as-volume-chain", false)) {
         draft.notes.add(
             "guests run on its volume chains, but their snapshots cannot be used: see"
@@ -93,7 +81,7 @@ record StorageChecks(SiteCopy site) {
     }
     String named = "storage '" + storage.id() + "' ";
     return Optional.of(
-        storage.type().equals("pbs")
+        storage.has(StorageTrait.BACKUP_SERVER)
             ? Reason.stay(
                 Topic.BACKUP_SERVER,
                 named

@@ -13,7 +13,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
-import org.quorate.model.config.SharedStorage;
+import org.quorate.model.config.StorageTrait;
 
 /**
  * One storage as storage.cfg defines it.
@@ -36,9 +36,6 @@ public record StorageDefinition(
     Map<String, String> options) {
   private static final String DIR = "dir";
 
-  /** Types whose volumes are files below a directory of the host. */
-  private static final Set<String> DIRECTORIES = Set.of(DIR, "btrfs");
-
   /** Types that the node mounts itself. */
   private static final Set<String> NETWORK = Set.of("nfs", "cifs", "cephfs");
 
@@ -57,7 +54,7 @@ public record StorageDefinition(
     content = Set.copyOf(content);
     nodes = Set.copyOf(nodes);
     options = Map.copyOf(options);
-    if (DIRECTORIES.contains(type) && path.isEmpty()) {
+    if (StorageTrait.HOST_DIRECTORY.appliesTo(type) && path.isEmpty()) {
       throw new InvalidInput(
           "storage '" + id + "' has no 'path', which type '" + type + "' requires");
     }
@@ -97,14 +94,18 @@ public record StorageDefinition(
         Set.copyOf(
             content.isEmpty() ? StorageType.defined(section.type()).defaultContent() : content),
         nodes,
-        section.flag("shared", SharedStorage.isType(section.type())),
+        section.flag("shared", StorageTrait.SHARED.appliesTo(section.type())),
         section.flag("disable", false),
         section.properties());
   }
 
+  public boolean has(StorageTrait trait) {
+    return trait.appliesTo(type);
+  }
+
   /** Whether its volumes are files. */
   public boolean isDirectory() {
-    return DIRECTORIES.contains(type) || NETWORK.contains(type);
+    return StorageTrait.HOST_DIRECTORY.appliesTo(type) || NETWORK.contains(type);
   }
 
   /** Whether it is a network file system that the node mounts. */

@@ -39,6 +39,17 @@ public record StorageType(
   private static final Set<String> FIXED =
       Set.of("base", "export", "path", "portal", "share", "target", "thinpool", "vgname");
 
+  private static final Map<String, String> PACKAGES =
+      Map.of(
+          "btrfs", "btrfs-progs",
+          "cephfs", "ceph-common",
+          "cifs", "cifs-utils",
+          "iscsi", "open-iscsi",
+          "lvmthin", "thin-provisioning-tools",
+          "nfs", "nfs-common",
+          "rbd", "ceph-common",
+          "zfspool", "zfs-dkms and zfsutils-linux");
+
   private static final Map<String, StorageType> TYPES =
       Map.ofEntries(
           files("dir", List.of("path"), "shared", "is_mountpoint"),
@@ -133,6 +144,11 @@ public record StorageType(
       case "esxi" -> List.of("import");
       default -> List.of("images");
     };
+  }
+
+  /** The packages that this type needs, and that Quorate's package does not bring. */
+  public Optional<String> packages() {
+    return Optional.ofNullable(PACKAGES.get(name));
   }
 
   /** All options of this type. */

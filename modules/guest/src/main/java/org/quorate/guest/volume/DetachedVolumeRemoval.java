@@ -3,6 +3,7 @@ package org.quorate.guest.volume;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -26,7 +27,7 @@ public final class DetachedVolumeRemoval {
    */
   public static boolean free(Storages storages, VolumeId volume) throws IOException {
     // The name of a missing volume is no sign of progress, and may be given to a new disk.
-    if (!storages.definition(volume.storage()).type().equals("lvm")
+    if (!storages.definition(volume.storage()).has(StorageTrait.SLOW_REMOVAL)
         || storages.find(volume).isEmpty()) {
       storages.free(volume);
       return true;

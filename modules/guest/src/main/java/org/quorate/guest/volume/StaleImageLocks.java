@@ -11,6 +11,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.MountSource;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
@@ -101,6 +102,6 @@ public final class StaleImageLocks {
   }
 
   private static boolean isOwnCeph(StorageDefinition storage) {
-    return storage.type().equals("rbd") && storage.option("monhost").isEmpty();
+    return storage.has(StorageTrait.CEPH_IMAGES) && storage.option("monhost").isEmpty();
   }
 }

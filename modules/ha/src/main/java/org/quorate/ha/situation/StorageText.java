@@ -10,13 +10,10 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.StorageTrait;
 
 /** Parses the parts of {@code storage.cfg} that determine where guests can run. */
 public final class StorageText {
-  /** According to pvesm(1). Other types are network storage, or plugins that mostly are. */
-  private static final Set<String> LOCAL_TYPES =
-      Set.of("dir", "btrfs", "lvm", "lvmthin", "zfspool");
-
   private StorageText() {}
 
   /** Storages by name; {@code local} is included even if the text does not define it. */
@@ -38,7 +35,8 @@ public final class StorageText {
    */
   private static Situation.Storage storage(Section section) {
     StorageId id = new StorageId(section.id());
-    if (section.type().equals("dir") && !section.get("path").orElse("").startsWith("/")) {
+    if (StorageTrait.HOST_DIRECTORY.appliesTo(section.type())
+        && !section.get("path").orElse("").startsWith("/")) {
       throw new InvalidInput("storage '" + id + "' has no absolute path");
     }
     Set<NodeName> nodes = new HashSet<>();
@@ -47,7 +45,8 @@ public final class StorageText {
         .filter(name -> !name.isEmpty())
         .forEach(name -> nodes.add(new NodeName(name)));
     return new Situation.Storage(
-        section.flag("shared", !LOCAL_TYPES.contains(section.type())),
+        // Most plugins are network storage.
+        section.flag("shared", !StorageTrait.LOCAL.appliesTo(section.type())),
         section.flag("disable", false),
         nodes);
   }

@@ -21,6 +21,7 @@ import org.quorate.health.Words;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.ByteSize;
 import org.quorate.model.NodeName;
+import org.quorate.model.config.StorageTrait;
 
 /** The checks {@code storages} and {@code space}. */
 public record StorageChecks(ClusterFacts cluster) {
@@ -68,7 +69,7 @@ public record StorageChecks(ClusterFacts cluster) {
   }
 
   private static boolean isCeph(Map<String, Object> row) {
-    return Set.of("rbd", "cephfs").contains(String.valueOf(row.get("plugintype")));
+    return StorageTrait.CEPH.appliesTo(String.valueOf(row.get("plugintype")));
   }
 
   public CheckOutcome space() {
@@ -146,7 +147,7 @@ public record StorageChecks(ClusterFacts cluster) {
     NodeReport.DiskSpace root = roots.get(node);
     // A directory on the root disk has that disk's size.
     boolean onRootDisk =
-        "dir".equals(row.get("plugintype"))
+        StorageTrait.HOST_DIRECTORY.appliesTo(String.valueOf(row.get("plugintype")))
             && root != null
             && root.total() == ClusterFacts.number(row, "maxdisk");
     finding = onRootDisk ? finding.causedBy("space/root:" + node) : finding;

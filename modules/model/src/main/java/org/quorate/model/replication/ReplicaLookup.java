@@ -15,7 +15,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
-import org.quorate.model.config.SharedStorage;
+import org.quorate.model.config.StorageTrait;
 
 /** Reads {@link GuestReplicas} from the cluster's files. Jobs and storages are read once. */
 public final class ReplicaLookup {
@@ -41,7 +41,10 @@ public final class ReplicaLookup {
       }
     }
     for (Section storage : sections("storage.cfg")) {
-      if (storage.get("shared").flatMap(Flag::parse).orElse(SharedStorage.isType(storage.type()))) {
+      if (storage
+          .get("shared")
+          .flatMap(Flag::parse)
+          .orElse(StorageTrait.SHARED.appliesTo(storage.type()))) {
         shared.add(storage.id());
       }
     }

@@ -1,8 +1,8 @@
 package org.quorate.guest.lxc.migration;
 
 import org.quorate.model.StorageId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.StorageConfig;
-import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
 
 /** How a volume is copied between two storages. Both nodes derive it from storage.cfg. */
@@ -17,14 +17,19 @@ enum CopyMethod {
   FILES;
 
   static CopyMethod of(StorageConfig storages, VolumeId volume, StorageId target) {
-    String from = storages.storage(volume.storage()).map(StorageDefinition::type).orElse("");
-    String to = storages.storage(target).map(StorageDefinition::type).orElse("");
-    boolean toZfs = to.equals("zfspool");
+    StorageId source = volume.storage();
+    boolean toDataset = has(storages, target, StorageTrait.DATASETS);
     if (volume.isSubvolume()) {
-      return toZfs && from.equals(to) ? DATASET : FILES;
+      return toDataset && has(storages, source, StorageTrait.DATASETS) ? DATASET : FILES;
     }
-    // An RBD image has no path until it is mounted, and ZFS holds containers as datasets.
-    boolean converts = toZfs && !volume.storage().equals(target);
-    return converts || from.equals("rbd") || to.equals("rbd") ? FILES : BLOCKS;
+    boolean converts = toDataset && !source.equals(target);
+    boolean pathless =
+        has(storages, source, StorageTrait.CEPH_IMAGES)
+            || has(storages, target, StorageTrait.CEPH_IMAGES);
+    return converts || pathless ? FILES : BLOCKS;
+  }
+
+  private static boolean has(StorageConfig storages, StorageId id, StorageTrait trait) {
+    return storages.storage(id).filter(storage -> storage.has(trait)).isPresent();
   }
 }

@@ -14,6 +14,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -122,7 +123,7 @@ record VolumeCopy(
   /** A directory without a limit needs a size on a storage of block devices. */
   private DiskSize size(Volume source, Path root) throws IOException, InterruptedException {
     StorageDefinition target = storages().definition(storage);
-    if (source.size().bytes() > 0 || target.isDirectory() || target.type().equals("zfspool")) {
+    if (source.size().bytes() > 0 || target.isDirectory() || target.has(StorageTrait.DATASETS)) {
       return source.size();
     }
     String used = Tools.run(List.of("du", "-s", "-B1", root.toString()), Program.NO_LIMIT);

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.stream.BlockTransfer;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
@@ -25,7 +25,6 @@ import org.quorate.storage.node.Storages;
  * until the sync is complete.
  */
 final class ReplicaVolumes implements ReplicaStore {
-  private static final Set<String> TYPES = Set.of("lvmthin", "zfspool");
 
   /** The snapshot of the last complete recovery point. No user's snapshot can have this name. */
   static final String PREVIOUS = "before.sync";
@@ -45,7 +44,7 @@ final class ReplicaVolumes implements ReplicaStore {
   }
 
   static boolean supports(StorageDefinition storage) {
-    return TYPES.contains(storage.type()) && !storage.shared();
+    return storage.has(StorageTrait.DEVICE_SNAPSHOTS) && !storage.shared();
   }
 
   private VolumeSnapshots snapshots(VolumeId volume) throws IOException {
@@ -64,10 +63,11 @@ final class ReplicaVolumes implements ReplicaStore {
   private Optional<String> previous(ReplicaDisk disk) throws IOException, InterruptedException {
     VolumeId volume = disk.volume();
     // On thin LVM, asking for the snapshot restores the name after an interrupted rollback.
-    boolean thin = storages.definition(volume.storage()).type().equals("lvmthin");
+    boolean mayLackName =
+        storages.definition(volume.storage()).has(StorageTrait.ROLLBACK_REPLACES_VOLUME);
     boolean fullCopy =
         disk.basis() == SyncBase.NOTHING || (disk.basis() == SyncBase.REST && replaces(disk));
-    if (!fullCopy && (thin || storages.find(volume).isPresent())) {
+    if (!fullCopy && (mayLackName || storages.find(volume).isPresent())) {
       for (String name : snapshotNames) {
         if (snapshots(volume).has(name)) {
           return Optional.of(name);

@@ -24,6 +24,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.config.StorageTrait;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -50,7 +51,8 @@ public final class GuardedDisks {
     List<Section> sections = SectionConfig.parse(tree.read("storage.cfg").orElse("")).sections();
     if (tree.exists("ceph.conf")) {
       for (Section section : sections) {
-        if (section.type().equals("rbd") && section.get("monhost").isEmpty()) {
+        if (StorageTrait.CEPH_IMAGES.appliesTo(section.type())
+            && section.get("monhost").isEmpty()) {
           String pool = section.get("pool").orElse("rbd");
           String images =
               section.get("namespace").map(space -> pool + "/" + space).orElse(pool) + "/";
@@ -89,7 +91,7 @@ public final class GuardedDisks {
             .findFirst()
             .map(
                 section ->
-                    section.type().equals("iscsidirect")
+                    StorageTrait.DIRECT_LUNS.appliesTo(section.type())
                         ? "whose LUNs QEMU opens directly, so the host cannot reserve them: use type iscsi"
                             + " with open-iscsi, or a fence device"
                         : "which is not a shared SAN storage: use storages of type lvm with 'shared 1', or iscsi")
@@ -106,15 +108,13 @@ public final class GuardedDisks {
   }
 
   private static Optional<String> disks(Section storage) {
-    return switch (storage.type()) {
-      case "lvm" ->
-          storage
-              .get("vgname")
-              .filter(group -> storage.get("shared").flatMap(Flag::parse).orElse(false))
-              .map(ScsiDisks::group);
-      case "iscsi" -> storage.get("target").map(ScsiDisks::target);
-      default -> Optional.empty();
-    };
+    if (StorageTrait.RESERVABLE_TARGET.appliesTo(storage.type())) {
+      return storage.get("target").map(ScsiDisks::target);
+    }
+    boolean shared = storage.get("shared").flatMap(Flag::parse).orElse(false);
+    return shared && StorageTrait.RESERVABLE_GROUP.appliesTo(storage.type())
+        ? storage.get("vgname").map(ScsiDisks::group)
+        : Optional.empty();
   }
 
   /** Whether there is such a storage at all. */
