@@ -1,5 +1,9 @@
 package org.quorate.storage.image;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +21,10 @@ import tools.jackson.databind.json.JsonMapper;
  * @param locked whether QEMU takes the image lock, which stops a second QEMU from writing; false
  *     only when the former instance is proven dead and its stale lock remains
  * @param backing of a qcow2 image; without one, unallocated clusters read as zeros
+ * @param device whether the address leads to a device, for which QEMU has another driver
  */
-public record Image(String address, DiskFormat format, boolean locked, Optional<Image> backing) {
+public record Image(
+    String address, DiskFormat format, boolean locked, Optional<Image> backing, boolean device) {
   private static final String JSON = "json:";
 
   /** A locked image without a backing file. */
@@ -26,9 +32,23 @@ public record Image(String address, DiskFormat format, boolean locked, Optional<
     this(address, format, true, Optional.empty());
   }
 
+  /** Looks up whether the address leads to a device. */
+  public Image(String address, DiskFormat format, boolean locked, Optional<Image> backing) {
+    this(address, format, locked, backing, address.startsWith("/") && isDevice(Path.of(address)));
+  }
+
+  private static boolean isDevice(Path path) {
+    try {
+      return Files.readAttributes(path, BasicFileAttributes.class).isOther();
+    } catch (IOException absent) {
+      // An inactive volume, or a file that is yet to be created.
+      return path.startsWith("/dev") && !path.startsWith("/dev/shm");
+    }
+  }
+
   /** The same chain, with or without image locks. */
   public Image withLocks(boolean locks) {
-    return new Image(address, format, locks, backing.map(next -> next.withLocks(locks)));
+    return new Image(address, format, locks, backing.map(next -> next.withLocks(locks)), device);
   }
 
   /** A byte-for-byte copy of the top file at another address. */
@@ -67,9 +87,8 @@ public record Image(String address, DiskFormat format, boolean locked, Optional<
       return NetworkDisk.layer(address);
     }
     Map<String, String> layer = new LinkedHashMap<>();
-    String device = cdrom ? "host_cdrom" : "host_device";
-    boolean isDevice = address.startsWith("/dev/") && !address.startsWith("/dev/shm/");
-    layer.put("driver", isDevice ? device : "file");
+    String deviceDriver = cdrom ? "host_cdrom" : "host_device";
+    layer.put("driver", device ? deviceDriver : "file");
     layer.put("locking", locked ? "on" : "off");
     layer.put("filename", address);
     return layer;
@@ -101,7 +120,7 @@ public record Image(String address, DiskFormat format, boolean locked, Optional<
    * info}, {@code bitmap} and {@code snapshot}. Some of them reject options of a backing file.
    */
   public String topFileName() {
-    return new Image(address, format, locked, Optional.empty()).fileName();
+    return new Image(address, format, locked, Optional.empty(), device).fileName();
   }
 
   /** Format and file name, for qemu-img. */

@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
@@ -24,12 +22,6 @@ import org.quorate.storage.image.ImageStorage;
  * host's initiator. They are created, resized and removed on the server.
  */
 public final class IscsiStorage implements ImageStorage {
-  private static final Pattern NUMBERED = Pattern.compile("lun([0-9]{1,5})");
-
-  /** Channel, id and LUN, then the disk's udev name. */
-  private static final Pattern PLACED =
-      Pattern.compile("[0-9]+\\.[0-9]+\\.([0-9]{1,5})(?:\\.(scsi-[A-Za-z0-9_.+-]+))?");
-
   private static final Path DISKS = Path.of("/dev/disk");
   private static final List<Path> HOST_PROGRAM =
       List.of(
@@ -69,35 +61,19 @@ public final class IscsiStorage implements ImageStorage {
     new HostInitiator(programs, IscsiTarget.of(definition), DISKS).login();
   }
 
-  private static Matcher matched(VolumeId volume) {
-    for (Pattern names : List.of(NUMBERED, PLACED)) {
-      Matcher m = names.matcher(volume.name());
-      if (m.matches()) {
-        return m;
-      }
-    }
-    throw new InvalidInput(
-        "'"
-            + volume
-            + "' is not a valid volume name for an iSCSI storage: use "
-            + volume.storage()
-            + ":lunN, see 'pvesm list "
-            + volume.storage()
-            + "'");
-  }
-
-  private static int number(VolumeId volume) {
-    return Integer.parseInt(matched(volume).group(1));
-  }
-
-  private static String id(VolumeId volume) {
-    Matcher m = matched(volume);
-    return m.groupCount() > 1 && m.group(2) != null ? m.group(2) : "";
+  private static LunName name(VolumeId volume) {
+    return LunName.parse(volume.name())
+        .filter(LunName::isAddressable)
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    "'%s' is not a valid volume name for an iSCSI storage: use %s:lunN, see 'pvesm list %s'"
+                        .formatted(volume, volume.storage(), volume.storage())));
   }
 
   @Override
   public String address(VolumeId volume) {
-    return initiator.address(number(volume), id(volume));
+    return initiator.address(name(volume).number(), name(volume).id());
   }
 
   @Override
@@ -126,9 +102,9 @@ public final class IscsiStorage implements ImageStorage {
 
   @Override
   public Optional<Volume> find(VolumeId volume) throws IOException {
-    String id = id(volume);
+    String id = name(volume).id();
     return initiator
-        .lun(number(volume))
+        .lun(name(volume).number())
         // If the server renumbers its LUNs, a guest must not get a different disk.
         .filter(lun -> id.isEmpty() || lun.id().isEmpty() || lun.id().equals(id))
         .map(lun -> new Volume(volume, DiskFormat.RAW, lun.size()));

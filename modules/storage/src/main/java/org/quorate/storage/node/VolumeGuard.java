@@ -4,24 +4,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.iscsi.LunName;
 import org.quorate.storage.usage.Reference;
 import org.quorate.storage.usage.VolumeUsage;
 
 /** Refuses to free, rename or overwrite a volume that a guest or a linked clone depends on. */
 record VolumeGuard(Storages storages) {
   static final Predicate<Reference> NO_EXEMPTION = reference -> false;
-
-  /** {@code STORAGE:lunN} or {@code STORAGE:CHANNEL.ID.N[.WWID]}. */
-  private static final Pattern LUN =
-      Pattern.compile("([^:]+):(?:lun|[0-9]+\\.[0-9]+\\.)([0-9]{1,9})(?:\\.(.+))?");
 
   /** The owner's configuration gets the new name from the caller; no other reference does. */
   void requireRenamable(VolumeId volume) throws IOException {
@@ -64,15 +59,16 @@ record VolumeGuard(Storages storages) {
 
   /** By its world-wide id, or by its target and number, under whichever storage and spelling. */
   private boolean isSameLun(String base, VolumeId volume) throws IOException {
-    Matcher one = LUN.matcher(base);
-    Matcher other = LUN.matcher(volume.toString());
-    if (!one.matches() || !other.matches()) {
+    String[] parts = base.split(":", 2);
+    Optional<LunName> one = parts.length == 2 ? LunName.parse(parts[1]) : Optional.empty();
+    Optional<LunName> other = LunName.parse(volume.name());
+    if (one.isEmpty() || other.isEmpty()) {
       return false;
     }
-    boolean sameId = one.group(3) != null && one.group(3).equals(other.group(3));
+    boolean sameId = !one.get().id().isEmpty() && one.get().id().equals(other.get().id());
     return sameId
-        || Integer.parseInt(one.group(2)) == Integer.parseInt(other.group(2))
-            && target(one.group(1)).equalsIgnoreCase(target(other.group(1)));
+        || one.get().number() == other.get().number()
+            && target(parts[0]).equalsIgnoreCase(target(volume.storage().value()));
   }
 
   private String target(String storage) throws IOException {
