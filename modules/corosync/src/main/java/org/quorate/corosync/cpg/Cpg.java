@@ -8,6 +8,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.ffm.CorosyncHandle;
 import org.quorate.corosync.ffm.CsResult;
@@ -119,7 +120,7 @@ public final class Cpg implements AutoCloseable {
   public SendOutcome mcast(byte[] message, Duration limit) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment iovec = iovec(arena, message);
-      return outcome(Retries.patiently(() -> handle.request(h -> mcastJoined(h, iovec)), limit));
+      return send(() -> handle.request(h -> mcastJoined(h, iovec)), limit);
     }
   }
 
@@ -140,6 +141,17 @@ public final class Cpg implements AutoCloseable {
 
   private CsResult mcastJoined(long cpg, MemorySegment iovec) {
     return functions.mcastJoined().call(cpg, CPG_TYPE_AGREED, iovec, 1);
+  }
+
+  /** A fragmented message that a membership change has interrupted is sent again, too. */
+  static SendOutcome send(Supplier<CsResult> attempt, Duration limit) {
+    return outcome(
+        Retries.patiently(
+            () -> {
+              CsResult result = attempt.get();
+              return result.equals(CsResult.INTERRUPT) ? CsResult.TRY_AGAIN : result;
+            },
+            limit));
   }
 
   static SendOutcome outcome(CsResult result) {
