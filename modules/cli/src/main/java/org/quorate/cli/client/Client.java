@@ -5,6 +5,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -35,6 +36,15 @@ public final class Client {
   }
 
   private static int run(List<String> argv) {
+    // 'pct exec' passes its arguments on unchanged.
+    if (RawArguments.mayDiffer(argv)
+        && Collections.indexOfSubList(argv, List.of("pct", "exec")) != 0) {
+      try {
+        RawArguments.read(argv).requireText(argv.size());
+      } catch (IOException invalid) {
+        return cannotRun(argv.getFirst(), String.valueOf(invalid.getMessage()));
+      }
+    }
     if (Offline.isLocal(argv)) {
       return Offline.run(argv);
     }

@@ -59,7 +59,7 @@ final class ClientSession {
           keys.close();
           int code = CommandText.exitCode(frame.payload());
           return code == 0 && !program.isEmpty()
-              ? Foreground.run(argv.getFirst(), List.of(program.split("\0", -1)))
+              ? Foreground.run(argv, List.of(program.split("\0", -1)))
               : code;
         }
         case CALL, ANSWER, COMMAND, STDIN_END, WINDOW -> {}
