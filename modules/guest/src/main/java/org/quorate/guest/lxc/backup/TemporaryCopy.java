@@ -1,7 +1,6 @@
 package org.quorate.guest.lxc.backup;
 
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +14,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.kernel.FileSystemSpace;
 import org.quorate.model.process.Program;
 
 /**
@@ -31,6 +31,9 @@ record TemporaryCopy(Path directory) {
       Set.of("btrfs", "ext2", "ext3", "ext4", "f2fs", "tmpfs", "xfs", "zfs");
 
   private static final Set<String> COMPRESSING = Set.of("btrfs", "zfs");
+
+  /** More than rsync creates between two checks. */
+  private static final long MAX_RESERVED_FILES = 50_000;
 
   TemporaryCopy {
     if (!directory.isAbsolute() || !String.valueOf(directory.getFileName()).startsWith(PREFIX)) {
@@ -73,19 +76,27 @@ record TemporaryCopy(Path directory) {
 
   /** Throws unless the file system keeps its reserve after this many more bytes. */
   void requireRoom(long bytes) throws IOException {
-    FileStore store = Files.getFileStore(directory);
-    long free = store.getUsableSpace();
-    long reserve = FleecingSpace.reserveBytes(store.getTotalSpace());
+    FileSystemSpace space = FileSystemSpace.of(directory);
+    long free = directory.toFile().getUsableSpace(); // without the blocks that are kept for root
+    long reserve = FleecingSpace.reserveBytes(space.bytes());
     // With compression, only the checks during the copy can tell.
-    if ((COMPRESSING.contains(store.type()) ? 0 : bytes) > free - reserve) {
-      throw new IOException(
-          "the temporary copy of mode suspend needs %s in '%s', which has %s free and keeps a reserve of %s. Choose another directory with --tmpdir, or use mode stop"
-              .formatted(
-                  bytes == 0 ? "more space" : ByteSize.text(bytes),
-                  directory.getParent(),
-                  ByteSize.text(free),
-                  ByteSize.text(reserve)));
+    boolean known = bytes > 0 && !COMPRESSING.contains(Files.getFileStore(directory).type());
+    if ((known ? bytes : 0) > free - reserve) {
+      throw shortage(
+          bytes == 0 ? "more space" : ByteSize.text(bytes),
+          ByteSize.text(free),
+          ByteSize.text(reserve));
     }
+    long reservedFiles = Math.min(space.files() / 10, MAX_RESERVED_FILES);
+    if (space.freeFiles() < reservedFiles) {
+      throw shortage("more inodes", Long.toString(space.freeFiles()), Long.toString(reservedFiles));
+    }
+  }
+
+  private IOException shortage(String needed, String free, String reserve) {
+    return new IOException(
+        "the temporary copy of mode suspend needs %s in '%s', which has %s free and keeps a reserve of %s. Choose another directory with --tmpdir, or use mode stop"
+            .formatted(needed, directory.getParent(), free, reserve));
   }
 
   /** rm(1) follows no link, and copes with paths longer than PATH_MAX. */

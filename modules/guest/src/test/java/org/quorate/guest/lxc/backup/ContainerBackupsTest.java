@@ -165,6 +165,10 @@ class ContainerBackupsTest extends WithCopyNode {
           };
       assertThatThrownBy(() -> node.backUp(fitting)).hasMessageContaining("reserve of 1.6 MiB");
       assertThat(CopyNode.names(small)).containsExactly("other");
+
+      node.hook = _ -> {};
+      CopyNode.sh(small, "rm other; mount -o remount,nr_inodes=100 \"$PWD\"; touch $(seq 92)");
+      assertThatThrownBy(() -> node.backUp(fitting)).hasMessageContaining("needs more inodes");
     } finally {
       CopyNode.sh(directory, "umount -l small");
     }
