@@ -201,6 +201,17 @@ class ClusterMethodsTest {
   }
 
   @Test
+  void theStoragesOfAnUnresponsiveMemberAreOmitted() {
+    published.put("n2/quorate-storages", "[{\"id\":\"storage/n2/local\",\"type\":\"storage\"}]");
+    var resources = new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes);
+    assertThat(resources.storageRows()).hasSize(2);
+    n2Responds = false;
+    assertThat(resources.storageRows())
+        .extracting(row -> row.get("id"))
+        .containsExactly("storage/n1/local");
+  }
+
+  @Test
   void oneFileThatIsNotAsUsualTakesNoOthersAway() throws IOException {
     Path n1 = etcPve.resolve("nodes/n1/qemu-server");
     Files.write(n1.resolve("103.conf"), "#B\u00fcro\nname: old\n".getBytes(ISO_8859_1));
