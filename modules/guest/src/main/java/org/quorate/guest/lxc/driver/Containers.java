@@ -31,8 +31,6 @@ import org.quorate.guest.lxc.migration.Departures;
 import org.quorate.guest.lxc.migration.IncomingContainers;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
-import org.quorate.model.InvalidInput;
-import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -69,17 +67,6 @@ public final class Containers {
   /** Prepares the first start in the background; a storage may hang. */
   public void warmUp() {
     Thread.ofPlatform().name("container-mounts").daemon().start(wiring.mounts::prepare);
-    Thread.ofVirtual().name("container-start").start(this::rehearseStart);
-  }
-
-  private void rehearseStart() {
-    try {
-      wiring.run.startCheck.warmUp();
-    } catch (IOException | Refused | InvalidInput later) {
-      // A real start reports what this host lacks.
-    } catch (InterruptedException ending) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Status and lifecycle: start, stop, shutdown and removal. */

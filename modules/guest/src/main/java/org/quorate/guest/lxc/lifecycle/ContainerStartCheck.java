@@ -10,19 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartObstacle.Kind;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
-import org.quorate.guest.lxc.config.IgnoredSettings;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.ContainerNetwork;
 import org.quorate.guest.lxc.launch.HostPath;
 import org.quorate.guest.lxc.launch.HostSupport;
-import org.quorate.guest.lxc.launch.LxcConfig;
 import org.quorate.guest.lxc.launch.LxcHost;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
@@ -44,14 +41,6 @@ public final class ContainerStartCheck {
   /** Quorum, the lock, the hook script twice, and the wait of ext4's multi-mount protection. */
   private static final Duration PREPARATION = Duration.ofSeconds(270);
 
-  private static final String USUAL =
-      """
-      memory: 512
-      net0: name=eth0,bridge=vmbr0,hwaddr=02:00:00:00:00:01,ip=192.0.2.1/24
-      rootfs: local:100/vm-100-disk-0.raw,size=1G
-      unprivileged: 1
-      """;
-
   private final GuestSettings settings;
   private final ContainerStore store;
   private final Storages storages;
@@ -70,28 +59,6 @@ public final class ContainerStartCheck {
     this.storages = storages;
     this.processes = processes;
     this.network = network;
-  }
-
-  /**
-   * Checks and translates a typical configuration, and writes nothing. The JVM must link this code
-   * once, which the first failover to this node would otherwise wait for.
-   */
-  public void warmUp() throws IOException, InterruptedException {
-    VmId vmid = new VmId(100);
-    ContainerConfig config = withPending(ContainerConfig.parse(USUAL));
-    var unusedInvalid = config.invalidOptions();
-    var unusedIgnored = IgnoredSettings.in(config);
-    var unusedVolumes = volumes(config);
-    var unusedRunning = processes.isRunning(vmid);
-    var unusedObstacles = host(vmid, config, false);
-    var resources =
-        new LxcConfig.Resources(
-            LxcHost.read(processes.cgroups()),
-            new TreeSet<>(),
-            Map.of(),
-            network.taps().bridges(),
-            List.of());
-    var unused = LxcConfig.of(processes.files(vmid), config, resources);
   }
 
   /** Checks the container with its pending changes; refused if no node has it. */
