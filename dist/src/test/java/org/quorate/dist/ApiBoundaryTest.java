@@ -37,7 +37,6 @@ class ApiBoundaryTest {
           "qemu.AgentCommands",
           "guests.BandwidthLimit",
           "guests.GuestTasks",
-          "guests.MigrationTargets",
           "guests.ObstacleAnswer",
           "guests.SnapshotRows",
           "guests.StatusRow",

@@ -263,6 +263,11 @@ public abstract class TwoNodes {
     }
 
     @Override
+    public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
+      return way.findVolume(vmid, volume);
+    }
+
+    @Override
     public void tell(Migration migration) throws IOException {
       way.tell(migration);
     }

@@ -1,37 +1,34 @@
 package org.quorate.api.lxc;
 
+import static org.quorate.api.guests.GuestMigrateMethods.MAY;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
-import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
-import org.quorate.api.guests.GuestTasks;
-import org.quorate.api.guests.MigrationTargets;
+import org.quorate.api.guests.GuestMigrateMethods;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.MigrationRequest;
+import org.quorate.guest.migration.MigrationRequest.HaRole;
 import org.quorate.guest.migration.TargetStorages;
-import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
-import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 
 /**
- * Migrates a container; a running one is restarted. An HA-managed container is migrated by HA's own
- * call, which carries {@code ha=1}; other calls only send a request to HA.
+ * The parameters and checks of a container's migration; a running one is restarted.
  *
  * @param datacenter the text of datacenter.cfg
  */
@@ -39,20 +36,11 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
     implements MethodSet {
   private static final String MIGRATE = ContainerParameters.CONTAINER + "/migrate";
   private static final String STORAGES = "target-storage";
-  private static final Permission MAY = Permission.on(ContainerMethods.PATH, "VM.Migrate");
 
   @Override
   public List<Method> methods() {
     return List.of(
-        new Method(
-            Verb.GET,
-            MIGRATE,
-            "Check the migration preconditions: list the possible target nodes, and the reasons why the other nodes are not possible.",
-            Parameters.builder()
-                .optional("target", Type.NODE, "Only check this target node")
-                .build(),
-            MAY,
-            this::preconditions),
+        GuestMigrateMethods.preconditions(MIGRATE, this::preconditions),
         new Method(
             Verb.POST,
             MIGRATE,
@@ -83,14 +71,16 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
             MAY.and(
                 Permission.rootParameters("skiplock", "ha"),
                 AllocationRights.targetStorages(STORAGES)),
-            this::migrate));
+            shared().migrate("vzmigrate", this::plan)));
   }
 
-  private Object migrate(Call call) throws IOException {
+  private GuestMigrateMethods shared() {
+    return new GuestMigrateMethods(
+        containers.configs(), containers.migrationConditions().nodes(), ha);
+  }
+
+  private TaskBody plan(Call call, NodeName target, HaRole role) throws IOException {
     VmId vmid = call.vmid();
-    NodeName target = new NodeName(call.string("target"));
-    containers.config(vmid);
-    MigrationRequest.HaRole role = haRole(call);
     MigrationOptions options =
         MigrationOptions.of(
                 call.integer("bwlimit", -1), Optional.empty(), Map.of(), datacenter.get())
@@ -112,61 +102,23 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
             options,
             ContainerParameters.ignoreLock(call));
     containers.migration().check(request);
-    if (role == MigrationRequest.HaRole.MANAGED) {
-      return requestMigration(call, target);
+    if (role == HaRole.MANAGED) {
+      String reason = shared().migratedByHa(vmid);
+      if (call.differs(STORAGES, "1")) {
+        throw ApiException.parameter(STORAGES, reason + ": omit this option.");
+      }
+      call.ignore("bwlimit", "0", reason);
+      call.ignore("timeout", "", "HA uses the shutdown time of the option 'startup'");
     }
-    return GuestTasks.start(
-        call,
-        "vzmigrate",
-        log -> {
-          if (role == MigrationRequest.HaRole.NONE) {
-            ha.warning(target).ifPresent(log::warn);
-          }
-          containers.migration().migrate(request, log);
-        });
-  }
-
-  private MigrationRequest.HaRole haRole(Call call) throws IOException {
-    if (call.flag("ha", false)) {
-      return MigrationRequest.HaRole.CALLER;
-    }
-    return ha.steered(GuestType.CONTAINER.service(call.vmid()))
-        ? MigrationRequest.HaRole.MANAGED
-        : MigrationRequest.HaRole.NONE;
-  }
-
-  private Object requestMigration(Call call, NodeName target) {
-    String reason =
-        "CT " + call.vmid() + " is migrated by the HA manager, with the settings in datacenter.cfg";
-    if (call.differs(STORAGES, "1")) {
-      throw ApiException.parameter(STORAGES, reason + ": omit this option.");
-    }
-    call.ignore("bwlimit", "0", reason);
-    call.ignore("timeout", "", "HA uses the shutdown time of the option 'startup'");
-    return GuestTasks.start(
-        call,
-        "hamigrate",
-        log -> {
-          new HaGuestRules(GuestType.CONTAINER, ha).requestMigration(call.vmid(), target, log);
-        });
+    return log -> containers.migration().migrate(request, log);
   }
 
   private Object preconditions(Call call) throws IOException {
     VmId vmid = call.vmid();
     containers.config(vmid);
     var conditions = containers.migrationConditions();
-    MigrationTargets targets =
-        MigrationTargets.of(
-            conditions.allOthers(),
-            call.optional("target"),
-            node -> conditions.forecast(vmid, node, TargetStorages.SAME));
-    Map<String, Object> answer = new TreeMap<>();
-    answer.put("running", containers.driver().running(vmid) ? 1 : 0);
-    answer.put("allowed-nodes", targets.allowed());
-    answer.put("not-allowed-nodes", targets.refused());
-    if (!targets.unknown().isEmpty()) {
-      answer.put("unknown-nodes", targets.unknown());
-    }
-    return answer;
+    boolean running = containers.driver().running(vmid);
+    return shared()
+        .targets(call, running, '-', node -> conditions.forecast(vmid, node, TargetStorages.SAME));
   }
 }

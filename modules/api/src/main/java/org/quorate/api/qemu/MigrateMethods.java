@@ -1,5 +1,7 @@
 package org.quorate.api.qemu;
 
+import static org.quorate.api.guests.GuestMigrateMethods.MAY;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,8 +19,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
-import org.quorate.api.guests.GuestTasks;
-import org.quorate.api.guests.MigrationTargets;
+import org.quorate.api.guests.GuestMigrateMethods;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationForecast;
@@ -32,48 +33,25 @@ import org.quorate.guest.migration.nodes.Arrival;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.guest.vm.Guests;
-import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
-import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.VolumeId;
 
 /**
- * Migrates a running or stopped guest. An HA-managed guest is migrated by HA's own call, which
- * carries {@code ha=1}; other calls only send a request to HA.
+ * The parameters and checks of a VM's migration, live or offline.
+ *
+ * @param datacenter the text of datacenter.cfg
  */
-final class MigrateMethods {
+record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter) {
   private static final String MIGRATE = QemuMethods.GUEST + "/migrate";
   private static final long GIGABIT = 1_000_000_000 / 8;
   private static final String TYPE = "migration_type";
-  private static final Permission MAY = Permission.on("/vms/{vmid}", "VM.Migrate");
-
-  private final Guests guests;
-  private final HaRequests ha;
-  private final Supplier<String> datacenter;
-
-  /**
-   * @param datacenter the text of datacenter.cfg
-   */
-  MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter) {
-    this.guests = guests;
-    this.ha = ha;
-    this.datacenter = datacenter;
-  }
 
   List<Method> methods() {
     return List.of(
-        new Method(
-            Verb.GET,
-            MIGRATE,
-            "Check the migration preconditions: list the possible target nodes, and the reasons"
-                + " why the other nodes are not possible.",
-            Parameters.builder()
-                .optional("target", Type.NODE, "Only check this target node")
-                .build(),
-            MAY,
-            this::preconditions),
+        GuestMigrateMethods.preconditions(MIGRATE, this::preconditions),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/obstacles",
@@ -171,7 +149,7 @@ final class MigrateMethods {
                 Permission.guarded(
                     "only root@pam may use `migration_type=insecure`, unless datacenter.cfg sets that type",
                     this::requireMayChoose)),
-            this::migrate));
+            shared().migrate("qmigrate", this::plan)));
   }
 
   private List<String> obstacles(Call call) throws IOException, InterruptedException {
@@ -212,11 +190,12 @@ final class MigrateMethods {
     return Map.of("type", best.type(), "next", best.next(), "lacking", lacking, "silent", silent);
   }
 
-  private Object migrate(Call call) throws IOException {
+  private GuestMigrateMethods shared() {
+    return new GuestMigrateMethods(guests.configs(), guests.migrationConditions(), ha);
+  }
+
+  private TaskBody plan(Call call, NodeName target, HaRole role) throws IOException {
     VmId vmid = call.vmid();
-    NodeName target = new NodeName(call.string("target"));
-    guests.config(vmid); // an unknown VM is reported before invalid parameters
-    HaRole role = haRole(call);
     MigrationRequest request =
         new MigrationRequest(
             vmid,
@@ -237,27 +216,8 @@ final class MigrateMethods {
                 + vmid
                 + " is managed by HA, so its disks must be available on every node: move them first.");
       }
-      return GuestTasks.start(
-          call,
-          "hamigrate",
-          log -> new HaGuestRules(GuestType.VM, ha).requestMigration(vmid, target, log));
     }
-    return GuestTasks.start(
-        call,
-        "qmigrate",
-        log -> {
-          if (role == HaRole.NONE) {
-            ha.warning(target).ifPresent(log::warn);
-          }
-          guests.migrator().migrate(plan, log);
-        });
-  }
-
-  private HaRole haRole(Call call) throws IOException {
-    if (call.flag("ha", false)) {
-      return HaRole.CALLER;
-    }
-    return ha.steered(GuestType.VM.service(call.vmid())) ? HaRole.MANAGED : HaRole.NONE;
+    return log -> guests.migrator().migrate(plan, log);
   }
 
   /**
@@ -279,8 +239,7 @@ final class MigrateMethods {
    * memory would then be sent unencrypted against the caller's wish, or over another network.
    */
   private void ignoreTransferOptions(Call call, VmId vmid) {
-    String reason =
-        "VM " + vmid + " is migrated by the HA manager, with the settings in datacenter.cfg";
+    String reason = shared().migratedByHa(vmid);
     boolean insecure = MigrationOptions.isInsecure(datacenter.get());
     Map<String, String> encryption =
         Map.of(TYPE, insecure ? "insecure" : "secure", "migration_network", "");
@@ -343,18 +302,9 @@ final class MigrateMethods {
     boolean running = guests.driver().running(vmid);
     MigrationOptions options =
         MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
-    MigrationTargets targets =
-        MigrationTargets.of(
-            conditions.allOthers(),
-            call.optional("target"),
-            node -> conditions.forecast(vmid, config, node, running, options));
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("running", running ? 1 : 0);
-    answer.put("allowed_nodes", targets.allowed());
-    answer.put("not_allowed_nodes", targets.refused());
-    if (!targets.unknown().isEmpty()) {
-      answer.put("unknown_nodes", targets.unknown());
-    }
+    GuestMigrateMethods.Forecast forecast =
+        node -> conditions.forecast(vmid, config, node, running, options);
+    Map<String, Object> answer = shared().targets(call, running, '_', forecast);
     answer.put("local_disks", localDisks(config));
     answer.put("local_resources", conditions.localDevices(config));
     answer.put("mapped-resources", List.of());

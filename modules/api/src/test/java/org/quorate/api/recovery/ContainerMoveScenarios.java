@@ -12,10 +12,10 @@ import java.util.List;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.migration.Arrival;
-import org.quorate.guest.lxc.migration.Departures;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.VolumeRequest;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -54,14 +54,14 @@ final class ContainerMoveScenarios {
   /** In the first phase the file is still here; in the others the target has it. */
   private static CrashScenario departure() {
     return GuestScenarios.staged(
-        Departures.KIND,
+        DepartureRecords.CONTAINER,
         (node, phase) -> {
           boolean here = phase.equals("locked");
           Files.writeString(file(node, here ? HERE : PEER), here ? MIGRATING : UNLOCKED);
           node.image(CT, RAW);
           Migration migration = new Migration(CT, MigrationId.of(7), HERE);
           node.journal.write(
-              Departures.record(migration, PEER, ContainerConfig.parse(UNLOCKED), List.of(VOLUME))
+              DepartureRecords.of(migration, PEER, ContainerConfig.parse(UNLOCKED), List.of(VOLUME))
                   .inPhase(phase));
         },
         (node, phase) -> {

@@ -16,6 +16,7 @@ import org.quorate.guest.PendingRestart;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
+import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.recovery.RestartRecovery;
 import org.quorate.guest.vm.GuestWiring;
@@ -28,6 +29,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.node.Storages;
 
 /**
@@ -154,6 +156,10 @@ final class GuestNode implements Cluster {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "obstacles" -> List.of();
+                  case "findVolume" ->
+                      Optional.of(
+                          new FoundVolume(
+                              new DiskSize(1 << 20), Optional.empty(), Optional.empty()));
                   case "drop" -> true;
                   default -> throw new AssertionError("unexpected call to node2: " + method);
                 });

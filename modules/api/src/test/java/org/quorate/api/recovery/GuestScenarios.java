@@ -29,6 +29,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
@@ -134,6 +135,7 @@ final class GuestScenarios {
         unlock(),
         targetDisks(),
         sourceDisks(),
+        departure(),
         replica(),
         reattach(),
         freeze(),
@@ -411,6 +413,27 @@ final class GuestScenarios {
               MIGRATION, PEER, node.guests.configs().requireOnAnyNode(VM), List.of("scsi0"));
         },
         GuestScenarios::isOnPeerOnly);
+  }
+
+  /** In the first phase the file is still here; in the others the target has it. */
+  private static CrashScenario departure() {
+    return staged(
+        DepartureRecords.VM,
+        (node, phase) -> {
+          boolean here = phase.equals("locked");
+          node.configure(here ? HERE : PEER, VM, here ? MIGRATING : UNLOCKED);
+          node.image(VM, RAW);
+          var config = node.guests.configs().requireOnAnyNode(VM);
+          var copied = List.of(VolumeId.parse("store:900210/" + RAW));
+          node.journal.write(DepartureRecords.of(MIGRATION, PEER, config, copied).inPhase(phase));
+        },
+        (node, phase) -> {
+          if (phase.equals("locked")) {
+            isHereWithItsDisk(node, phase);
+          } else {
+            isOnPeerOnly(node, phase);
+          }
+        });
   }
 
   /** A first sync is discarded unless it was complete. */

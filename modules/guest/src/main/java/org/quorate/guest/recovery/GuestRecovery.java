@@ -12,11 +12,13 @@ import org.quorate.guest.clone.Clones;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.migration.live.MigrationRecovery;
 import org.quorate.guest.migration.live.OrphanedMigrationDisks;
+import org.quorate.guest.migration.offline.VmDepartures;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.snapshot.Snapshots;
@@ -47,6 +49,7 @@ public record GuestRecovery(
     GuestFreeze freeze,
     MigrationRecovery migrations,
     OrphanedMigrationDisks migrationDisks,
+    VmDepartures departures,
     LocalReplicas replicas,
     StorageRecovery storages) {
   private static final Logger LOG = LoggerFactory.getLogger(GuestRecovery.class);
@@ -107,6 +110,7 @@ public record GuestRecovery(
           side.kind(),
           afterHelpers((operation, log) -> migrationDisks.recover(side, operation, log)));
     }
+    journal.register(DepartureRecords.VM, afterHelpers(departures::recover));
     journal.register(StorageDaemon.KIND, (operation, log) -> StorageDaemon.recover(run, operation));
     journal.register(LocalReplicas.KIND, afterHelpers(replicas::recover));
     journal.register(StorageRecovery.KIND, storages::recover);

@@ -11,7 +11,7 @@ import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.StorageDaemon;
-import org.quorate.guest.lxc.migration.Departures;
+import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.model.InvalidInput;
@@ -47,7 +47,7 @@ public record RestartRecovery(
   public Outcome recover(Operation operation, Progress log)
       throws IOException, InterruptedException {
     VmId vmid = PendingRestart.vmid(operation);
-    if (!ownership.isPresent() || Departures.isUndecided(journal, vmid)) {
+    if (!ownership.isPresent() || DepartureRecords.isUndecided(journal, vmid)) {
       return Outcome.RETRY;
     }
     for (GuestDriver driver : drivers) {

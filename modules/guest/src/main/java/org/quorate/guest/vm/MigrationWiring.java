@@ -1,7 +1,9 @@
 package org.quorate.guest.vm;
 
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.guest.migration.departure.SourceNode;
 import org.quorate.guest.migration.disks.IncomingDisks;
 import org.quorate.guest.migration.disks.SourceDiskCleanup;
 import org.quorate.guest.migration.disks.VolumeLookup;
@@ -12,9 +14,8 @@ import org.quorate.guest.migration.live.MigrationTarget;
 import org.quorate.guest.migration.live.OrphanedMigrationDisks;
 import org.quorate.guest.migration.live.OutgoingDisks;
 import org.quorate.guest.migration.live.TargetPreparation;
-import org.quorate.guest.migration.offline.MigrationToDisks;
-import org.quorate.guest.migration.offline.OfflineDiskCopy;
 import org.quorate.guest.migration.offline.OfflineMigration;
+import org.quorate.guest.migration.offline.VmDepartures;
 
 /** Builds live and offline migration, for both the source and the target. */
 public final class MigrationWiring {
@@ -29,8 +30,6 @@ public final class MigrationWiring {
   public final OutgoingDisks.Factory outgoingDisksFactory;
   public final MigrationSource.Factory migrationSourceFactory;
   public final LiveMigration liveMigration;
-  public final OfflineDiskCopy.Factory offlineDiskCopyFactory;
-  public final MigrationToDisks migrationToDisks;
   public final OfflineMigration offlineMigration;
 
   MigrationWiring(
@@ -144,38 +143,23 @@ public final class MigrationWiring {
             replicating.replicaHandOverFactory,
             runtime.cluster,
             migrationPreconditions);
-    offlineDiskCopyFactory =
-        new OfflineDiskCopy.Factory(
-            runtime.settings,
+    SourceNode<VmConfig> source =
+        new SourceNode<>(
+            runtime.settings.node(),
             runtime.store,
             runtime.storages,
-            runtime.cleanup,
             runtime.cluster,
-            sourceDiskCleanup,
-            volumes.diskCopy);
-    migrationToDisks =
-        new MigrationToDisks(
-            runtime.settings,
-            runtime.store,
-            runtime.storages,
-            runtime.cleanup,
-            offlineDiskCopyFactory,
-            migrationPreconditions,
-            runtime.cluster);
-    offlineMigration =
-        new OfflineMigration(
-            runtime.store,
-            runtime.storages,
-            runtime.replicas,
+            runtime.journal,
+            runtime.locks,
             runtime.locker,
-            runtime.processes,
-            runtime.cleanup,
+            runtime.ownership,
             runtime.bootQueue,
-            migrationToDisks,
-            replicating.incompleteFailover,
+            runtime.replicas,
             replicating.replicaHandOverFactory,
-            offlineDiskCopyFactory,
-            migrationPreconditions,
-            runtime.cluster);
+            migrationPreconditions);
+    VmDepartures departures =
+        new VmDepartures(source, runtime.processes, runtime.cleanup, runtime.migrationRecords);
+    offlineMigration =
+        new OfflineMigration(runtime.settings, departures, runtime.processes, volumes.diskCopy);
   }
 }

@@ -66,6 +66,7 @@ final class RecoveryWiring {
         runtime.guestFreeze,
         migrations,
         migration.orphanedMigrationDisks,
+        migration.offlineMigration.departures(),
         runtime.replicas,
         new StorageRecovery(runtime.storages, runtime.cluster));
   }

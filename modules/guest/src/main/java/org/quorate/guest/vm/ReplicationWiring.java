@@ -5,7 +5,6 @@ import org.quorate.guest.lxc.replication.ContainerSync;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.replication.files.ReplicatedGuests;
-import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.source.ReplicaCleanup;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.guest.replication.source.ReplicaSource;
@@ -16,7 +15,6 @@ import org.quorate.guest.replication.source.VmDisks;
 public final class ReplicationWiring {
   public final ReplicaSource.Factory replicaSourceFactory;
   public final ReplicaHandOver.Factory replicaHandOverFactory;
-  public final IncompleteFailover incompleteFailover;
   public final ReplicaCleanup replicaCleanup;
   public final Replication replication;
   public final SyncViews syncViews;
@@ -52,7 +50,6 @@ public final class ReplicationWiring {
     replicaHandOverFactory =
         new ReplicaHandOver.Factory(
             runtime.settings, guests, runtime.replicas, replicaSourceFactory, vmDisksFactory);
-    incompleteFailover = new IncompleteFailover(runtime.settings, runtime.store, runtime.cleanup);
     replicaCleanup =
         new ReplicaCleanup(
             runtime.settings,

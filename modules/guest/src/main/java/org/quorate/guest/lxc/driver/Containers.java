@@ -27,10 +27,10 @@ import org.quorate.guest.lxc.migration.Arrival;
 import org.quorate.guest.lxc.migration.ContainerEvacuation;
 import org.quorate.guest.lxc.migration.ContainerMigration;
 import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
-import org.quorate.guest.lxc.migration.Departures;
 import org.quorate.guest.lxc.migration.IncomingContainers;
 import org.quorate.guest.lxc.replication.SyncViews;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
+import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.model.VmId;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -58,7 +58,7 @@ public final class Containers {
     wiring.node.journal().register(OrphanedVolumes.KIND, wiring.edit.orphans::recover);
     wiring.node.journal().register(ReassignmentRecord.CONTAINER_KIND, wiring.reassignment::recover);
     new CopyRecovery(wiring.node, wiring.store, wiring.copies).start();
-    wiring.node.journal().register(Departures.KIND, wiring.move.departures::recover);
+    wiring.node.journal().register(DepartureRecords.CONTAINER, wiring.move.departures::recover);
     wiring.node.journal().register(Arrival.KIND, wiring.move.incoming::recover);
     wiring.node.journal().register(SyncViews.KIND, wiring.node.moving().syncViews()::recover);
     wiring.run.exitWatcher.start(scheduler);

@@ -1,18 +1,20 @@
 package org.quorate.guest.lxc.driver;
 
+import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
+import org.quorate.guest.lxc.migration.ContainerDepartures;
 import org.quorate.guest.lxc.migration.ContainerMigration;
 import org.quorate.guest.lxc.migration.ContainerMigrationConditions;
-import org.quorate.guest.lxc.migration.Departures;
 import org.quorate.guest.lxc.migration.IncomingContainers;
 import org.quorate.guest.lxc.migration.MigrationContext;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
+import org.quorate.guest.migration.departure.SourceNode;
 
 /** Builds both sides of the migration of containers. */
 public final class MoveWiring {
   public final ContainerMigration outgoing;
-  public final Departures departures;
+  public final ContainerDepartures departures;
   public final IncomingContainers incoming;
 
   MoveWiring(SharedWithVms node, RunWiring run, ContainerVolumes volumes, ContainerStart start) {
@@ -30,10 +32,22 @@ public final class MoveWiring {
     ContainerMigrationConditions conditions =
         new ContainerMigrationConditions(
             store, node.storages(), node.cluster(), run.processes, node.moving().nodes());
-    outgoing =
-        new ContainerMigration(
-            context, conditions, run.ownership, run.stop, start, node.moving().handOvers());
-    departures = new Departures(context);
+    SourceNode<ContainerConfig> source =
+        new SourceNode<>(
+            context.name(),
+            store,
+            node.storages(),
+            node.cluster(),
+            node.journal(),
+            node.locks(),
+            run.locker,
+            run.ownership,
+            run.stop.bootQueue(),
+            context.replicas(),
+            node.moving().handOvers(),
+            conditions.nodes());
+    departures = new ContainerDepartures(source, volumes.mounts());
+    outgoing = new ContainerMigration(context, conditions, departures, run.stop, start);
     incoming = new IncomingContainers(context);
   }
 }

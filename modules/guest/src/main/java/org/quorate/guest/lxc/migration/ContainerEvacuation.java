@@ -26,7 +26,7 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
 
   @Override
   public Collection<NodeName> targets() {
-    return migration.conditions().others();
+    return migration.conditions().nodes().others();
   }
 
   @Override

@@ -1,11 +1,9 @@
 package org.quorate.guest.lxc.migration;
 
 import java.io.IOException;
-import org.quorate.guest.Ownership;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
 import org.quorate.guest.lxc.lifecycle.ContainerStop;
-import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.model.Progress;
 
 /**
@@ -15,14 +13,15 @@ import org.quorate.model.Progress;
 public record ContainerMigration(
     MigrationContext node,
     ContainerMigrationConditions conditions,
-    Ownership ownership,
+    ContainerDepartures departures,
     ContainerStop stop,
-    ContainerStart start,
-    ReplicaHandOver.Factory replicaHandOvers) {
+    ContainerStart start) {
   /** Runs the checks of {@link #migrate} without side effects. */
   public void check(ContainerMigrationRequest request) throws IOException {
     ContainerConfig config = node.store().require(request.vmid());
-    conditions.requireAllowed(request, config);
+    conditions.nodes().requireTarget(config.type(), request.vmid(), request.target());
+    conditions.nodes().requireState(request.vmid(), config, request.ignoreLock());
+    request.validate(conditions.processes().isRunning(request.vmid()));
     if (!node.replicas().has(request.vmid())) { // else the takeover decides which volumes it has
       var route = conditions.require(request, config);
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.guest.MigrationVerdict;
@@ -43,16 +42,6 @@ public record ContainerMigrationConditions(
     Cluster cluster,
     ContainerProcesses processes,
     MigrationPreconditions nodes) {
-  /** The other online nodes. */
-  public SortedSet<NodeName> others() {
-    return nodes.others();
-  }
-
-  /** The other nodes of the cluster, online or not. */
-  public SortedSet<NodeName> allOthers() {
-    return nodes.allOthers();
-  }
-
   /** Whether a container of this node can migrate there. */
   public MigrationVerdict forecast(VmId vmid, NodeName target, TargetStorages mapping)
       throws IOException {
@@ -90,20 +79,6 @@ public record ContainerMigrationConditions(
         ? Optional.empty()
         : Optional.of(
             "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'");
-  }
-
-  /** Refuses a request for what this node alone can see, apart from the volumes. */
-  void requireAllowed(ContainerMigrationRequest request, ContainerConfig config)
-      throws IOException {
-    VmId vmid = request.vmid();
-    if (store.read(request.target(), vmid).isPresent()) {
-      throw new Refused("CT " + vmid + " is already on node '" + request.target() + "'");
-    }
-    nodes.requireOnline(request.target());
-    for (String why : nodes.refusalsOfState(vmid, config, request.ignoreLock())) {
-      throw new Refused(why);
-    }
-    request.validate(processes.isRunning(vmid));
   }
 
   /** The route of a request; refused with the first obstacle here or on the target. */

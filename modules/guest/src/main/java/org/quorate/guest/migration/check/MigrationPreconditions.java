@@ -29,6 +29,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -162,13 +163,6 @@ public final class MigrationPreconditions {
         .isEmpty();
   }
 
-  /** A replica holds only the current state of the disks, without their internal snapshots. */
-  public void requireNoSnapshots(VmConfig config) {
-    if (!LostSnapshots.without(config).snapshots().isEmpty()) {
-      throw new Refused("its disks have snapshots, which are not copied: delete them first");
-    }
-  }
-
   private static Optional<String> obstacle(
       VolumeId volume, boolean image, StorageConfig storages, NodeName target) {
     Optional<StorageDefinition> storage = storages.storage(volume.storage());
@@ -243,6 +237,13 @@ public final class MigrationPreconditions {
       found.add("the cluster has no quorum: see 'pvecm status'");
     }
     return found;
+  }
+
+  /** Refuses with the first of {@link #refusalsOfState}. */
+  public void requireState(VmId vmid, GuestConfig config, boolean ignoreLock) throws IOException {
+    for (String why : refusalsOfState(vmid, config, ignoreLock)) {
+      throw new Refused(why);
+    }
   }
 
   private interface Requirement {
@@ -488,10 +489,8 @@ public final class MigrationPreconditions {
   public void checkHere(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     VmConfig config = store.require(vmid);
-    requireTarget(vmid, target);
-    for (String why : refusalsOfState(vmid, config, ignoreLock)) {
-      throw new Refused(why);
-    }
+    requireTarget(config.type(), vmid, target);
+    requireState(vmid, config, ignoreLock);
     for (String device : localDevices(config)) {
       throw new Refused(stays(device));
     }
@@ -509,9 +508,9 @@ public final class MigrationPreconditions {
   }
 
   /** Refuses a target that is this node, or is not online. */
-  public void requireTarget(VmId vmid, NodeName target) {
+  public void requireTarget(GuestType type, VmId vmid, NodeName target) {
     if (target.equals(settings.node())) {
-      throw new Refused("VM " + vmid + " is already on node '" + target + "'");
+      throw new Refused(type.label(vmid) + " is already on node '" + target + "'");
     }
     requireOnline(target);
   }

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.migration.files.MigrationDiskRecords;
 import org.quorate.guest.migration.nodes.FoundVolume;
-import org.quorate.guest.migration.offline.MigrationToDisks;
 import org.quorate.guest.replication.files.ReplicaNames;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
@@ -20,7 +19,7 @@ import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
-/** Reports to the source of a {@link MigrationToDisks} what this node has under a volume's name. */
+/** Reports to the source of an offline migration what this node has under a volume's name. */
 public final class VolumeLookup {
 
   private final GuestSettings settings;
@@ -67,14 +66,8 @@ public final class VolumeLookup {
     if (ReplicaNames.isReserved(volume)) {
       return Optional.of("a conflict copy or an incomplete replica");
     }
-    for (MigrationDiskRecords.Side side : MigrationDiskRecords.Side.values()) {
-      if (diskRecords.read(side, vmid).stream()
-          .flatMap(move -> move.disks().stream())
-          .flatMap(disk -> Stream.of(disk.volume(), disk.end()))
-          .anyMatch(left -> left.own().equals(volume.own()))) {
-        return Optional.of("an orphaned volume from a migration");
-      }
-    }
-    return Optional.empty();
+    return diskRecords.names(vmid, volume)
+        ? Optional.of("an orphaned volume from a migration")
+        : Optional.empty();
   }
 }

@@ -101,6 +101,20 @@ public final class MigrationDiskRecords {
     return journal.find(side.kind(), vmid.toString()).map(Move::of);
   }
 
+  /** Whether an unfinished migration of the VM, live or offline, brings or leaves this volume. */
+  public boolean names(VmId vmid, VolumeId volume) throws IOException {
+    for (Side side : Side.values()) {
+      for (Disk disk : read(side, vmid).map(Move::disks).orElse(List.of())) {
+        if (volume.isSameAs(disk.volume()) || volume.isSameAs(disk.end())) {
+          return true;
+        }
+      }
+    }
+    return journal.list(DepartureRecords.VM).stream()
+        .flatMap(operation -> operation.allocated().stream())
+        .anyMatch(left -> volume.isSameAs(VolumeId.parse(left)));
+  }
+
   /** Writes durably. A record of the same migration keeps its task. */
   public void write(Side side, VmId vmid, Move move) throws IOException {
     Operation operation = move.toOperation(side, vmid);

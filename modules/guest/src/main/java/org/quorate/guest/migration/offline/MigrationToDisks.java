@@ -14,17 +14,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.StartObstacle;
-import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
-import org.quorate.guest.migration.check.MigrationPreconditions;
-import org.quorate.guest.migration.disks.CopiedDisks;
-import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.departure.SourceNode;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.snapshot.LostSnapshots;
-import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -36,56 +31,30 @@ import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeProbe;
 
 /**
- * Moves a stopped guest whose node lacks some of its local disks to the node that has them, as
+ * Lets a stopped guest whose node lacks some of its local disks go to the node that has them, as
  * after its configuration was moved without them. Local disks that are here are copied as usual.
  *
  * <p>A volume of the same name may hold old data. One that is known to be a copy is refused; any
  * other is described in the task, for an administrator to judge.
  */
-public final class MigrationToDisks {
+record MigrationToDisks(SourceNode<VmConfig> node) {
   /** A user is waiting, so a local storage that takes longer counts as having the disk. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** Block storages round a volume up, at most to an extent of LVM's default size. */
   private static final long ROUNDING_BYTES = 4 << 20;
 
-  private final GuestSettings settings;
-  private final VmConfigStore store;
-  private final Storages nodeStorages;
-  private final RuntimeCleanup cleanup;
-  private final OfflineDiskCopy.Factory offlineDiskCopyFactory;
-  private final MigrationPreconditions conditions;
-  private final Cluster cluster;
-
-  public MigrationToDisks(
-      GuestSettings settings,
-      VmConfigStore store,
-      Storages nodeStorages,
-      RuntimeCleanup cleanup,
-      OfflineDiskCopy.Factory offlineDiskCopyFactory,
-      MigrationPreconditions conditions,
-      Cluster cluster) {
-    this.settings = settings;
-    this.store = store;
-    this.nodeStorages = nodeStorages;
-    this.cleanup = cleanup;
-    this.offlineDiskCopyFactory = offlineDiskCopyFactory;
-
-    this.conditions = conditions;
-    this.cluster = cluster;
-  }
-
   /**
    * Call with the guest's lock held.
    *
-   * @return false if this node has all of the guest's disks: then nothing was done
+   * @return the options whose volumes are not copied; empty if this node has all of the guest's
+   *     disks: then nothing was checked
    * @throws Refused if the target lacks one of the missing disks too, or has only a copy of it
    */
-  boolean run(
+  Set<String> prepare(
       VmId vmid,
       VmConfig config,
       NodeName target,
@@ -100,8 +69,8 @@ public final class MigrationToDisks {
             .filter(drive -> drive.volume().filter(absent::contains).isPresent())
             .toList();
     List<Drive> disks = away.stream().filter(drive -> !drive.cdrom()).toList();
-    if (disks.isEmpty() || conditions.syncsReplica(vmid, config, target)) {
-      return false;
+    if (disks.isEmpty()) {
+      return Set.of();
     }
     if (forHa) {
       throw new Refused(
@@ -112,7 +81,7 @@ public final class MigrationToDisks {
                   vmid,
                   disks.getFirst().key(),
                   disks.getFirst().volume().orElseThrow(),
-                  settings.node(),
+                  node.name(),
                   vmid));
     }
     requireOnTarget(vmid, disks, target);
@@ -124,29 +93,23 @@ public final class MigrationToDisks {
     boolean copies = !local.stream().allMatch(Drive::isSeedVolume);
     VmConfig rest = without(config, copies ? absent : union(absent, local), !copies);
     if (copies && options.localDisks()) {
-      conditions.requireCopiedDisks(vmid, rest, target, options.storages());
+      node.conditions().requireCopiedDisks(vmid, rest, target, options.storages());
     } else {
-      conditions.requireReachableDisks(vmid, rest, target);
+      node.conditions().requireReachableDisks(vmid, rest, target);
     }
     taken.forEach(progress::line);
     warnOfMounts(disks, progress);
     if (copies) {
-      Set<String> keys = away.stream().map(Drive::key).collect(Collectors.toSet());
-      offlineDiskCopyFactory
-          .create(new CopiedDisks(nodeStorages, options.storages(), keys), options)
-          .run(vmid, config, target, progress);
-    } else {
-      for (VolumeId seed : local) { // a failed start made it, and the next start makes it again
-        nodeStorages.freeReplaced(seed, vmid);
-      }
-      store.handOver(vmid, target);
-      cleanup.afterExit(vmid);
+      return away.stream().map(Drive::key).collect(Collectors.toSet());
     }
-    return true;
+    for (VolumeId seed : local) { // a failed start made it, and the next start makes it again
+      node.storages().freeReplaced(seed, vmid);
+    }
+    return config.values().keySet();
   }
 
   private Set<VolumeId> local(VmId vmid, VmConfig config) throws IOException {
-    StorageConfig storages = nodeStorages.config();
+    StorageConfig storages = node.storages().config();
     Set<VolumeId> local = new HashSet<>(GuestDisks.owned(vmid, LostSnapshots.without(config)));
     local.removeIf(volume -> storages.storage(volume.storage()).filter(s -> !s.shared()).isEmpty());
     return local;
@@ -154,13 +117,13 @@ public final class MigrationToDisks {
 
   /** Those that this node certainly lacks; a storage that is only down may well have its disks. */
   private Set<VolumeId> absent(Set<VolumeId> local) throws IOException, InterruptedException {
-    StorageConfig storages = nodeStorages.config();
+    StorageConfig storages = node.storages().config();
     Map<VolumeId, VolumeProbe.Access> asked = new HashMap<>();
     local.forEach(volume -> asked.put(volume, VolumeProbe.Access.READ));
     Set<VolumeId> absent = new HashSet<>();
-    for (var probed : nodeStorages.probe().probeAfresh(asked, LIMIT).entrySet()) {
+    for (var probed : node.storages().probe().probeAfresh(asked, LIMIT).entrySet()) {
       var nodes = storages.storage(probed.getKey().storage()).orElseThrow().nodes();
-      boolean notForThisNode = !nodes.isEmpty() && !nodes.contains(settings.node());
+      boolean notForThisNode = !nodes.isEmpty() && !nodes.contains(node.name());
       if (notForThisNode || probed.getValue().state() == VolumeProbe.State.MISSING) {
         absent.add(probed.getKey());
       }
@@ -169,7 +132,7 @@ public final class MigrationToDisks {
   }
 
   private void requireOnTarget(VmId vmid, List<Drive> disks, NodeName target) throws IOException {
-    List<StartObstacle> obstacles = cluster.target(target).startObstacles(vmid);
+    List<StartObstacle> obstacles = node.cluster().target(target).startObstacles(vmid);
     for (Drive disk : disks) {
       VolumeId volume = disk.volume().orElseThrow();
       for (StartObstacle obstacle : obstacles) {
@@ -181,7 +144,7 @@ public final class MigrationToDisks {
           throw new Refused(
               ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', %s. Migrate the VM to the"
                       + " node that has the disk, or detach it with 'qm set %s --delete %s'")
-                  .formatted(vmid, disk.key(), volume, settings.node(), there, vmid, disk.key()));
+                  .formatted(vmid, disk.key(), volume, node.name(), there, vmid, disk.key()));
         }
       }
     }
@@ -191,12 +154,12 @@ public final class MigrationToDisks {
     VolumeId volume = disk.volume().orElseThrow();
     String subject =
         "cannot migrate VM %s: disk %s ('%s') is not on node '%s', "
-            .formatted(vmid, disk.key(), volume, settings.node());
+            .formatted(vmid, disk.key(), volume, node.name());
     String remedy =
         ". Check that storage '%s' is mounted here, or migrate the VM to the node that has the disk"
             .formatted(volume.storage());
     FoundVolume found =
-        cluster
+        node.cluster()
             .target(target)
             .findVolume(vmid, volume)
             .orElseThrow(() -> new Refused(subject + "nor on node '" + target + "'" + remedy));
@@ -239,7 +202,7 @@ public final class MigrationToDisks {
     for (Drive disk : disks) {
       StorageDefinition storage = storage(disk.volume().orElseThrow());
       if (storage.isDirectory()
-          && storage.refusal(settings.node()).isEmpty()
+          && storage.refusal(node.name()).isEmpty()
           && storage.option("is_mountpoint").filter(value -> !Flag.isOff(value)).isEmpty()) {
         unsure.add(storage.id().toString());
       }
@@ -250,12 +213,12 @@ public final class MigrationToDisks {
           ("WARN: storage '%s' does not set 'is_mountpoint', so it may just be unmounted on"
                   + " node '%s' and still hold the VM's current data. Check the time of the volume's"
                   + " last change before you start the VM")
-              .formatted(storage, settings.node()));
+              .formatted(storage, node.name()));
     }
   }
 
   private StorageDefinition storage(VolumeId volume) throws IOException {
-    return nodeStorages.config().storage(volume.storage()).orElseThrow();
+    return node.storages().config().storage(volume.storage()).orElseThrow();
   }
 
   private static Set<VolumeId> union(Set<VolumeId> one, Set<VolumeId> other) {

@@ -2,10 +2,7 @@ package org.quorate.guest.replication.replica;
 
 import java.io.IOException;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.files.ReplicaCatalogs;
-import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -20,15 +17,7 @@ import org.quorate.model.replication.ReplicaState;
  */
 public final class IncompleteFailover {
 
-  private final GuestSettings settings;
-  private final VmConfigStore store;
-  private final RuntimeCleanup cleanup;
-
-  public IncompleteFailover(GuestSettings settings, VmConfigStore store, RuntimeCleanup cleanup) {
-    this.settings = settings;
-    this.store = store;
-    this.cleanup = cleanup;
-  }
+  private IncompleteFailover() {}
 
   public static String advice(VmId vmid) {
     return advice(GuestType.VM, vmid);
@@ -40,14 +29,6 @@ public final class IncompleteFailover {
         + " or back to its former node, or remove that disk with '"
         + (type == GuestType.VM ? "qm" : "pct")
         + " set --delete'";
-  }
-
-  /** Hands the guest over to a node that has its disks. Call with its lock held. */
-  public void handOver(VmId vmid, NodeName target, Progress progress)
-      throws IOException, InterruptedException {
-    requireDisks(store, settings.node(), vmid, target, progress);
-    store.handOver(vmid, target);
-    cleanup.afterExit(vmid);
   }
 
   /** Refuses a target that is neither the guest's former node nor has a complete replica. */

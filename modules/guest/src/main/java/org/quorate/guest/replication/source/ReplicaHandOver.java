@@ -214,6 +214,11 @@ public final class ReplicaHandOver {
     return record != null && replicas.leave(vmid, record);
   }
 
+  /** What {@link #keepAsReplica} would record. Call after {@link #finish}. */
+  public ReplicaInventory left() {
+    return Objects.requireNonNull(left);
+  }
+
   private void awaitApplied(SyncPoint point, BooleanSupplier alive)
       throws IOException, InterruptedException {
     PollBackoff polling = new PollBackoff(PAUSE);

@@ -31,6 +31,7 @@ import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
@@ -138,7 +139,7 @@ abstract class ContainerNodes implements Progress {
   /** One attempt for each record of a migration. */
   void recover(NodeName node) throws IOException, InterruptedException {
     wiring(node).node.journal().recoverNow(Arrival.KIND);
-    wiring(node).node.journal().recoverNow(Departures.KIND);
+    wiring(node).node.journal().recoverNow(DepartureRecords.CONTAINER);
   }
 
   List<String> operations(NodeName node) throws IOException {

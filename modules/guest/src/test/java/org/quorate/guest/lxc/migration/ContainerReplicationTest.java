@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.recovery.Restarts;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.replication.ReplicaState;
@@ -116,6 +118,47 @@ class ContainerReplicationTest extends ContainerNodes {
     assertThat(path(NODE1, "own", kept.getLast())).hasBinaryContent(content);
     sync(NODE2, NODE1);
     assertThat(path(NODE1, "own", RAW)).hasBinaryContent(synced);
+  }
+
+  @Test
+  void theRecoveryRecordsTheReplicaThatAMigrationLeftBehind() throws Exception {
+    Path records = wiring(NODE1).node.settings().replicas();
+    Path away = dir.resolve("away");
+    hook =
+        step -> {
+          if (step.equals("after confirm")) {
+            Files.move(Files.createDirectories(records), away);
+            Files.createFile(records);
+          }
+        };
+    migrate(NODE1, NODE2);
+    Files.delete(records);
+    Files.move(away, records);
+
+    restart(NODE1);
+    recover(NODE1);
+    write(NODE2, "second");
+    sync(NODE2, NODE1);
+
+    assertSettledOn(NODE2);
+    assertHas(NODE1, content, "second");
+  }
+
+  @Test
+  void theRecoveryOfAnAbortedMigrationListsNoReplicaOnItsSource() throws Exception {
+    hook =
+        step -> {
+          if (step.equals("after confirm")) {
+            throw new Restarts.Crash();
+          }
+        };
+    assertThatThrownBy(() -> migrate(NODE1, NODE2)).isInstanceOf(Restarts.Crash.class);
+
+    restart(NODE1);
+    recover(NODE1);
+
+    assertSettledOn(NODE1);
+    assertThat(wiring(NODE1).store.catalogs().read(CT).orElseThrow().replica(NODE1)).isEmpty();
   }
 
   @Test

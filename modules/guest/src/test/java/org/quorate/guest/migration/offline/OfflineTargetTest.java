@@ -3,11 +3,17 @@ package org.quorate.guest.migration.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.TwoNodes;
+import org.quorate.guest.migration.files.DepartureRecords;
+import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 
 /** A stopped guest is never handed to a node that cannot start it or hand it back. */
 class OfflineTargetTest extends TwoNodes {
@@ -32,5 +38,28 @@ class OfflineTargetTest extends TwoNodes {
     offline.clear();
     source.driver().migrateOffline(STOPPED, NODE2, TERMS, false, progress);
     assertThat(source.configs().everywhere()).containsEntry(STOPPED, NODE2);
+  }
+
+  @Test
+  void theOriginalStaysUntilTheTargetHasAdoptedItsCopy() throws Exception {
+    source.creation().create(STOPPED, Map.of("virtio0", "own:0.001"), progress);
+    Path originals = dir.resolve("own-node1/images/200");
+    TargetNode direct = way.get();
+    Runnable unreachable =
+        () -> {
+          throw new Refused("connection refused");
+        };
+    way.set(new Disturbed(direct, () -> {}, unreachable));
+
+    source.driver().migrateOffline(STOPPED, NODE2, TERMS, false, progress);
+    assertThat(originals).isNotEmptyDirectory();
+
+    way.set(direct);
+    Journal journal = source.recovery().journal();
+    journal.register(DepartureRecords.VM, source.recovery().departures()::recover);
+    journal.recoverNow(DepartureRecords.VM);
+    assertThat(journal.pending()).isEmpty();
+    assertThat(originals.toFile().list()).isNullOrEmpty();
+    assertThat(destination.config(STOPPED).get("lock")).isEmpty();
   }
 }

@@ -1,0 +1,125 @@
+package org.quorate.api.guests;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.quorate.api.Call;
+import org.quorate.api.Handler;
+import org.quorate.api.Method;
+import org.quorate.api.Parameters;
+import org.quorate.api.Permission;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.MigrationVerdict;
+import org.quorate.guest.migration.MigrationRequest.HaRole;
+import org.quorate.guest.migration.check.MigrationPreconditions;
+import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
+
+/**
+ * The migration methods of any type of guest. An HA-managed guest is migrated by HA's own call,
+ * which carries {@code ha=1}; other calls only send a request to HA.
+ */
+public record GuestMigrateMethods(
+    ConfigStore<?> store, MigrationPreconditions nodes, HaRequests ha) {
+  public static final Permission MAY = Permission.on("/vms/{vmid}", "VM.Migrate");
+
+  /** Checks a call, also one that is passed on to HA, and returns the migration. */
+  public interface Planner {
+    TaskBody plan(Call call, NodeName target, HaRole role) throws IOException;
+  }
+
+  /** The checks of one guest. */
+  public interface Forecast {
+    MigrationVerdict of(NodeName target) throws IOException;
+  }
+
+  /** The handler that starts a migration as a task of this type, or requests it from HA. */
+  public Handler migrate(String task, Planner planner) {
+    return call -> {
+      VmId vmid = call.vmid();
+      NodeName target = new NodeName(call.string("target"));
+      store.require(vmid); // an unknown guest is reported before invalid parameters
+      HaRole role = haRole(call);
+      TaskBody migration = planner.plan(call, target, role);
+      if (role == HaRole.MANAGED) {
+        HaGuestRules rules = new HaGuestRules(store.type(), ha);
+        return GuestTasks.start(
+            call, "hamigrate", log -> rules.requestMigration(vmid, target, log));
+      }
+      return GuestTasks.start(
+          call,
+          task,
+          log -> {
+            if (role == HaRole.NONE) {
+              ha.warning(target).ifPresent(log::warn);
+            }
+            migration.run(log);
+          });
+    };
+  }
+
+  private HaRole haRole(Call call) throws IOException {
+    if (call.flag("ha", false)) {
+      return HaRole.CALLER;
+    }
+    return ha.steered(store.type().service(call.vmid())) ? HaRole.MANAGED : HaRole.NONE;
+  }
+
+  /** Why the transfer options of a call for an HA-managed guest do not apply. */
+  public String migratedByHa(VmId vmid) {
+    return store.type().label(vmid)
+        + " is migrated by the HA manager, with the settings in datacenter.cfg";
+  }
+
+  /** Declares the method whose answer begins with {@link #targets}. */
+  public static Method preconditions(String path, Handler handler) {
+    return new Method(
+        Verb.GET,
+        path,
+        "Check the migration preconditions: list the possible target nodes, and the reasons why the other nodes are not possible.",
+        Parameters.builder().optional("target", Type.NODE, "Only check this target node").build(),
+        MAY,
+        handler);
+  }
+
+  /**
+   * Sorts the nodes by their verdicts. One that does not answer is both refused and unknown.
+   *
+   * @param separator between the words of the answer's keys
+   */
+  public Map<String, Object> targets(Call call, boolean running, char separator, Forecast forecast)
+      throws IOException {
+    List<String> allowed = new ArrayList<>();
+    Map<String, Object> refused = new TreeMap<>();
+    Map<String, Object> unknown = new TreeMap<>();
+    for (NodeName node : nodes.allOthers()) {
+      if (call.optional("target").map(node.value()::equals).orElse(true)) {
+        MigrationVerdict verdict = forecast.of(node);
+        if (!verdict.refusals().isEmpty()) {
+          refused.put(node.value(), Map.of("reasons", verdict.refusals()));
+        } else if (verdict.unknown().isEmpty()) {
+          allowed.add(node.value());
+        }
+        if (verdict.isUncertain()) {
+          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
+        }
+      }
+    }
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("running", running ? 1 : 0);
+    answer.put("allowed-nodes".replace('-', separator), allowed);
+    answer.put("not-allowed-nodes".replace('-', separator), refused);
+    if (!unknown.isEmpty()) {
+      answer.put("unknown-nodes".replace('-', separator), unknown);
+    }
+    return answer;
+  }
+}

@@ -1,0 +1,47 @@
+package org.quorate.guest.lxc.migration;
+
+import java.io.IOException;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.departure.Departures;
+import org.quorate.guest.migration.departure.SourceNode;
+import org.quorate.model.NodeName;
+import org.quorate.model.VmId;
+
+/** What the end of a migration does with a container and asks of its target. */
+public final class ContainerDepartures extends Departures<ContainerConfig> {
+  private final ContainerMounts mounts;
+
+  public ContainerDepartures(SourceNode<ContainerConfig> node, ContainerMounts mounts) {
+    super(node);
+    this.mounts = mounts;
+  }
+
+  @Override
+  protected ContainerConfig withLock(ContainerConfig config, String lock) {
+    return config.withOption("lock", lock);
+  }
+
+  @Override
+  protected boolean hasOtherMigration(VmId vmid) throws IOException {
+    return node.journal().find(Arrival.KIND, vmid.toString()).isPresent();
+  }
+
+  @Override
+  protected void release(VmId vmid) throws IOException {
+    mounts.releaseAbandoned(vmid);
+  }
+
+  @Override
+  protected boolean arrive(Migration migration, NodeName target)
+      throws IOException, InterruptedException {
+    return node.cluster().containers(target).arrive(migration);
+  }
+
+  @Override
+  protected void drop(Migration migration, NodeName target)
+      throws IOException, InterruptedException {
+    node.cluster().containers(target).drop(migration);
+  }
+}

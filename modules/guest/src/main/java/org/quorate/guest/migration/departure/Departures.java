@@ -1,0 +1,181 @@
+package org.quorate.guest.migration.departure;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
+import org.quorate.guest.migration.files.DepartureRecords;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.storage.VolumeId;
+
+/**
+ * Ends offline and restart migrations on their source, in their task or after a crash. Where the
+ * configuration file is decides how:
+ *
+ * <pre>
+ * | phase        | the file is        | action
+ * | locked       | here               | unlock; the target frees its copies
+ * | locked       | elsewhere, or gone | none: no volume was replaced by a copy
+ * | handing-over | here               | unlock; the target frees its copies
+ * | handing-over | on the target      | wait until the target has all volumes
+ * | handing-over | on another node    | wait: these volumes may be the only ones
+ * | handing-over | gone               | keep the volumes, and report them
+ * | arrived      | anywhere           | free the volumes that no configuration names
+ * </pre>
+ */
+public abstract class Departures<C extends GuestConfig> {
+  /** The target's unlock is acknowledged by a majority, which need not include this node. */
+  private static final Duration UNLOCK_WAIT = Duration.ofSeconds(3);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  protected final SourceNode<C> node;
+
+  protected Departures(SourceNode<C> node) {
+    this.node = node;
+  }
+
+  /** The configuration with this lock; without one if it is empty. */
+  protected abstract C withLock(C config, String lock);
+
+  /** Whether an incoming or a live migration of the guest has a record on this node. */
+  protected abstract boolean hasOtherMigration(VmId vmid) throws IOException;
+
+  /** Releases the mounts and active volumes that nothing uses. The guest may be running. */
+  protected abstract void release(VmId vmid) throws IOException, InterruptedException;
+
+  /**
+   * Has the target adopt its copies and unlock the guest. It can be repeated.
+   *
+   * @return whether the guest is there, with all of its local volumes
+   */
+  protected abstract boolean arrive(Migration migration, NodeName target)
+      throws IOException, InterruptedException;
+
+  /** Has the target free its copies. */
+  protected abstract void drop(Migration migration, NodeName target)
+      throws IOException, InterruptedException;
+
+  private Migration migration(Operation operation) {
+    return new Migration(
+        VmId.parse(operation.detail("vmid")), new MigrationId(operation.detail("id")), node.name());
+  }
+
+  /** The configuration with the lock that it had before the migration. */
+  C unlocked(Operation operation, C config) {
+    return ConfigLock.isMigrating(config) ? withLock(config, operation.detail("lock")) : config;
+  }
+
+  /** Recovers one of the {@link DepartureRecords}. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = migration(operation).vmid();
+    try (GuestLocks.Held held = node.locks().take(vmid, Duration.ZERO)) {
+      // The guest may be coming back, and then its lock is not this migration's.
+      return held != null
+              && node.cluster().quorate()
+              && !hasOtherMigration(vmid)
+              && end(operation, progress)
+          ? Outcome.DONE
+          : Outcome.RETRY;
+    }
+  }
+
+  /**
+   * Ends a migration as the table says. Call with the guest's lock held.
+   *
+   * @return false if it has to be repeated
+   */
+  boolean end(Operation operation, Progress progress) throws IOException, InterruptedException {
+    if (operation.phase().equals(DepartureRecords.ARRIVED)) {
+      return free(operation, progress);
+    }
+    Migration migration = migration(operation);
+    VmId vmid = migration.vmid();
+    String guest = node.store().type().label(vmid);
+    NodeName target = new NodeName(operation.detail("node"));
+    Optional<C> here = node.store().read(vmid);
+    if (here.isPresent()) {
+      // The write also settles a rename whose outcome is unknown: it fails if the file has left.
+      node.store().write(vmid, unlocked(operation, here.get()));
+      new LeftReplica(node, vmid).discard();
+      release(vmid);
+      progress.line("the migration was aborted: " + guest + " stays on node '" + node.name() + "'");
+      try {
+        drop(migration, target);
+      } catch (Refused | InvalidInput | IOException byItself) {
+        progress.line(
+            "the target node will remove its copies automatically: " + byItself.getMessage());
+      }
+      return true;
+    }
+    if (node.store().read(target, vmid).isPresent()) {
+      new LeftReplica(node, vmid).keep();
+    }
+    release(vmid);
+    if (!operation.phase().equals(DepartureRecords.HANDING_OVER)) {
+      return true;
+    }
+    NodeName owner = node.store().everywhere().get(vmid);
+    if (owner == null) {
+      for (String volume : operation.allocated()) {
+        progress.warn(guest + " no longer exists: remove '" + volume + "' with 'pvesm free'");
+      }
+      return true;
+    }
+    if (!owner.equals(target) || !arrive(migration, target) || adopted(vmid, target).isEmpty()) {
+      return false;
+    }
+    node.journal().write(operation.inPhase(DepartureRecords.ARRIVED));
+    if (!free(operation, progress)) {
+      return false;
+    }
+    // The journal keeps a record that has changed.
+    node.journal().remove(operation.kind(), operation.subject());
+    return true;
+  }
+
+  /** Waits for the target's unlocked configuration: the locked one still names the originals. */
+  protected Optional<C> adopted(VmId vmid, NodeName target)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + UNLOCK_WAIT.toNanos();
+    do {
+      Optional<C> config = node.store().read(target, vmid);
+      if (config.filter(ConfigLock::isMigrating).isEmpty()) {
+        return config;
+      }
+      Thread.sleep(POLL);
+    } while (System.nanoTime() - end < 0);
+    return Optional.empty();
+  }
+
+  private boolean free(Operation operation, Progress progress) throws IOException {
+    VmId vmid = migration(operation).vmid();
+    boolean all = true;
+    for (String name : operation.allocated()) {
+      VolumeId volume = VolumeId.parse(name);
+      try {
+        // The guest may have come back, or this node may hold its replica by now.
+        if (node.storages().usage().of(volume).isEmpty()
+            && !node.replicas().contains(vmid, volume)) {
+          node.storages().free(volume);
+          progress.line("freed '" + volume + "' on this node");
+        }
+      } catch (IOException | InvalidInput later) {
+        all = false;
+        progress.warn("cannot free '" + volume + "', will retry: " + later.getMessage());
+      }
+    }
+    return all;
+  }
+}
