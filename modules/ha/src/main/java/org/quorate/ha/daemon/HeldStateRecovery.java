@@ -9,6 +9,7 @@ import org.quorate.ha.files.HeldStates;
 import org.quorate.ha.guestcalls.Guests;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +21,38 @@ import org.slf4j.LoggerFactory;
  * <p>It also restores those that this node has left. Both may wait for the lock of a failed node,
  * so neither is part of the LRM's round, on which the lease depends.
  */
-record HeldStateRecovery(Node node, Guests guests, Duration period) implements Rounds.Round {
+final class HeldStateRecovery implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("lrm");
+
+  private final Node node;
+  private final Guests guests;
+  private final Duration period;
+
+  /** The failure that was logged last; cleared by a round that succeeds. */
+  private String failure = "";
+
+  HeldStateRecovery(Node node, Guests guests, Duration period) {
+    this.node = node;
+    this.guests = guests;
+    this.period = period;
+  }
 
   @Override
   public Duration run() throws Exception {
+    try {
+      restore();
+      failure = "";
+    } catch (IOException | Refused later) {
+      String reason = String.valueOf(later.getMessage());
+      if (!reason.equals(failure)) {
+        LOG.warn("cannot restore the requested states of guests, will retry: {}", reason);
+      }
+      failure = reason;
+    }
+    return period;
+  }
+
+  private void restore() throws Exception {
     for (NodeName holder : lostHolders()) {
       var unused =
           node.edits()
@@ -42,7 +70,6 @@ record HeldStateRecovery(Node node, Guests guests, Duration period) implements R
     if (node.quorate() && node.synced()) {
       guests.repairRequests();
     }
-    return period;
   }
 
   private List<NodeName> lostHolders() throws IOException {
