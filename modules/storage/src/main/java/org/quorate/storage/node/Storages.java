@@ -2,6 +2,7 @@ package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,8 +129,34 @@ public final class Storages {
             + vmid
             + "-disk-"
             + DirectoryLayout.nextDisk(vmid, taken);
+    return idOf(id, vmid, name, format);
+  }
+
+  private VolumeId idOf(StorageId id, VmId vmid, String name, DiskFormat format)
+      throws IOException {
     return new VolumeId(
         id, definition(id).isDirectory() ? vmid + "/" + name + "." + format.word() : name);
+  }
+
+  /**
+   * The id that {@link #create} will give a volume, so that it can be recorded first.
+   *
+   * @throws FileAlreadyExistsException when it exists
+   */
+  public VolumeId unusedId(StorageId storage, VmId vmid, String name, DiskFormat format)
+      throws IOException {
+    requireImages(storage);
+    if (definition(storage).offersLuns()) {
+      throw new InvalidInput(
+          "cannot create a volume on storage '"
+              + storage
+              + "', which only offers existing LUNs: choose another storage");
+    }
+    VolumeId id = idOf(storage, vmid, name, format);
+    if (find(id).isPresent()) {
+      throw new FileAlreadyExistsException(id.toString());
+    }
+    return id;
   }
 
   /**
