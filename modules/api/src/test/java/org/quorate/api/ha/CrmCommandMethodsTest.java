@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
+import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
 
 /** Tests the commands for the HA master, and which are refused before they are queued. */
 class CrmCommandMethodsTest extends HaStory {
@@ -234,5 +237,25 @@ class CrmCommandMethodsTest extends HaStory {
             .filter(row -> "fencing".equals(row.get("type")))
             .findFirst()
             .orElseThrow();
+  }
+
+  @Test
+  void anOperationStartsAManagedGuestOnlyWhereHaWantsAndProtectsIt() throws IOException {
+    HaGuestRules rules = new HaGuestRules(GuestType.VM, commands);
+    VmId vm = new VmId(100);
+    rules.requireMayStartHere(vm, _ -> false);
+    call(Verb.POST, RESOURCES, Map.of("sid", "vm:100"));
+    String status =
+        "{\"service_status\":{\"vm:100\":{\"uid\":\"a\",\"node\":\"node1\",\"state\":\"started\"}}}";
+    write("ha/manager_status", status);
+    rules.requireMayStartHere(vm, _ -> true);
+    assertThatThrownBy(() -> rules.requireMayStartHere(vm, _ -> false))
+        .hasMessageContaining("no lease");
+    for (String other :
+        List.of(status.replace("started", "request_stop"), status.replace("node1", "node2"))) {
+      write("ha/manager_status", other);
+      assertThatThrownBy(() -> rules.requireMayStartHere(vm, _ -> true))
+          .hasMessageContaining("not in state 'started'");
+    }
   }
 }

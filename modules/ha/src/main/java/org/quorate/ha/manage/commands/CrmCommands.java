@@ -72,6 +72,14 @@ public final class CrmCommands implements HaRequests {
   }
 
   @Override
+  public boolean wantsRunningHere(ServiceId sid) throws IOException {
+    ServiceRecord record = resources.files().managerStatus().services().get(sid);
+    return record != null
+        && record.state() == ServiceState.STARTED
+        && record.node().equals(cluster.info().node());
+  }
+
+  @Override
   public Optional<String> obstacle(ServiceId sid) throws IOException {
     if (!managed(sid)) {
       return Optional.empty();

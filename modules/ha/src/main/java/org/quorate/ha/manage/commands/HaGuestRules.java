@@ -53,6 +53,26 @@ public final class HaGuestRules {
   }
 
   /**
+   * As {@link #requireMayStart}, also for a guest that HA controls, as in a reboot.
+   *
+   * @param protectedHere whether this node's quorate-ha currently protects a managed guest
+   */
+  public void requireMayStartHere(VmId vmid, Predicate<ServiceId> protectedHere)
+      throws IOException {
+    ServiceId sid = type.service(vmid);
+    String refusal = "cannot start " + type.label(vmid) + ": it is managed by HA, ";
+    if (!ha.steered(sid)) {
+      requireMayStart(vmid);
+    } else if (!ha.wantsRunningHere(sid)) {
+      throw new Refused(
+          refusal + "and not in state 'started' on this node: see 'ha-manager status'");
+    } else if (!protectedHere.test(sid)) {
+      throw new Refused(
+          refusal + "and this node has no lease or armed watchdog: see 'ha-manager status'");
+    }
+  }
+
+  /**
    * Call it before stopping a guest that is to start again.
    *
    * @throws Refused if HA would prevent or defer that start

@@ -42,6 +42,11 @@ public interface HaRequests {
    */
   boolean steered(ServiceId sid) throws IOException;
 
+  /** Whether the HA manager wants a guest that it controls to run on this node. */
+  default boolean wantsRunningHere(ServiceId sid) throws IOException {
+    return false;
+  }
+
   /**
    * Why a managed guest that HA does not currently control must not start on this node; empty = it
    * may. No watchdog resets the node if it is lost, so the other nodes must know that guests may
