@@ -301,6 +301,27 @@ class ArchitectureTest {
         .containsExactly("GuestStarter");
   }
 
+  /** In any module, a launch is reachable only through {@code GuardedStart}, which asks HA. */
+  @Test
+  void everyStartPassesGuardedStart() {
+    assertThat(callersOf("GuardedStart$Launch", "run")).containsExactly("GuardedStart");
+    assertThat(callersOf("lifecycle.GuestStart", "start")).containsExactly("GuestStart");
+    assertThat(callersOf("lxc.launch.Launcher", "launch")).containsExactly("ContainerStart");
+    assertThat(callersOf("StartOptions", "byHa")).containsExactly("GuestPowerMethods");
+    assertThat(callersOf("GuestDriver", "enforce")).containsExactly("GuestWiring");
+  }
+
+  private static Stream<String> callersOf(String guestClass, String method) {
+    return ProductClasses.installed()
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(
+            call ->
+                call.getName().equals(method)
+                    && call.getTargetOwner().getName().equals("org.quorate.guest." + guestClass))
+        .map(call -> topLevel(call.getOriginOwner()).getSimpleName())
+        .distinct();
+  }
+
   private static boolean startsAGuest(JavaClass owner, String method) {
     return owner.isAssignableTo("org.quorate.guest.GuestDriver")
         ? method.startsWith("start") && !method.equals("startObstacles")

@@ -14,6 +14,7 @@ import org.quorate.storage.node.Storages;
  * @param compression {@code zstd} or {@code zlib}; empty for none
  * @param bytesPerSecond the bandwidth limit; 0 for none
  * @param dumpDirectory where the archive goes instead of the storage
+ * @param restart present if the guest was shut down for this backup
  */
 public record BackupOptions(
     StorageId storage,
@@ -22,7 +23,18 @@ public record BackupOptions(
     FileBackupOptions files,
     Optional<Path> dumpDirectory,
     PointInTime pointInTime,
-    ArchiveFormat format) {
+    ArchiveFormat format,
+    Optional<Restart> restart) {
+  /** Starts the guest while the backup has locked its configuration. */
+  @FunctionalInterface
+  public interface Restart {
+    /**
+     * @param beforeRun as {@link StartOptions#beforeRun}
+     * @return false if the start failed or is no longer wanted
+     */
+    boolean start(Uninterruptible.Action beforeRun) throws IOException, InterruptedException;
+  }
+
   /** Surrounds the step that fixes the state of a running guest that its backup contains. */
   @FunctionalInterface
   public interface PointInTime {
@@ -38,7 +50,15 @@ public record BackupOptions(
       long bytesPerSecond,
       FileBackupOptions files,
       ArchiveFormat format) {
-    this(storage, compression, bytesPerSecond, files, Optional.empty(), PointInTime.PLAIN, format);
+    this(
+        storage,
+        compression,
+        bytesPerSecond,
+        files,
+        Optional.empty(),
+        PointInTime.PLAIN,
+        format,
+        Optional.empty());
   }
 
   /** For the default format. */

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.journal.Journal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,14 +29,13 @@ public final class BootQueue {
   private static final Object FILES = new Object();
 
   private final Path directory;
-  private final Consumer<VmId> settled;
+  private final Journal journal;
 
   /**
    * @param run normally {@code /run/qemu-server}
-   * @param settled cancels the guest's other pending starts
    */
-  public BootQueue(Path run, Consumer<VmId> settled) {
-    this.settled = settled;
+  public BootQueue(Path run, Journal journal) {
+    this.journal = journal;
     directory = run.resolveSibling("quorate").resolve("onboot");
   }
 
@@ -54,12 +53,17 @@ public final class BootQueue {
     }
   }
 
-  /**
-   * Cancels the guest's start for this boot. This needs no free space in /run, and a failure is
-   * only logged: it must not prevent a guest from being stopped.
-   */
+  /** The guest was started, stopped, migrated or destroyed: cancels every start that is pending. */
   public void settle(VmId vmid) {
-    settled.accept(vmid);
+    PendingRestart.cancel(journal, vmid);
+    dequeue(vmid);
+  }
+
+  /**
+   * Cancels only the guest's start for this boot. This needs no free space in /run, and a failure
+   * is only logged: it must not prevent a guest from being stopped.
+   */
+  public void dequeue(VmId vmid) {
     synchronized (FILES) {
       try {
         Files.createDirectories(directory);

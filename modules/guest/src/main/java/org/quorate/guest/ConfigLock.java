@@ -9,6 +9,7 @@ import org.quorate.model.VmId;
 public final class ConfigLock {
   public static final String BACKUP = "backup";
   public static final String MIGRATE = "migrate";
+  public static final String SUSPENDED = "suspended";
 
   /** Both the lock and the {@link #SNAPSHOT_STATE} of a rollback. */
   public static final String ROLLBACK = "rollback";
@@ -41,6 +42,12 @@ public final class ConfigLock {
   /** Whether the configuration has a migration's lock. */
   public static boolean isMigrating(GuestConfig config) {
     return config.get("lock").filter(MIGRATE::equals).isPresent();
+  }
+
+  /** Whether the guest's next start resumes it from saved memory. */
+  public static boolean isHibernated(GuestConfig config) {
+    return config.get("lock").filter(SUSPENDED::equals).isPresent()
+        && config.get("vmstate").isPresent();
   }
 
   /** The snapshot to which a rollback began and did not end, with or without the lock. */

@@ -65,7 +65,10 @@ public interface GuestDriver {
   /** What prevents the guest from starting on this node now. */
   List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException;
 
-  /** Starts the guest, provided that this node has quorum and owns it. */
+  /** Applies this rule to every start that the HA manager does not make itself. */
+  void enforce(GuardedStart.HaRule rule);
+
+  /** Starts the guest, provided that this node has quorum and owns it, and HA allows it. */
   void start(VmId vmid, StartOptions options, Progress progress)
       throws IOException, InterruptedException;
 
@@ -83,11 +86,20 @@ public interface GuestDriver {
   /**
    * Asks the guest's operating system to shut down, and waits for it.
    *
-   * @param force stop the guest when the timeout expires, instead of failing
    * @return false if it was stopped by force
    */
-  boolean shutdown(
+  boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
+      throws IOException, InterruptedException;
+
+  /** A shutdown after which the guest stays stopped. */
+  default boolean shutdown(
       VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
+      throws IOException, InterruptedException {
+    return shutdown(vmid, new ShutdownOptions(timeout, force, ignoreLock, false), progress);
+  }
+
+  /** Shuts the guest down and starts it again, with its pending changes. */
+  void reboot(VmId vmid, Duration timeout, Progress progress)
       throws IOException, InterruptedException;
 
   /** What {@link #shutdown} requests, for messages: {@code ACPI shutdown}. */
@@ -129,13 +141,22 @@ public interface GuestDriver {
    */
   default void startAfterShutdown(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    try {
-      start(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress);
-    } catch (Refused refused) {
-      if (!running(vmid)) {
-        throw refused;
-      }
+    if (!startUnlessRunning(vmid, StartOptions.DEFAULT.waitingForQuorum(), progress)) {
       progress.line(type().label(vmid) + " was already started again by another task");
+    }
+  }
+
+  /** Starts the guest; returns false if it runs already. */
+  default boolean startUnlessRunning(VmId vmid, StartOptions options, Progress progress)
+      throws IOException, InterruptedException {
+    try {
+      start(vmid, options, progress);
+      return true;
+    } catch (Refused refused) {
+      if (running(vmid)) {
+        return false;
+      }
+      throw refused;
     }
   }
 }

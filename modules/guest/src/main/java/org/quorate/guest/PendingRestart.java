@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -33,9 +34,6 @@ public final class PendingRestart implements AutoCloseable {
   /** This node does not see a stop on a migration's target, so it must not start the guest late. */
   private static final Duration REMOTE_START_LIMIT = Duration.ofMinutes(5);
 
-  /** Set during {@link #keepDuring}. */
-  private static final ThreadLocal<VmId> KEPT = new ThreadLocal<>();
-
   private final Journal journal;
   private final RunningOperation running;
 
@@ -56,11 +54,55 @@ public final class PendingRestart implements AutoCloseable {
     return new PendingRestart(journal, journal.begin(operation));
   }
 
+  /**
+   * Shuts a running guest down. If the wait fails or is cancelled, the guest may still go down; the
+   * recovery then starts it.
+   */
+  public static PendingRestart shutDown(
+      Journal journal,
+      GuestDriver driver,
+      VmId vmid,
+      Instant now,
+      Duration timeout,
+      Progress progress)
+      throws IOException, InterruptedException {
+    PendingRestart restart = begin(journal, vmid, now.plus(timeout));
+    boolean down = false;
+    try {
+      driver.shutdown(vmid, new ShutdownOptions(timeout, false, false, true), progress);
+      down = true;
+      return restart;
+    } catch (Refused refused) {
+      if (driver.running(vmid)) {
+        restart.finish();
+      }
+      throw refused;
+    } finally {
+      if (!down) {
+        restart.close();
+      }
+    }
+  }
+
+  /** Shuts a running guest down and starts it again, unless another task stops it meanwhile. */
+  public static void reboot(
+      Journal journal, GuestDriver driver, VmId vmid, Duration timeout, Progress progress)
+      throws IOException, InterruptedException {
+    try (PendingRestart restart =
+        shutDown(journal, driver, vmid, Instant.now(), timeout, progress)) {
+      if (restart.isCancelled() && !driver.running(vmid)) {
+        throw new IOException(
+            driver.type().label(vmid)
+                + " is not restarted: another task has stopped or migrated it");
+      }
+      driver.startAfterShutdown(vmid, progress);
+      restart.finish();
+    }
+  }
+
   /** Cancels the guest's restarts. A failure is only logged: it must not prevent a stop. */
   public static void cancel(Journal journal, VmId vmid) {
-    if (vmid.equals(KEPT.get())) {
-      return;
-    }
+
     try {
       for (Operation operation : journal.list(KIND)) {
         if (operation.subject().startsWith(vmid + ".")) {
@@ -84,16 +126,6 @@ public final class PendingRestart implements AutoCloseable {
   /** Until when the shutdown may still complete, or the guest may be started on the target. */
   public static Instant deadline(Operation operation) {
     return Instant.parse(operation.detail(DEADLINE));
-  }
-
-  /** Runs the operation's own shutdown or migration, which cancels no restart. */
-  public void keepDuring(Uninterruptible.Action step) throws IOException, InterruptedException {
-    KEPT.set(vmid(running.operation()));
-    try {
-      step.run();
-    } finally {
-      KEPT.remove();
-    }
   }
 
   /** Call it with the guest's lock held, before its configuration moves. */

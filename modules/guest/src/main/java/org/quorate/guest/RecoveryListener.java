@@ -19,8 +19,13 @@ public interface RecoveryListener {
     found(vmid, what);
   }
 
-  /** This listener, with faults also written to the cluster log. */
-  default RecoveryListener loggingFaults(Consumer<String> clusterLog) {
+  /** As {@link #fault}, for something that may need no action. */
+  default void warning(VmId vmid, String what) {
+    found(vmid, what);
+  }
+
+  /** This listener, with warnings and faults also written to the cluster log. */
+  default RecoveryListener logging(Consumer<String> warnings, Consumer<String> errors) {
     RecoveryListener tasks = this;
     return new RecoveryListener() {
       @Override
@@ -31,7 +36,13 @@ public interface RecoveryListener {
       @Override
       public void fault(VmId vmid, String what) {
         tasks.fault(vmid, what);
-        clusterLog.accept("VM " + vmid + ": " + what);
+        errors.accept("VM " + vmid + ": " + what);
+      }
+
+      @Override
+      public void warning(VmId vmid, String what) {
+        tasks.warning(vmid, what);
+        warnings.accept("VM " + vmid + ": " + what);
       }
     };
   }

@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.util.Optional;
 import org.quorate.model.NodeName;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * How a guest is started.
@@ -15,26 +16,43 @@ import org.quorate.model.NodeName;
  * @param recovered it is proven that the guest's previous instance can no longer write
  * @param waitForQuorum wait some seconds if quorum is missing, instead of refusing at once
  * @param fencedNode the node that the proof is about, if it is known
+ * @param fromHa the HA manager is the caller, and has applied its rules
+ * @param beforeRun runs with the guest's lock held, before the guest can change its volumes; a VM
+ *     has a paused QEMU by then. Its failure fails the start
  */
 public record StartOptions(
-    boolean ignoreLock, boolean recovered, boolean waitForQuorum, Optional<NodeName> fencedNode) {
+    boolean ignoreLock,
+    boolean recovered,
+    boolean waitForQuorum,
+    Optional<NodeName> fencedNode,
+    boolean fromHa,
+    Uninterruptible.Action beforeRun) {
   /** An ordinary start. */
   public static final StartOptions DEFAULT = new StartOptions(false, false, false);
 
   public StartOptions(boolean ignoreLock, boolean recovered, boolean waitForQuorum) {
-    this(ignoreLock, recovered, waitForQuorum, Optional.empty());
+    this(ignoreLock, recovered, waitForQuorum, Optional.empty(), false, () -> {});
   }
 
   /** With the proof that this node can no longer write to the guest's volumes. */
   public StartOptions recoveredFrom(NodeName fenced) {
-    return new StartOptions(ignoreLock, true, waitForQuorum, Optional.of(fenced));
+    return new StartOptions(
+        ignoreLock, true, waitForQuorum, Optional.of(fenced), fromHa, beforeRun);
   }
 
   public StartOptions withIgnoreLock(boolean ignore) {
-    return new StartOptions(ignore, recovered, waitForQuorum, fencedNode);
+    return new StartOptions(ignore, recovered, waitForQuorum, fencedNode, fromHa, beforeRun);
   }
 
   public StartOptions waitingForQuorum() {
-    return new StartOptions(ignoreLock, recovered, true, fencedNode);
+    return new StartOptions(ignoreLock, recovered, true, fencedNode, fromHa, beforeRun);
+  }
+
+  public StartOptions byHa() {
+    return new StartOptions(ignoreLock, recovered, true, fencedNode, true, beforeRun);
+  }
+
+  public StartOptions withBeforeRun(Uninterruptible.Action step) {
+    return new StartOptions(ignoreLock, recovered, waitForQuorum, fencedNode, fromHa, step);
   }
 }

@@ -93,6 +93,7 @@ public final class ApiDaemon implements AutoCloseable {
             node.cluster(),
             new MigrationObstacles(
                 guests.migrationConditions(), guests.containers().migrationConditions(), machines));
+    guest.enforce(ha.requests());
     ReplicationWiring replication = new ReplicationWiring(node, guests, configs);
     HealthWiring health =
         new HealthWiring(
@@ -164,7 +165,8 @@ public final class ApiDaemon implements AutoCloseable {
     // Background work. It may dispatch requests, so it starts last.
     RecoveryListener findings = node.tasks()::found;
     LocalGuests localGuests =
-        new LocalGuests(guests, findings.loggingFaults(node.clusterLog()::error));
+        new LocalGuests(
+            guests, findings.logging(node.clusterLog()::warning, node.clusterLog()::error));
     NodeState state = new NodeState(host.status(), storage.status(), node.tasks(), metrics.store());
     publisher =
         new StatusPublisher(

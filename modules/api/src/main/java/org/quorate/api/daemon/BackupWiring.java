@@ -91,7 +91,7 @@ final class BackupWiring {
             defaults));
   }
 
-  /** Restarts the guests that an interrupted backup or restart migration has shut down. */
+  /** Restarts the guests that an interrupted reboot, backup or restart migration has shut down. */
   void registerRestartRecovery() {
     node.journal()
         .register(

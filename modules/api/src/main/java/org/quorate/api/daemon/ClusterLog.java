@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Writes to the cluster log. A line is dropped while quorate-clusterfs is unavailable. */
 final class ClusterLog {
   private static final int SYSLOG_INFO = 6;
+  private static final int SYSLOG_WARNING = 4;
   private static final int SYSLOG_ERROR = 3;
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLog.class);
 
@@ -20,6 +21,10 @@ final class ClusterLog {
 
   void info(String line) {
     write(SYSLOG_INFO, line);
+  }
+
+  void warning(String line) {
+    write(SYSLOG_WARNING, line);
   }
 
   void error(String line) {

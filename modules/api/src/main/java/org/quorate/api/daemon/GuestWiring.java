@@ -3,6 +3,7 @@ package org.quorate.api.daemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.quorate.api.MethodSet;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
@@ -14,15 +15,18 @@ import org.quorate.api.qemu.QemuMethods;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.cluster.status.StartQuorum;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.watch.AutoBallooning;
 import org.quorate.guest.watch.MisplacedGuestAlarm;
 import org.quorate.guest.watch.NicWatch;
 import org.quorate.guest.watch.PauseReporter;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.model.GuestType;
+import org.quorate.model.ServiceId;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.storage.node.Storages;
@@ -65,12 +69,24 @@ final class GuestWiring {
     return settings.nodes().resolve(node.name().value()).resolve("config");
   }
 
+  /** Applies HA's rules to every start. Call it before anything can start a guest. */
+  void enforce(HaRequests ha) {
+    for (GuestDriver driver : List.of(guests.driver(), guests.containers().driver())) {
+      HaGuestRules rules = new HaGuestRules(driver.type(), ha);
+      driver.enforce(vmid -> rules.requireMayStartHere(vmid, protectedHere()));
+    }
+  }
+
+  private Predicate<ServiceId> protectedHere() {
+    return new Protection(node.runDirectory(), SystemCalls::bootMs)::covers;
+  }
+
   List<MethodSet> methods(HaRequests ha, GuestConfigs configs, ConsoleTickets consoles) {
     return List.of(
         new QemuMethods(
             guests,
             ha,
-            new Protection(node.runDirectory(), SystemCalls::bootMs)::covers,
+            protectedHere(),
             configs::datacenterCfg,
             new GuestRegistrations(node.tree(), node.lock())),
         new ContainerMethods(

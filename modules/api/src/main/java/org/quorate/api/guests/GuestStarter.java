@@ -23,14 +23,16 @@ public final class GuestStarter {
   /**
    * What the caller asks of a start.
    *
-   * @param fromHa whether the HA manager itself is the caller
    * @param overrides for a VM
    * @param debug for a container: copy LXC's debug log to the task log
    */
-  public record Request(
-      StartOptions options, boolean fromHa, StartOverrides overrides, boolean debug) {
+  public record Request(StartOptions options, StartOverrides overrides, boolean debug) {
     private static final Request DEFAULT =
-        new Request(StartOptions.DEFAULT, false, StartOverrides.NOTHING, false);
+        new Request(StartOptions.DEFAULT, StartOverrides.NOTHING, false);
+
+    boolean fromHa() {
+      return options.fromHa();
+    }
   }
 
   @FunctionalInterface
@@ -71,8 +73,9 @@ public final class GuestStarter {
         containers.ownership(),
         ha,
         (vmid, request, log) -> {
-          if (request.fromHa() && containers.driver().running(vmid)) {
-            return false;
+          if (request.fromHa()) {
+            return !containers.driver().running(vmid)
+                && containers.driver().startUnlessRunning(vmid, request.options(), log);
           }
           containers.driver().start(vmid, request.options(), request.debug(), log);
           return true;

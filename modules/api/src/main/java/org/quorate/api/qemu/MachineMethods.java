@@ -16,7 +16,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.api.guests.GuestStarter;
+import org.quorate.api.guests.GuestPowerMethods;
+import org.quorate.api.guests.GuestTasks;
 import org.quorate.guest.launch.CommandPreview;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
@@ -31,11 +32,11 @@ final class MachineMethods {
   private static final String LOCK = "Ignore locks; root@pam only";
 
   private final Guests guests;
-  private final HaGuestRules ha;
+  private final GuestPowerMethods power;
 
   MachineMethods(Guests guests, HaGuestRules ha) {
     this.guests = guests;
-    this.ha = ha;
+    this.power = GuestPowerMethods.of(guests, ha);
   }
 
   List<Method> methods() {
@@ -149,14 +150,8 @@ final class MachineMethods {
     }
     Optional<StorageId> storage = call.optional("statestorage").map(StorageId::new);
 
-    requireRunning(call);
-    return call.tasks()
-        .start(
-            "qmsuspend",
-            call.vmid().toString(),
-            call.user(),
-            log -> guests.driver().hibernate(call.vmid(), storage, log))
-        .toString();
+    return power.whileRunning(
+        call, "qmsuspend", log -> guests.driver().hibernate(call.vmid(), storage, log));
   }
 
   private Object resume(Call call) throws IOException {
@@ -164,32 +159,13 @@ final class MachineMethods {
       return pause(call, "qmresume", false);
     }
     guests.ownership().requireQuorumToStart(call.vmid());
-    return call.tasks()
-        .start(
-            "qmresume",
-            call.vmid().toString(),
-            call.user(),
-            log -> GuestStarter.of(guests, ha).start(call.vmid(), log))
-        .toString();
-  }
-
-  private void requireRunning(Call call) throws IOException {
-    if (!guests.driver().running(call.vmid())) {
-      guests.config(call.vmid());
-      throw ApiException.failed("VM " + call.vmid() + " is not running");
-    }
+    return GuestTasks.start(call, "qmresume", log -> power.starter().start(call.vmid(), log));
   }
 
   private Object pause(Call call, String type, boolean paused) throws IOException {
     boolean ignoreLock = QemuMethods.ignoreLock(call);
-    requireRunning(call);
-    return call.tasks()
-        .start(
-            type,
-            call.vmid().toString(),
-            call.user(),
-            log -> guests.machines().pause(call.vmid(), paused, ignoreLock))
-        .toString();
+    return power.whileRunning(
+        call, type, log -> guests.machines().pause(call.vmid(), paused, ignoreLock));
   }
 
   private @Nullable Object press(Call call) throws IOException, InterruptedException {

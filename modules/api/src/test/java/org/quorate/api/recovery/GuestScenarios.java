@@ -24,6 +24,7 @@ import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.edit.OrphanedVolumes;
@@ -140,6 +141,11 @@ final class GuestScenarios {
         reattach(),
         freeze(),
         hibernation(),
+        // QEMU has ended too. InterruptedHibernationTest covers one that still exists.
+        staged(
+            GuestStart.KIND,
+            (node, phase) -> node.journal.write(GuestStart.KIND.of(VM.toString())),
+            (node, phase) -> assertThat(node.guests.driver().running(VM)).isFalse()),
         blockHelper(),
         storage());
   }

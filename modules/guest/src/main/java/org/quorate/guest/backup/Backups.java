@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -27,6 +29,7 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.DurableWrites;
+import org.quorate.guest.blocks.FleecingSpace;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.blocks.StreamedCopy;
@@ -123,7 +126,7 @@ public final class Backups {
               FileChannel.open(archive.path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
         progress.line("creating archive '" + files.label(archive.id()) + "'");
         BackupOutput output = output(vmid, archive, channel, request, now, progress);
-        save(vmid, config, request.pointInTime(), new Target(output, files, name), progress);
+        save(vmid, config, request, new Target(output, files, name, archive.path()), progress);
         output.finish();
         archive.keep();
         // Older backups may be pruned next, so the new name has to be durable too.
@@ -170,7 +173,7 @@ public final class Backups {
     };
   }
 
-  private record Target(BackupOutput output, DirectoryFiles files, String name) {}
+  private record Target(BackupOutput output, DirectoryFiles files, String name, Path partial) {}
 
   /** A backup of this daemon that has locked its guest. */
   private final class Running {
@@ -251,52 +254,154 @@ public final class Backups {
   }
 
   private void save(
-      VmId vmid,
-      VmConfig config,
-      BackupOptions.PointInTime pointInTime,
-      Target target,
-      Progress progress)
+      VmId vmid, VmConfig config, BackupOptions request, Target target, Progress progress)
       throws IOException, InterruptedException {
     List<Disk> disks = disks(config, progress);
-    Map<String, PartialFile> aside = new HashMap<>();
-    List<BackupOutput.Source> sources = new ArrayList<>();
-    try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
-      if (processes.findUnlessEnded(vmid).isEmpty()) {
-        for (Disk disk : disks) {
-          sources.add(opened(daemon, disk, disk.image()));
-        }
-        target.output().write(saved(config), sources);
+    Optional<BackupOptions.Restart> restart = request.restart();
+    if (restart.isPresent() && processes.findUnlessEnded(vmid).isEmpty()) {
+      Optional<String> obstacle = restartObstacle(config, disks, target);
+      if (obstacle.isPresent()) {
+        progress.line("VM " + vmid + " stays stopped during the backup: " + obstacle.get());
+      } else if (saveRestarted(vmid, config, disks, restart.get(), target)) {
         return;
+      } else {
+        disks = disks(config, Progress.SILENT); // a failed start deactivates the volumes
       }
+    }
+    if (processes.findUnlessEnded(vmid).isPresent()) {
+      try (RunningCopy copy = new RunningCopy(vmid, disks, target)) {
+        copy.allocate();
+        PointInTimeView view = copy.prepare();
+        request
+            .pointInTime()
+            .take(
+                () -> guestFreeze.during(vmid, config, progress, () -> view.take(copy::copyState)));
+        copy.write(config);
+      }
+      return;
+    }
+    try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
+      List<BackupOutput.Source> sources = new ArrayList<>();
+      for (Disk disk : disks) {
+        sources.add(opened(daemon, disk, disk.image()));
+      }
+      target.output().write(saved(config), sources);
+    }
+  }
+
+  private static Optional<String> restartObstacle(VmConfig config, List<Disk> disks, Target target)
+      throws IOException {
+    long bytes = 0;
+    for (Disk disk : disks) {
+      if (config.pending().concerns(disk.key())) {
+        return Optional.of("its start applies a pending change of " + disk.key());
+      }
+      bytes += disk.volume().size().bytes();
+    }
+    return FleecingSpace.sufficesForBoot(Files.getFileStore(target.partial()), bytes)
+        ? Optional.empty()
+        : Optional.of("the backup storage has too little free space for fleecing");
+  }
+
+  /** Returns false if the guest has not run, and nothing was written to the archive. */
+  private boolean saveRestarted(
+      VmId vmid, VmConfig config, List<Disk> disks, BackupOptions.Restart restart, Target target)
+      throws IOException, InterruptedException {
+    try (RunningCopy copy = new RunningCopy(vmid, disks, target)) {
+      copy.allocate();
+      copy.copyState(); // swtpm writes as soon as it starts
+      AtomicBoolean taken = new AtomicBoolean();
+      boolean started =
+          restart.start(
+              () -> {
+                copy.prepare().take(() -> {});
+                taken.set(true);
+              });
+      if (started) {
+        copy.write(config);
+      } else if (taken.get()) {
+        throw new IOException(
+            "the start of VM "
+                + vmid
+                + " failed, and may have changed its disks: repeat the backup");
+      }
+      return started;
+    }
+  }
+
+  /** The copy of a guest that runs meanwhile. */
+  private final class RunningCopy implements AutoCloseable {
+    private final VmId vmid;
+    private final List<Disk> disks;
+    private final Target target;
+
+    /** Each disk's fleecing image or copy; filled by {@link #allocate}. */
+    private final Map<String, PartialFile> aside = new HashMap<>();
+
+    /** Set by {@link #prepare}. */
+    private @Nullable PointInTimeView view;
+
+    RunningCopy(VmId vmid, List<Disk> disks, Target target) {
+      this.vmid = vmid;
+      this.disks = disks;
+      this.target = target;
+    }
+
+    void allocate() throws IOException {
       for (Disk disk : disks) {
         aside.put(disk.key(), target.files().receive(Content.BACKUP, target.name()));
       }
-      BlockLayer blocks = processes.blocks(vmid);
-      try (PointInTimeView moment = PointInTimeView.prepare(blocks, drives(disks, aside))) {
-        pointInTime.take(() -> take(moment, vmid, config, disks, aside, progress));
-        for (Disk disk : disks) {
-          if (disk.seen()) {
-            sources.add(
-                new BackupOutput.Source(
-                    disk.key(), disk.volume(), blocks, moment.node(disk.key())));
-          } else {
-            String copy = requireNonNull(aside.get(disk.key())).path().toString();
-            sources.add(opened(daemon, disk, disk.image().copiedTo(copy)));
-          }
-        }
-        try {
-          target.output().write(saved(config), sources);
-        } catch (IOException failed) {
-          throw moment.explain(failed);
-        }
-        // A fleecing image that lost a write may have supplied wrong blocks.
-        for (PartialFile file : aside.values()) {
-          file.sync();
+    }
+
+    PointInTimeView prepare() throws IOException, InterruptedException {
+      view = PointInTimeView.prepare(processes.blocks(vmid), drives(disks, aside));
+      return view;
+    }
+
+    /** EFI variables and TPM state are a few MiB and not attached as drives. */
+    void copyState() throws IOException, InterruptedException {
+      for (Disk disk : disks) {
+        if (!disk.seen()) {
+          copy(disk, requireNonNull(aside.get(disk.key())));
         }
       }
-    } finally {
+    }
+
+    void write(VmConfig config) throws IOException, InterruptedException {
+      PointInTimeView taken = requireNonNull(view);
+      BlockLayer blocks = processes.blocks(vmid);
+      try (StorageDaemon daemon = StorageDaemon.start(settings.run())) {
+        List<BackupOutput.Source> sources = new ArrayList<>();
+        for (Disk disk : disks) {
+          String key = disk.key();
+          String copy = requireNonNull(aside.get(key)).path().toString();
+          sources.add(
+              disk.seen()
+                  ? new BackupOutput.Source(key, disk.volume(), blocks, taken.node(key))
+                  : opened(daemon, disk, disk.image().copiedTo(copy)));
+        }
+        target.output().write(saved(config), sources);
+      } catch (IOException failed) {
+        throw taken.explain(failed);
+      }
+      // A fleecing image that lost a write may have supplied wrong blocks.
       for (PartialFile file : aside.values()) {
-        file.close();
+        file.sync();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      try {
+        if (view != null && Uninterruptible.get(() -> processes.find(vmid)).isPresent()) {
+          view.close();
+        } else if (view != null) {
+          view.abandon();
+        }
+      } finally {
+        for (PartialFile file : aside.values()) {
+          file.close();
+        }
       }
     }
   }
@@ -313,26 +418,6 @@ public final class Backups {
       }
     }
     return drives;
-  }
-
-  private void take(
-      PointInTimeView moment,
-      VmId vmid,
-      VmConfig config,
-      List<Disk> disks,
-      Map<String, PartialFile> aside,
-      Progress progress)
-      throws IOException, InterruptedException {
-    // EFI variables and TPM state are a few MiB and not attached as drives.
-    PointInTimeView.Still copyState =
-        () -> {
-          for (Disk disk : disks) {
-            if (!disk.seen()) {
-              copy(disk, requireNonNull(aside.get(disk.key())));
-            }
-          }
-        };
-    guestFreeze.during(vmid, config, progress, () -> moment.take(copyState));
   }
 
   /** Copies a disk that another process has open but is not writing to. */

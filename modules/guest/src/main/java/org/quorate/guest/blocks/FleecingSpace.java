@@ -1,5 +1,7 @@
 package org.quorate.guest.blocks;
 
+import java.io.IOException;
+import java.nio.file.FileStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,11 @@ public final class FleecingSpace {
   /** The free space that temporary data leaves on a file system of this size. */
   public static long reserveBytes(long totalBytes) {
     return Math.min(MAX_RESERVE_BYTES, totalBytes / RESERVE_DIVISOR);
+  }
+
+  /** Whether a guest could overwrite a tenth of its disks, which is ample for a boot. */
+  public static boolean sufficesForBoot(FileStore store, long diskBytes) throws IOException {
+    return store.getUsableSpace() - reserveBytes(store.getTotalSpace()) >= diskBytes / 10;
   }
 
   /**

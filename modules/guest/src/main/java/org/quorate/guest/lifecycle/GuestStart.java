@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
-import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.HookScript;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.cloudinit.CloudInit;
@@ -55,11 +57,30 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts one guest. All checks run before anything is changed. */
 public final class GuestStart {
+  /**
+   * The subject is the VM ID. The record exists from before QEMU until the post-start hook has run.
+   */
+  public static final OperationKind KIND =
+      OperationKind.untilReboot("vm-start", "launching").retriedEvery(Duration.ofSeconds(1));
+
+  /** The detail of a start with {@link StartOverrides}. */
+  static final String OVERRIDDEN = "overridden";
+
+  private static final Logger log = LoggerFactory.getLogger(GuestStart.class);
+
+  /** QEMU's option that keeps the CPUs stopped until {@code cont}. */
+  private static final String PAUSED = "-S";
+
   /** QEMU's error message for an image that another process has locked. */
   private static final Pattern LOCKED = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock");
 
@@ -82,6 +103,8 @@ public final class GuestStart {
   private final GuestEdit edit;
   private final KernelFileLocks locks;
   private final VfioDevices pci;
+  private final Journal journal;
+  private final ExitWatcher exitWatcher;
 
   /**
    * @param locks the file locks of this node's processes
@@ -105,7 +128,11 @@ public final class GuestStart {
       NewDisks.Factory newDisksFactory,
       GuestEdit edit,
       KernelFileLocks locks,
-      VfioDevices pci) {
+      VfioDevices pci,
+      Journal journal,
+      ExitWatcher exitWatcher) {
+    this.journal = journal;
+    this.exitWatcher = exitWatcher;
     this.pci = pci;
     this.settings = settings;
     this.store = store;
@@ -138,49 +165,68 @@ public final class GuestStart {
   }
 
   /**
-   * Call with the guest's lock held.
+   * A VM's part of a {@link GuardedStart}.
    *
-   * @param recovered whether the guest's former instance, on another node, is proven gone; see
-   *     {@link org.quorate.guest.StartOptions}
    * @param once overrides of the guest's options for this start
-   * @param permitted checked right before QEMU is started
    */
+  public GuardedStart.Launch launch(
+      VmId vmid, StartOptions options, StartOverrides once, Progress progress) {
+    return permitted -> {
+      QemuProcess process = start(vmid, options, once, permitted, progress);
+      return new GuardedStart.Launched(
+          () -> {
+            log.info("VM {} started with PID {}", vmid, process.pid());
+            exitWatcher.expect(vmid, process);
+            complete(vmid, progress);
+          },
+          () -> undo(vmid));
+    };
+  }
+
+  /** The last steps of a start, once the guest runs. */
+  void complete(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    try {
+      Optional<VmConfig> config = store.readToStop(vmid);
+      if (config.isPresent()) {
+        seeds.note(vmid, config.get());
+        new HookScript(storages).tell(vmid, config.get(), HookScript.Phase.POST_START, progress);
+      }
+    } finally {
+      journal.remove(KIND, vmid.toString());
+    }
+  }
+
   QemuProcess start(
       VmId vmid,
-      boolean ignoreLock,
-      boolean recovered,
+      StartOptions options,
       StartOverrides once,
-      Check permitted,
+      Uninterruptible.Action permitted,
       Progress progress)
       throws IOException, InterruptedException {
     VmConfig config = store.require(vmid);
-    Optional<VolumeId> asleep = Hibernation.of(config);
-    ConfigLock.requireUnlocked(vmid, config, ignoreLock || asleep.isPresent());
-    ConfigLock.requireNoUnfinishedRollback(vmid, config);
-    requireNoTemplate(vmid, config);
     endWaiting(vmid);
     if (processes.findUnlessEnded(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " already running");
     }
+    Operation record = KIND.of(vmid.toString());
+    Uninterruptible.Action beforeQemu =
+        () -> {
+          permitted.run();
+          journal.write(once.equals(StartOverrides.NOTHING) ? record : record.with(OVERRIDDEN, 1));
+        };
     try {
-      return startStopped(vmid, config, recovered, once, permitted, progress);
+      return startStopped(vmid, config, options, once, beforeQemu, progress);
     } finally { // after a failure all volumes, else those that only the start needed
       activeVolumes.release(vmid);
-    }
-  }
-
-  private static void requireNoTemplate(VmId vmid, VmConfig config) {
-    if (config.isTemplate()) {
-      throw new Refused("VM " + vmid + " is a template: clone it and start the clone");
     }
   }
 
   private QemuProcess startStopped(
       VmId vmid,
       VmConfig config,
-      boolean recovered,
+      StartOptions options,
       StartOverrides once,
-      Check permitted,
+      Uninterruptible.Action beforeQemu,
       Progress progress)
       throws IOException, InterruptedException {
     Optional<VolumeId> asleep = Hibernation.of(config);
@@ -190,7 +236,7 @@ public final class GuestStart {
         asleep.isPresent()
             ? config
             : Hibernation.forgotten(edit.pendingApplied(vmid, config, freed), freed);
-    requireNoTemplate(vmid, current);
+    GuardedStart.requireNoTemplate(vmid, current);
     if (asleep.isPresent() && !once.equals(StartOverrides.NOTHING)) {
       throw new Refused(
           "VM "
@@ -230,16 +276,14 @@ public final class GuestStart {
     if (!hookRan) {
       preStart(vmid, current, progress);
     }
-    if (recovered) {
+    if (options.recovered()) {
       StaleImageLocks.remove(storages, vmid, current, progress);
     }
     QemuProcess process =
-        started(vmid, prepared.run(), prepared.launch(), hardware, recovered, permitted, progress);
+        started(vmid, prepared.run(), prepared.launch(), hardware, options, beforeQemu, progress);
     if (asleep.isPresent()) {
-      current = woken(vmid, asleep.get(), state.orElseThrow(), progress);
+      woken(vmid, asleep.get(), state.orElseThrow(), progress);
     }
-    seeds.note(vmid, current);
-    new HookScript(storages).tell(vmid, current, HookScript.Phase.POST_START, progress);
     return process;
   }
 
@@ -299,16 +343,15 @@ public final class GuestStart {
   }
 
   /** The guest resumes from its saved state, which is invalid from then on. */
-  private VmConfig woken(VmId vmid, VolumeId volume, SavedState state, Progress progress)
+  private void woken(VmId vmid, VolumeId volume, SavedState state, Progress progress)
       throws IOException, InterruptedException {
     boolean awake = false;
     try (NewDisks gone = newDisksFactory.of(vmid)) {
       progress.line("loading the VM state from '" + volume + "'");
       storages.activate(volume); // a first attempt to start may have deactivated it
-      VmConfig config = hibernation.wake(vmid, state, volume, gone);
+      hibernation.wake(vmid, state, volume, gone);
       awake = true;
       gone.keepAndFree(progress);
-      return config;
     } finally {
       if (!awake) {
         undo(vmid);
@@ -321,22 +364,14 @@ public final class GuestStart {
       VmConfig current,
       LaunchSpec launch,
       Optional<RunningHardware> hardware,
-      boolean recovered,
-      Check permitted,
+      StartOptions options,
+      Uninterruptible.Action beforeQemu,
       Progress progress)
       throws IOException, InterruptedException {
-    Check still =
-        () -> {
-          permitted.run();
-          if (store.read(vmid).isEmpty()) {
-            throw new Refused(
-                "VM " + vmid + " moved to another node while it was being started here");
-          }
-        };
     try {
-      return run(vmid, launch, limit(current), still, progress);
+      return run(vmid, launch, limit(current), beforeQemu, options.beforeRun(), progress);
     } catch (ImageLocked locked) {
-      if (!recovered || lockedHere(current)) {
+      if (!options.recovered() || lockedHere(current)) {
         throw locked;
       }
       progress.line(String.valueOf(locked.getMessage()));
@@ -344,7 +379,7 @@ public final class GuestStart {
           "the image lock is stale, because the VM's former node was fenced: starting without"
               + " image locks");
       LaunchSpec unlocked = launches.of(vmid, current.values(), hardware, false);
-      return run(vmid, unlocked, limit(current), still, progress);
+      return run(vmid, unlocked, limit(current), beforeQemu, options.beforeRun(), progress);
     }
   }
 
@@ -375,7 +410,7 @@ public final class GuestStart {
       LaunchSpec launch = launches.of(vmid, values, Optional.of(hardware), true);
       taps.requireBridges(launch.taps());
       HostResources.require(launch.needs());
-      QemuProcess process = run(vmid, launch, limit(config), mark, Progress.SILENT);
+      QemuProcess process = run(vmid, launch, limit(config), mark::run, () -> {}, Progress.SILENT);
       waiting = true;
       return process;
     } finally {
@@ -406,8 +441,14 @@ public final class GuestStart {
     void run() throws IOException;
   }
 
+  /** QEMU starts paused: the guest must not write before its disks are recorded. */
   private QemuProcess run(
-      VmId vmid, LaunchSpec launch, Duration limit, Check before, Progress progress)
+      VmId vmid,
+      LaunchSpec launch,
+      Duration limit,
+      Uninterruptible.Action before,
+      Uninterruptible.Action beforeRun,
+      Progress progress)
       throws IOException, InterruptedException {
     Files.createDirectories(settings.run());
     cleanup.removeRuntimeState(vmid);
@@ -416,9 +457,14 @@ public final class GuestStart {
     try {
       taps.attachAll(vmid, launch.taps());
       new HostResources(runFiles, pci).make(vmid, launch.beside());
+      List<String> argv = new ArrayList<>(launch.argv());
+      boolean asksForPause = argv.contains(PAUSED);
+      if (!asksForPause) {
+        argv.add(PAUSED);
+      }
       before.run();
       Program.Result result =
-          Program.run(SystemdScope.argv(vmid, launch.beside().shares(), launch.argv()), limit);
+          Program.run(SystemdScope.argv(vmid, launch.beside().shares(), argv), limit);
       if (result.exitCode() != 0) {
         String failed = "start failed: " + reason(result);
         throw LOCKED.matcher(failed).find() ? new ImageLocked(failed) : new IOException(failed);
@@ -437,15 +483,18 @@ public final class GuestStart {
         if (launch.balloonBytes() > 0) {
           devices.balloon(launch.balloonBytes());
         }
-        if (launch.goes()) {
-          qmp.execute("cont", QemuProcesses.QMP_LIMIT);
-        }
       }
       QemuProcess process =
           processes
               .find(vmid)
               .orElseThrow(() -> new IOException("start failed: QEMU exited immediately"));
       HostResources.pin(process.pid(), launch.beside(), progress);
+      beforeRun.run();
+      if (launch.goes() || !asksForPause) {
+        try (QmpClient qmp = processes.qmp(vmid)) {
+          qmp.execute("cont", limit);
+        }
+      }
       running = true;
       return process;
     } finally {
@@ -460,6 +509,7 @@ public final class GuestStart {
     Uninterruptible.run(
         () -> {
           if (processes.kill(vmid).isEmpty()) {
+            journal.remove(KIND, vmid.toString());
             cleanup.afterExit(vmid);
           }
         });

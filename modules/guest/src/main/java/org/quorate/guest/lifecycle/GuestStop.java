@@ -3,10 +3,10 @@ package org.quorate.guest.lifecycle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.guest.BootQueue;
-import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuardedStop;
 import org.quorate.guest.GuestLocker;
-import org.quorate.guest.GuestLocks;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -24,7 +24,7 @@ import org.quorate.model.VmId;
 import org.quorate.storage.node.Storages;
 
 /** Stops one guest, either immediately or by a graceful shutdown. */
-public final class GuestStop {
+public final class GuestStop implements GuardedStop.Steps {
   /** The page cache may hold gigabytes of a guest, so it gets several times QEMU's time to quit. */
   private static final int FLUSH_FACTOR = 6;
 
@@ -62,14 +62,15 @@ public final class GuestStop {
     this.migrationRecords = migrationRecords;
   }
 
-  /**
-   * Refuses a locked configuration. A caller that may ignore the lock may also stop a guest whose
-   * configuration has moved or is unreadable: HA must be able to remove it from a node.
-   */
-  public void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
-    if (!ignoreLock || processes.find(vmid).isEmpty()) {
-      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
-    }
+  /** For a stop or shutdown that takes the guest's lock itself. */
+  public GuardedStop guarded() {
+    return new GuardedStop(store, locker, bootQueue, this);
+  }
+
+  /** A migration's QEMU rightly has no configuration here, but HA must be able to remove it. */
+  @Override
+  public boolean isStoppable(VmId vmid, boolean ignoreLock) throws IOException {
+    return processes.find(vmid).isPresent() && (ignoreLock || !migrationRecords.has(vmid));
   }
 
   /**
@@ -95,8 +96,12 @@ public final class GuestStop {
       finish(vmid, settings.quitLimit(), progress);
       return;
     }
-    QemuProcess process = found.get();
     sayBefore(vmid, progress);
+    end(vmid, found.get(), patience, progress);
+  }
+
+  private void end(VmId vmid, QemuProcess process, Optional<Duration> patience, Progress progress)
+      throws IOException, InterruptedException {
     processes.beforeEnd(vmid, process);
     Duration usual = settings.quitLimit();
     Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
@@ -158,48 +163,37 @@ public final class GuestStop {
     }
   }
 
-  /**
-   * Requests a shutdown and waits for the guest to exit. The lock is held only for the request, so
-   * that a stop can preempt it.
-   *
-   * @param force stop the guest when the timeout expires
-   * @return false if it was stopped by force
-   * @throws IOException if it timed out and {@code force} is not set, or was killed
-   */
-  public boolean shutdown(
-      VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
+  @Override
+  public Optional<GuardedStop.Shutdown> beginShutdown(VmId vmid, boolean force, Progress progress)
       throws IOException, InterruptedException {
-    QemuProcess process;
-    Optional<String> deaf;
-    try (GuestLocks.Held held = locker.lockToStop(vmid)) {
-      requireAllowed(vmid, ignoreLock);
-      bootQueue.settle(vmid);
-      var found = processes.find(vmid);
-      if (found.isEmpty()) {
-        cleanUp(vmid, settings.quitLimit());
-        return true;
-      }
-      process = found.get();
-      sayBefore(vmid, progress);
-      deaf = request(vmid, process, force, progress);
+    QemuProcess process = processes.find(vmid).orElse(null);
+    if (process == null) {
+      cleanUp(vmid, settings.quitLimit());
+      return Optional.empty();
     }
-    boolean ended = deaf.isEmpty() && (process.awaitEnd(limit) || process.awaitRelease());
-    boolean killed = ended && processes.wasKilled(vmid, process);
-    String failure =
-        "VM "
-            + vmid
-            + deaf.map(why -> " cannot shut down")
-                .orElse(" did not shut down within " + limit.toSeconds() + " s");
-    if (!ended && !force) {
-      throw new IOException(failure + ": " + deaf.orElse("wait longer or stop it"));
-    }
-    try (GuestLocks.Held held = locker.lockToStop(vmid)) {
-      Optional<QemuProcess> now = processes.find(vmid);
-      if (now.isEmpty()) {
-        finish(vmid, settings.quitLimit().multipliedBy(FLUSH_FACTOR), progress);
-      } else if (now.get().pid() == process.pid()) {
-        stop(vmid, progress);
-      }
+    sayBefore(vmid, progress);
+    Optional<String> deaf = request(vmid, process, force, progress);
+    AtomicBoolean killed = new AtomicBoolean();
+    GuardedStop.Wait exit =
+        limit -> {
+          if (deaf.isPresent()) {
+            return Optional.of(new GuardedStop.Failure("cannot shut down", deaf.get()));
+          }
+          boolean ended = process.awaitEnd(limit) || process.awaitRelease();
+          killed.set(ended && processes.wasKilled(vmid, process));
+          return ended ? Optional.empty() : Optional.of(GuardedStop.Failure.timeout(limit, ""));
+        };
+    return Optional.of(
+        new GuardedStop.Shutdown(exit, () -> endShutdown(vmid, process, killed.get(), progress)));
+  }
+
+  private void endShutdown(VmId vmid, QemuProcess process, boolean killed, Progress progress)
+      throws IOException, InterruptedException {
+    Optional<QemuProcess> now = processes.find(vmid);
+    if (now.isEmpty()) {
+      finish(vmid, settings.quitLimit().multipliedBy(FLUSH_FACTOR), progress);
+    } else if (now.get().pid() == process.pid()) {
+      end(vmid, process, Optional.empty(), progress);
     }
     if (killed) {
       throw new IOException(
@@ -207,10 +201,6 @@ public final class GuestStop {
               + vmid
               + " did not shut down: its QEMU process was killed or crashed; see 'journalctl'");
     }
-    if (!ended) { // not a task warning: clients that request force would treat that as a failure
-      progress.line("WARN: " + failure + ": stopped by force");
-    }
-    return ended;
   }
 
   private Optional<String> request(VmId vmid, QemuProcess process, boolean force, Progress progress)

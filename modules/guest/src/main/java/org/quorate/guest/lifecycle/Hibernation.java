@@ -49,7 +49,6 @@ import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
-import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -72,8 +71,8 @@ public final class Hibernation {
       OperationKind.untilReboot("hibernation", "locked", RESUMING);
 
   private static final String SAVING = "suspending";
-  private static final String ASLEEP = "suspended";
-  private static final String STATE = "vmstate";
+  private static final String ASLEEP = ConfigLock.SUSPENDED;
+  static final String STATE = "vmstate";
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -122,7 +121,7 @@ public final class Hibernation {
 
   /** The volume with a guest's saved memory; empty if it is not hibernated. */
   public static Optional<VolumeId> of(VmConfig config) {
-    return config.get("lock").filter(ASLEEP::equals).isPresent()
+    return ConfigLock.isHibernated(config)
         ? config.get(STATE).map(VolumeId::parse)
         : Optional.empty();
   }
@@ -134,7 +133,7 @@ public final class Hibernation {
   }
 
   /** The configuration without its hibernation state. */
-  private static VmConfig awake(VmConfig config) {
+  static VmConfig awake(VmConfig config) {
     return config.without("lock").without(STATE);
   }
 
@@ -161,12 +160,14 @@ public final class Hibernation {
       ConfigLock.requireUnlocked(vmid, config, false);
       processes.requireRunning(vmid);
       guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
+      dropStalePauseMark(vmid);
       StateVolume room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
       boolean saved = false;
       boolean mayBeValid = false;
       NewDisks fresh = newDisksFactory.of(vmid);
       try (fresh) {
         fresh.add(room.volume());
+        allocate(vmid, room);
         store.write(vmid, config.with("lock", SAVING).with(STATE, room.volume().toString()));
         save(vmid, room, progress);
         mayBeValid = true;
@@ -181,7 +182,7 @@ public final class Hibernation {
           revoke(vmid, config, fresh);
         } else if (!saved) {
           try {
-            goOn(vmid);
+            restoreRunState(vmid);
           } finally {
             forget(vmid, config, fresh);
           }
@@ -194,13 +195,13 @@ public final class Hibernation {
 
   /**
    * Resumes a guest that the cluster may regard as hibernated. It stays paused, and is left to
-   * {@link #recover}, if its configuration cannot be written.
+   * {@link HibernationRecovery}, if its configuration cannot be written.
    */
   private void revoke(VmId vmid, VmConfig awake, NewDisks memory) throws IOException {
     recordResume(vmid);
     store.writeWithRetry(vmid, awake);
     try {
-      goOn(vmid);
+      restoreRunState(vmid);
       removeRecord(vmid);
     } finally {
       memory.undoEvenIfCancelled();
@@ -217,9 +218,17 @@ public final class Hibernation {
   }
 
   /** A state volume for a guest's memory, with its related data. */
-  public record StateVolume(VolumeId volume, RunningHardware hardware, Set<String> cpuFlags) {}
+  public record StateVolume(
+      VolumeId volume,
+      String name,
+      DiskSize size,
+      RunningHardware hardware,
+      Set<String> cpuFlags) {}
 
-  /** Allocates a state volume for a running guest, on the configured storage. */
+  /**
+   * Names a state volume on the configured storage. The caller records it, and {@link #keep} then
+   * allocates it.
+   */
   public StateVolume room(VmId vmid, String name, VmConfig config)
       throws IOException, InterruptedException {
     return room(vmid, name, storage(config));
@@ -237,9 +246,13 @@ public final class Hibernation {
               : Set.of();
       DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
       String own = "vm-" + vmid + "-state-" + name;
-      VolumeId volume = storages.create(storage, vmid, own, DiskFormat.RAW, size).id();
-      return new StateVolume(volume, hardware, flags);
+      VolumeId volume = storages.unusedId(storage, vmid, own, DiskFormat.RAW);
+      return new StateVolume(volume, own, size, hardware, flags);
     }
+  }
+
+  private void allocate(VmId vmid, StateVolume room) throws IOException, InterruptedException {
+    storages.create(room.volume().storage(), vmid, room.name(), DiskFormat.RAW, room.size());
   }
 
   private void save(VmId vmid, StateVolume room, Progress progress)
@@ -263,16 +276,16 @@ public final class Hibernation {
   /** Saves a guest's memory consistently with its disks, then resumes the guest. */
   public void keep(VmId vmid, StateVolume room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
+    allocate(vmid, room);
     guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
-    boolean runs =
-        processes.blocks(vmid).execute("query-status", Map.of()).path("running").asBoolean(false);
+    boolean runs = dropStalePauseMark(vmid);
     var stopped = processes.blocks(vmid).execute("stop", Map.of());
     try {
       disks.run();
       save(vmid, room, progress);
     } finally {
-      if (runs) {
-        goOn(vmid);
+      if (runs || Files.exists(processes.pauseMark(vmid))) {
+        restoreRunState(vmid);
       }
     }
   }
@@ -280,7 +293,7 @@ public final class Hibernation {
   /**
    * The configuration of a guest whose next start resumes from a retained memory state.
    *
-   * @param allocated receives the copy that the start consumes
+   * @param allocated receives the copy that the start consumes, before it exists
    */
   public VmConfig asleep(
       VmId vmid, VmConfig config, VolumeId memory, NewDisks.Taker allocated, Progress progress)
@@ -290,8 +303,8 @@ public final class Hibernation {
             .find(memory)
             .orElseThrow(() -> new Refused("VM state volume '" + memory + "' does not exist"));
     String own = "vm-" + vmid + "-state-suspend";
+    allocated.add(storages.unusedId(memory.storage(), vmid, own, DiskFormat.RAW));
     Volume copy = storages.create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
-    allocated.add(copy.id());
     DiskCopy copies = diskCopy;
     try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
       copies.fill("the VM state", source.arguments(), copy, progress);
@@ -299,8 +312,8 @@ public final class Hibernation {
     return config.with("lock", ASLEEP).with(STATE, copy.id().toString());
   }
 
-  /** Resumes a guest whose memory was being saved. */
-  private void goOn(VmId vmid) throws IOException {
+  /** Ends the saving of memory, and resumes the guest unless it is paused on request. */
+  public void restoreRunState(VmId vmid) throws IOException {
     Uninterruptible.run(
         () -> {
           try (QmpClient qmp = processes.qmp(vmid)) {
@@ -311,9 +324,28 @@ public final class Hibernation {
                 look++) {
               Thread.sleep(POLL);
             }
-            qemu.run();
+            if (!Files.exists(processes.pauseMark(vmid))) {
+              qemu.run();
+            } else if (qemu.state().endsWith("migrate")) {
+              qemu.run(); // nothing else reactivates the disks after a complete stream
+              qmp.execute("stop", Program.NO_LIMIT);
+            }
           }
         });
+  }
+
+  /**
+   * A guest that executes is not paused on request: the pause or resume was interrupted, or went
+   * through QEMU's monitor.
+   *
+   * @return whether it executes
+   */
+  public boolean dropStalePauseMark(VmId vmid) throws IOException, InterruptedException {
+    boolean runs = runState(processes, vmid).equals("running");
+    if (runs) {
+      Files.deleteIfExists(processes.pauseMark(vmid));
+    }
+    return runs;
   }
 
   private static StorageId storage(VmConfig config) {
@@ -371,9 +403,8 @@ public final class Hibernation {
    * failure the caller must end that QEMU.
    *
    * @param gone receives the state volume, for the caller to free
-   * @return the new configuration
    */
-  VmConfig wake(VmId vmid, SavedState state, VolumeId volume, NewDisks gone)
+  void wake(VmId vmid, SavedState state, VolumeId volume, NewDisks gone)
       throws IOException, InterruptedException {
     try (VolumeFile file = VolumeFile.of(settings, storages, volume)) {
       load(vmid, state, file.path());
@@ -397,81 +428,28 @@ public final class Hibernation {
     } finally {
       removeRecord(vmid);
     }
-    return awake;
   }
 
-  /**
-   * Recovers {@link #KIND}. A QEMU that has the guest's memory may have run, so it continues and
-   * the saved state is discarded. Call with the guest's lock held.
-   */
-  public Outcome recover(VmId vmid, boolean quorate, Progress progress)
+  static String runState(QemuProcesses processes, VmId vmid)
       throws IOException, InterruptedException {
-    VmConfig config = store.read(vmid).orElse(null);
-    if (config == null) {
-      return Outcome.DONE;
-    }
-    String state = processes.find(vmid).isEmpty() ? "" : runState(vmid);
-    if (of(config).isPresent() && (state.isEmpty() || state.equals("inmigrate"))) {
-      if (!state.isEmpty()) {
-        stop.stop(vmid, progress);
-      }
-      progress.line("VM " + vmid + " is hibernated; resume it with 'qm resume " + vmid + "'");
-      return Outcome.DONE;
-    }
-    boolean waits =
-        switch (state) {
-          case "finish-migrate", "postmigrate" -> true;
-          case "paused", "prelaunch" -> !Files.exists(processes.pauseMark(vmid));
-          default -> false;
-        };
-    if (!isLocked(config) && !(waits && isResumeRecorded(vmid))) {
-      return Outcome.DONE;
-    }
-    if (!quorate || (!isLocked(config) && config.get("lock").isPresent())) {
-      return Outcome.RETRY;
-    }
-    discard(vmid, config, waits, progress);
-    return Outcome.DONE;
-  }
-
-  private void discard(VmId vmid, VmConfig config, boolean resume, Progress progress)
-      throws IOException, InterruptedException {
-    try (NewDisks gone = newDisksFactory.of(vmid)) {
-      gone.replace(config.get(STATE).map(VolumeId::parse).stream().toList());
-      if (resume && !isResumeRecorded(vmid)) {
-        recordResume(vmid);
-      }
-      // Also if nothing changes: the previous daemon's write may not have been acknowledged.
-      store.write(vmid, awake(config));
-      if (resume) {
-        goOn(vmid);
-      }
-      removeRecord(vmid);
-      progress.line(
-          "its saved state was discarded, and it " + (resume ? "was resumed" : "is unlocked"));
-      gone.keepAndFree(progress);
-    }
-  }
-
-  private String runState(VmId vmid) throws IOException, InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       return new SendingQemu(qmp).state();
     }
   }
 
-  private void recordResume(VmId vmid) throws IOException {
+  void recordResume(VmId vmid) throws IOException {
     var record = KIND.of(vmid.toString()).inPhase(RESUMING);
     Uninterruptible.run(() -> journal.write(record));
   }
 
-  private boolean isResumeRecorded(VmId vmid) throws IOException {
+  boolean isResumeRecorded(VmId vmid) throws IOException {
     return journal
         .find(KIND, vmid.toString())
         .filter(one -> one.phase().equals(RESUMING))
         .isPresent();
   }
 
-  private void removeRecord(VmId vmid) throws IOException {
+  void removeRecord(VmId vmid) throws IOException {
     journal.remove(KIND, vmid.toString());
   }
 

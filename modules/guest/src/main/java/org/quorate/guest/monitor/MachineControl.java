@@ -48,9 +48,14 @@ public final class MachineControl {
       processes.requireRunning(vmid);
       try (QmpClient qmp = processes.qmp(vmid)) {
         boolean asleep = !paused && PauseTracker.state(qmp).equals("suspended");
+        if (paused) {
+          standstills.request(vmid, true); // first, or a recovery would resume the guest
+        }
         qmp.execute(paused ? "stop" : asleep ? "system_wakeup" : "cont", QemuProcesses.QMP_LIMIT);
       }
-      standstills.request(vmid, paused);
+      if (!paused) {
+        standstills.request(vmid, false);
+      }
       refreshState(vmid);
     }
     if (paused) {

@@ -11,7 +11,10 @@ import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.lifecycle.HibernationRecovery;
+import org.quorate.guest.lifecycle.StartRecovery;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Side;
 import org.quorate.guest.migration.files.MigrationRecords;
@@ -45,6 +48,8 @@ public record GuestRecovery(
     OrphanedAllocations allocations,
     Reassignment reassignment,
     InterruptedChanges changes,
+    HibernationRecovery hibernations,
+    StartRecovery starts,
     Backups backups,
     GuestFreeze freeze,
     MigrationRecovery migrations,
@@ -97,8 +102,8 @@ public record GuestRecovery(
     journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
     journal.register(Snapshots.KIND, barrier.before(reports.of(changes::recover)));
     journal.register(Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(changes::recover)));
-    journal.register(
-        Hibernation.KIND, afterHelpers(barrier.before(reports.of(changes::recoverHibernation))));
+    journal.register(Hibernation.KIND, afterHelpers(barrier.before(reports.of(hibernations))));
+    journal.register(GuestStart.KIND, barrier.before(reports.of(starts)));
     journal.register(Backups.KIND, barrier.before(reports.of(backups::recover)));
     journal.register(GuestFreeze.KIND, freeze::recover);
     journal.register(
@@ -120,7 +125,12 @@ public record GuestRecovery(
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     try {
-      reattach.recover(vmid, reports.toInterruptedTasks(vmid)).ifPresent(journal::detected);
+      reattach
+          .recover(
+              vmid,
+              reports.toInterruptedTasks(vmid),
+              fault -> reports.findings().fault(vmid, fault))
+          .ifPresent(journal::detected);
       return Outcome.DONE;
     } finally {
       barrier.open(vmid);

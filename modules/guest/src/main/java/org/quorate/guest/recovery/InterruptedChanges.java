@@ -17,17 +17,11 @@ import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
 
 /**
- * Recovers snapshot operations, hibernations and template conversions that a daemon's death
- * interrupted, as the configurations show them. An incomplete snapshot or hibernation is undone;
- * everything else is completed.
+ * Recovers snapshot operations and template conversions that a daemon's death interrupted, as the
+ * configurations show them. An incomplete snapshot is undone; everything else is completed.
  */
 public record InterruptedChanges(
-    VmConfigStore store,
-    GuestLocks locks,
-    Cluster cluster,
-    Snapshots snapshots,
-    Clones clones,
-    Hibernation hibernation) {
+    VmConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
   /** Any other operation on the guest has priority. */
   private static final Duration NO_WAIT = Duration.ZERO;
 
@@ -81,15 +75,6 @@ public record InterruptedChanges(
       }
       finish(vmid, progress);
       return Outcome.DONE;
-    }
-  }
-
-  /** Recovers {@link Hibernation#KIND}. */
-  Outcome recoverHibernation(Operation operation, Progress progress)
-      throws IOException, InterruptedException {
-    VmId vmid = VmId.parse(operation.subject());
-    try (GuestLocks.Held held = locks.take(vmid, NO_WAIT)) {
-      return held == null ? Outcome.RETRY : hibernation.recover(vmid, cluster.quorate(), progress);
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
@@ -14,6 +15,7 @@ import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
+import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.process.QemuProcess;
@@ -21,7 +23,6 @@ import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
@@ -50,7 +51,7 @@ public record Reattach(
     RuntimeCleanup cleanup,
     MigrationRecords migrations,
     GuestFreeze guestFreeze,
-    DiskSnapshots diskSnapshots,
+    Hibernation hibernation,
     DiskMove.Factory diskMoveFactory,
     ExitWatcher exitWatcher,
     OrphanedAllocations allocations) {
@@ -68,9 +69,10 @@ public record Reattach(
    * Recovers {@link #KIND}.
    *
    * @param findings receives the guest's state, for its interrupted tasks
+   * @param faults receives what endangers its data
    * @return the operation that has locked the configuration, if it can be recovered
    */
-  Optional<Operation> recover(VmId vmid, Progress findings)
+  Optional<Operation> recover(VmId vmid, Progress findings, Consumer<String> faults)
       throws IOException, InterruptedException {
     if (migrations.has(vmid)) {
       findings.line("its migration is still in progress");
@@ -85,7 +87,7 @@ public record Reattach(
         log.info("VM {} is running with PID {}", vmid, process.get().pid());
         findings.line("VM " + vmid + " is running");
         processes.tryRecordDisks(vmid);
-        releaseQemu(vmid, findings);
+        releaseQemu(vmid, findings, faults);
         exitWatcher.expect(vmid, process.get());
       } else {
         cleanup.afterExit(vmid);
@@ -138,7 +140,6 @@ public record Reattach(
     return switch (lock) {
       case ConfigLock.MIGRATE -> "its migration has ended, and it is unlocked";
       case ConfigLock.BACKUP -> "its backup was aborted, and it is unlocked";
-      case "suspended" -> "VM " + vmid + " is hibernated; resume it with 'qm resume " + vmid + "'";
       default ->
           "VM "
               + vmid
@@ -152,14 +153,14 @@ public record Reattach(
     };
   }
 
-  private void reportWrongVolumes(VmId vmid, Progress findings)
+  private void reportWrongVolumes(VmId vmid, Consumer<String> faults)
       throws IOException, InterruptedException {
     for (Drive drive : Drive.in(store.require(vmid).values())) {
       try {
         Optional<String> mismatch = new OpenVolumes(storages, processes).mismatch(vmid, drive);
         if (mismatch.isPresent()) {
           log.error("VM {}: {}", vmid, mismatch.get());
-          findings.warn(mismatch.get());
+          faults.accept(mismatch.get());
         }
       } catch (IOException | InvalidInput | Refused unknown) {
         log.warn(
@@ -171,7 +172,8 @@ public record Reattach(
     }
   }
 
-  private void releaseQemu(VmId vmid, Progress findings) throws InterruptedException {
+  private void releaseQemu(VmId vmid, Progress findings, Consumer<String> faults)
+      throws InterruptedException {
     try {
       processes.blocks(vmid).endPause();
       if (PointInTimeView.isPresent(processes.blocks(vmid))) {
@@ -181,11 +183,14 @@ public record Reattach(
       if (store.require(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
         Replication.releaseInterruptedSync(processes, vmid);
       }
-      diskSnapshots.resumeAfterInterruptedSnapshot(vmid);
-      reportWrongVolumes(vmid, findings);
+      if (!hibernation.dropStalePauseMark(vmid)
+          && store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
+        hibernation.restoreRunState(vmid);
+      }
+      reportWrongVolumes(vmid, faults);
     } catch (IOException | InvalidInput silent) {
       log.warn("VM {}: a disk job may still be running: {}", vmid, silent.getMessage());
-      findings.line("a disk job may still be running: " + silent.getMessage());
+      findings.warn("a disk job may still be running: " + silent.getMessage());
     }
   }
 }

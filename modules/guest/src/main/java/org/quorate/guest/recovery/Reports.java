@@ -27,7 +27,7 @@ record Reports(RecoveryListener findings) {
 
   Progress toInterruptedTasks(VmId vmid) {
     Consumer<String> tasks = text -> findings.found(vmid, text);
-    return new Lines(tasks, text -> findings.fault(vmid, text));
+    return new Lines(tasks, text -> findings.warning(vmid, text));
   }
 
   /** For a kind whose subjects start with a VM ID. */

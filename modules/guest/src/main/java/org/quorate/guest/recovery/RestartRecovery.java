@@ -11,6 +11,7 @@ import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.StorageDaemon;
+import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
@@ -77,6 +78,9 @@ public record RestartRecovery(
   private Outcome startHere(Operation operation, GuestDriver driver, Progress log)
       throws IOException, InterruptedException {
     VmId vmid = PendingRestart.vmid(operation);
+    if (journal.find(GuestStart.KIND, vmid.toString()).isPresent()) {
+      return Outcome.RETRY; // its QEMU may never run
+    }
     if (driver.running(vmid)) { // it may still be shutting down
       return isOverdue(operation) ? Outcome.DONE : Outcome.RETRY;
     }

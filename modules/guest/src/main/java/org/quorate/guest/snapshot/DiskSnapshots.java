@@ -142,13 +142,6 @@ public final class DiskSnapshots implements DiskRollback.Volumes {
     }
   }
 
-  /** Resumes a guest that a previous daemon left paused during a snapshot. */
-  public void resumeAfterInterruptedSnapshot(VmId vmid) throws IOException, InterruptedException {
-    if (store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
-      processes.blocks(vmid).execute("cont", Map.of());
-    }
-  }
-
   private void take(Collection<VolumeId> disks, String name)
       throws IOException, InterruptedException {
     List<VolumeId> taken = new ArrayList<>();

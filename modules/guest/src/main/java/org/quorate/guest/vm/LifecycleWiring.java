@@ -1,7 +1,7 @@
 package org.quorate.guest.vm;
 
 import java.nio.file.Path;
-import org.quorate.guest.lifecycle.GuardedStart;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.lifecycle.GuestRemoval;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.GuestStop;
@@ -54,12 +54,11 @@ public final class LifecycleWiring {
     guestStart = guestStart(new KernelFileLocks(Path.of("/proc/locks")));
     guardedStart =
         new GuardedStart(
+            runtime.store,
             runtime.locker,
             runtime.bootQueue,
-            guestStart,
             runtime.ownership,
-            runtime.misplacedGuests,
-            runtime.exitWatcher);
+            runtime.misplacedGuests::isElsewhere);
     guestRemoval =
         new GuestRemoval(
             runtime.store,
@@ -101,6 +100,8 @@ public final class LifecycleWiring {
         volumes.newDisksFactory,
         configuration.guestEdit,
         imageLocks,
-        runtime.pci);
+        runtime.pci,
+        runtime.journal,
+        runtime.exitWatcher);
   }
 }

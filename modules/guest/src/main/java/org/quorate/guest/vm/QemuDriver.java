@@ -7,12 +7,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.GuestStatus;
+import org.quorate.guest.PendingRestart;
+import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lifecycle.GuestRemoval;
+import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.migration.MigrationOptions;
@@ -110,33 +114,33 @@ public final class QemuDriver implements GuestDriver {
     start(vmid, options, StartOverrides.NOTHING, progress);
   }
 
-  /** Starts the VM; returns false if it runs already. */
+  @Override
   public boolean startUnlessRunning(VmId vmid, StartOptions options, Progress progress)
       throws IOException, InterruptedException {
     if (wiring.runtime.processes.isRecorded(vmid) && running(vmid)) {
       return false;
     }
-    try {
-      start(vmid, options, progress);
-      return true;
-    } catch (Refused refused) {
-      if (running(vmid)) {
-        return false;
-      }
-      throw refused;
-    }
+    return GuestDriver.super.startUnlessRunning(vmid, options, progress);
   }
 
   /** Starts the VM with another machine type or CPU for this run. */
   public void start(VmId vmid, StartOptions options, StartOverrides overrides, Progress progress)
       throws IOException, InterruptedException {
-    wiring.lifecycle.guardedStart.start(vmid, options, overrides, progress);
+    wiring.lifecycle.guardedStart.start(
+        vmid,
+        options,
+        wiring.lifecycle.guestStart.launch(vmid, options, overrides, progress),
+        progress);
   }
 
   @Override
   public boolean startQueued(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    return wiring.lifecycle.guardedStart.startQueued(vmid, progress);
+    return wiring.lifecycle.guardedStart.startQueued(
+        vmid,
+        wiring.lifecycle.guestStart.launch(
+            vmid, StartOptions.DEFAULT, StartOverrides.NOTHING, progress),
+        progress);
   }
 
   @Override
@@ -152,37 +156,28 @@ public final class QemuDriver implements GuestDriver {
    */
   public void stop(VmId vmid, boolean ignoreLock, Optional<Duration> killTimeout, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = wiring.runtime.locker.lockToStop(vmid)) {
-      wiring.lifecycle.guestStop.requireAllowed(
-          vmid, ignoreLock || wiring.runtime.misplacedGuests.runsWithoutFile(vmid));
-      wiring.runtime.bootQueue.settle(vmid);
-      wiring.lifecycle.guestStop.stop(vmid, killTimeout, progress);
-    }
+    GuestStop stop = wiring.lifecycle.guestStop;
+    stop.guarded().stop(vmid, ignoreLock, () -> stop.stop(vmid, killTimeout, progress));
   }
 
   @Override
-  public boolean shutdown(
-      VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
+  public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
-    boolean free = ignoreLock || wiring.runtime.misplacedGuests.runsWithoutFile(vmid);
-    return wiring.lifecycle.guestStop.shutdown(vmid, timeout, force, free, progress);
+    return wiring.lifecycle.guestStop.guarded().shutdown(vmid, options, progress);
   }
 
-  /** Shuts the guest down and starts it again, with its pending changes. */
-  public void reboot(VmId vmid, Duration limit, Progress progress)
+  @Override
+  public void enforce(GuardedStart.HaRule rule) {
+    wiring.lifecycle.guardedStart.enforce(rule);
+  }
+
+  @Override
+  public void reboot(VmId vmid, Duration timeout, Progress progress)
       throws IOException, InterruptedException {
     wiring.runtime.processes.requireRunning(vmid);
-    wiring.runtime.ownership.await(vmid, "cannot reboot VM " + vmid, false, progress);
-    List<String> obstacles = wiring.configuration.launchPlanner.permanentObstacles(vmid);
-    if (!obstacles.isEmpty()) {
-      throw new Refused(
-          "cannot reboot VM "
-              + vmid
-              + ", because it would fail to start again: "
-              + String.join("; ", obstacles));
-    }
-    wiring.lifecycle.guestStop.shutdown(vmid, limit, false, false, progress);
-    startAfterShutdown(vmid, progress);
+    wiring.lifecycle.guardedStart.requireMayReboot(
+        vmid, () -> wiring.configuration.launchPlanner.permanentObstacles(vmid), progress);
+    PendingRestart.reboot(wiring.runtime.journal, this, vmid, timeout, progress);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.quorate.guest.vm;
 
+import org.quorate.guest.lifecycle.HibernationRecovery;
+import org.quorate.guest.lifecycle.StartRecovery;
 import org.quorate.guest.migration.live.MigrationRecovery;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.InterruptedChanges;
@@ -34,7 +36,7 @@ final class RecoveryWiring {
             runtime.cleanup,
             runtime.migrationRecords,
             runtime.guestFreeze,
-            volumes.diskSnapshots,
+            lifecycle.hibernation,
             volumes.diskMoveFactory,
             runtime.exitWatcher,
             allocations);
@@ -56,12 +58,21 @@ final class RecoveryWiring {
         allocations,
         volumes.reassignment,
         new InterruptedChanges(
+            runtime.store, runtime.locks, runtime.cluster, copies.snapshots, copies.clones),
+        new HibernationRecovery(
             runtime.store,
             runtime.locks,
-            runtime.cluster,
-            copies.snapshots,
-            copies.clones,
+            runtime.cluster::quorate,
+            runtime.processes,
+            volumes.newDisksFactory,
+            lifecycle.guestStop,
             lifecycle.hibernation),
+        new StartRecovery(
+            runtime.journal,
+            runtime.locks,
+            runtime.processes,
+            runtime.bootQueue,
+            lifecycle.guestStart),
         copies.backups,
         runtime.guestFreeze,
         migrations,

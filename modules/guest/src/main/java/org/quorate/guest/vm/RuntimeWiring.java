@@ -7,7 +7,6 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
 import org.quorate.guest.Ownership;
-import org.quorate.guest.PendingRestart;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.PostStopHooks;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -87,7 +86,7 @@ public final class RuntimeWiring {
     guestFreeze = new GuestFreeze(settings, runFiles, processes, journal);
     cleanup =
         new RuntimeCleanup(runFiles, taps, processes, activeVolumes, migrationRecords, guestFreeze);
-    bootQueue = new BootQueue(settings.run(), vmid -> PendingRestart.cancel(journal, vmid));
+    bootQueue = new BootQueue(settings.run(), journal);
     diskRecords = new MigrationDiskRecords(journal);
     allocationLocks = new GuestLocks(settings.locks().resolve("makings"));
 

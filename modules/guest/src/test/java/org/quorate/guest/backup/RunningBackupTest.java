@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.FileBackupOptions;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.NodeKeys;
 import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
@@ -35,6 +38,7 @@ import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
@@ -395,7 +399,8 @@ class RunningBackupTest {
             FileBackupOptions.DEFAULT,
             Optional.of(dump),
             hooks,
-            format);
+            format,
+            Optional.empty());
     VolumeId made =
         node.guests
             .backups()
@@ -449,5 +454,70 @@ class RunningBackupTest {
     create(Map.of("scsi0", "store:0.01"));
     node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     new Restarts(node.guests).verifyBackups(node.guests.driver(), VM);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nothing,running again",
+    "pending,pending change of scsi0",
+    "start,did not start",
+    "space,too little free space"
+  })
+  void modeStopRestartsTheGuestBeforeTheCopyUnlessSomethingPreventsIt(
+      String obstacle, String reason) throws Exception {
+    create(
+        obstacle.equals("nothing")
+            ? Map.of(
+                "scsi0",
+                "store:0.01,iothread=1",
+                "bios",
+                "ovmf",
+                "efidisk0",
+                "store:1,efitype=4m",
+                "tpmstate0",
+                "store:1,version=v2.0")
+            : Map.of("scsi0", "store:0.125"));
+    node.io(VM, "scsi0", "write -P 1 0 1M");
+    GuestDriver driver = node.guests.driver();
+    driver.start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    VmConfig config = node.guests.config(VM);
+    AtomicInteger checks = new AtomicInteger();
+    switch (obstacle) {
+      case "pending" ->
+          node.wiring.runtime.store.write(
+              VM,
+              config.withPending(
+                  config.pending().with("scsi0", node.option(VM, "scsi0") + ",ssd=1")));
+      case "start" ->
+          driver.enforce(
+              _ -> {
+                if (checks.incrementAndGet() == 2) {
+                  throw new IOException("once");
+                }
+              });
+      case "space" -> targets.tmpfs(dir.resolve("store/dump"), 8);
+      default -> {}
+    }
+    BackupLog log =
+        new BackupLog() {
+          @Override
+          public void line(String text) {
+            super.line(text);
+            if (text.endsWith("running again")) {
+              assertThatCode(() -> node.guestWrites(VM, "scsi0", "-P 2 0 1M"))
+                  .doesNotThrowAnyException();
+            }
+          }
+        };
+
+    Path archive = new Restarts(node.guests).backUp(driver, node.guests.backups()::take, VM, log);
+
+    String text = log.lines.toString() + log.warnings;
+    assertThat(text).contains(reason);
+    assertThat(text.indexOf("running again") < text.indexOf("archive file size"))
+        .isEqualTo(obstacle.equals("nothing"));
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+    node.restore(archive, COPY);
+    node.io(COPY, "scsi0", "read -P 1 0 1M");
   }
 }

@@ -202,7 +202,7 @@ class PendingWritesOfAVmTest {
     guests.changes().set(VM, ConfigChange.set(Map.of("tpmstate0", "store:1,version=v2.0")), SILENT);
     QemuProcess qemu =
         wiring.lifecycle.guestStart.start(
-            VM, false, false, StartOverrides.NOTHING, () -> {}, SILENT);
+            VM, StartOptions.DEFAULT, StartOverrides.NOTHING, () -> {}, SILENT);
     assertThat(records()).contains("vm-100-disk-1.raw");
     qemu.kill();
     assertThat(processes.awaitWrites(VM, Patience.LIMIT)).isEmpty();

@@ -41,6 +41,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tree.Quorum;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
@@ -267,16 +268,25 @@ class RunningGuestTest {
     Path none = Files.createFile(dir.resolve("locks"));
     GuestStart another = wiring.lifecycle.guestStart(new KernelFileLocks(none));
     assertThatThrownBy(
-            () -> another.start(VM, false, false, StartOverrides.NOTHING, () -> {}, progress))
+            () ->
+                another.start(VM, StartOptions.DEFAULT, StartOverrides.NOTHING, () -> {}, progress))
         .hasMessageContaining("lock");
     assertThat(log).isEmpty();
-    another.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress).kill();
+    another
+        .start(VM, new StartOptions(false, true, false), StartOverrides.NOTHING, () -> {}, progress)
+        .kill();
     assertThat(log).last().asString().contains("was fenced").contains("without image locks");
 
     GuestStart real = wiring.lifecycle.guestStart;
     await().until(() -> wiring.runtime.processes.find(VM).isEmpty());
     assertThatThrownBy(
-            () -> real.start(VM, false, true, StartOverrides.NOTHING, () -> {}, progress))
+            () ->
+                real.start(
+                    VM,
+                    new StartOptions(false, true, false),
+                    StartOverrides.NOTHING,
+                    () -> {},
+                    progress))
         .as("a process of this node holds it: it is alive")
         .hasMessageContaining("lock");
   }
@@ -344,13 +354,14 @@ class RunningGuestTest {
             Cluster.ALONE,
             Quorum.of(Cluster.ALONE::quorate));
     GuestStart start = wiring.lifecycle.guestStart;
-    GuestStart.Check no =
+    Uninterruptible.Action no =
         () -> {
           assertThat(dir.resolve("run/qemu-server/100.swtpm.pid")).exists();
           throw new Refused("not any more");
         };
     assertThatThrownBy(
-            () -> start.start(VM, false, false, StartOverrides.NOTHING, no, Progress.SILENT))
+            () ->
+                start.start(VM, StartOptions.DEFAULT, StartOverrides.NOTHING, no, Progress.SILENT))
         .hasMessage("not any more");
     assertThat(dir.resolve("run/qemu-server")).isEmptyDirectory();
   }

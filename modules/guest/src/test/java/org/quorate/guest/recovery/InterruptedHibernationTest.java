@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,10 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.BackupLog;
+import org.quorate.guest.BackupOptions;
+import org.quorate.guest.FileBackupOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.TestedQemu;
@@ -28,6 +32,7 @@ import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.testing.Suite;
@@ -63,7 +68,7 @@ class InterruptedHibernationTest {
     }
   }
 
-  /** A daemon that hibernates and resumes the guest, and dies at a step. */
+  /** A daemon that backs up, or hibernates and resumes the guest, and dies at a step. */
   static final class CrashingDaemon {
     public static void main(String[] arguments) throws Exception {
       BackupLog crash =
@@ -76,7 +81,40 @@ class InterruptedHibernationTest {
             }
           };
       Steps steps = crash::line;
-      var driver = new StoppedGuests(Path.of(arguments[0]), steps::store).guests.driver();
+      Path directory = Path.of(arguments[0]);
+      var guests = new StoppedGuests(directory, steps::store).guests;
+      var driver = guests.driver();
+      if (arguments[1].equals("view")) {
+        BackupOptions.Restart restart =
+            view -> {
+              driver.start(
+                  VM,
+                  StartOptions.DEFAULT
+                      .withIgnoreLock(true)
+                      .withBeforeRun(
+                          () -> {
+                            view.run();
+                            crash.line("view");
+                          }),
+                  crash);
+              return true;
+            };
+        guests
+            .backups()
+            .take(
+                VM,
+                new BackupOptions(
+                    new StorageId("none"),
+                    "",
+                    0,
+                    FileBackupOptions.DEFAULT,
+                    Optional.of(directory),
+                    BackupOptions.PointInTime.PLAIN,
+                    ArchiveFormat.TAR,
+                    Optional.of(restart)),
+                LocalDateTime.of(2026, 1, 1, 0, 0),
+                crash);
+      }
       driver.start(VM, StartOptions.DEFAULT, crash);
       driver.hibernate(VM, Optional.empty(), crash);
       driver.start(VM, StartOptions.DEFAULT, crash);
@@ -199,11 +237,13 @@ class InterruptedHibernationTest {
     "before-suspended,false",
     "after-suspended,false",
     "loading,true",
+    "view,false",
     "before-none,false",
     "after-none,false"
   })
   void theNextDaemonLeavesTheGuestRunningOrHibernated(String step, boolean hibernated)
       throws Exception {
+    Path hooks = recordHooks();
     Path output = dir.resolve("daemon.log");
     Process daemon =
         new ProcessBuilder(
@@ -224,10 +264,38 @@ class InterruptedHibernationTest {
       daemon.destroyForcibly();
     }
     recover();
+    assertThat(new Restarts(node.guests).recover()).isTrue();
     assertThat(node.guests.driver().isHibernated(VM)).isEqualTo(hibernated);
     if (hibernated) {
       start();
     }
     assertRunsWithoutSavedMemory();
+    assertThat(Files.readAllLines(hooks)).endsWith("pre-start", "post-start");
+  }
+
+  private Path recordHooks() throws IOException {
+    Path hooks = dir.resolve("hooks");
+    Path script = Files.createDirectories(dir.resolve("store/snippets")).resolve("hook");
+    Files.writeString(script, "#!/bin/sh\necho $2 >>" + hooks + "\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    node.runtime()
+        .store
+        .write(VM, node.guests.config(VM).with("hookscript", "store:snippets/hook"));
+    return hooks;
+  }
+
+  @Test
+  void aPausedGuestStaysPausedAndItsStateVolumeIsRecordedFirst() throws Exception {
+    start();
+    node.guests.driver().pause(VM);
+    var room = node.wiring().lifecycle.hibernation.room(VM, "kept", node.guests.config(VM));
+    assertThat(node.runtime().storages.find(room.volume())).isEmpty();
+
+    node.guests.snapshots().take(VM, "kept", "", true, Progress.SILENT);
+    assertThat(state()).isEqualTo("paused");
+
+    statesWhenUnlocked("after-suspended");
+    assertThatThrownBy(this::hibernate).hasMessage("not acknowledged");
+    assertThat(state()).isEqualTo("paused");
   }
 }

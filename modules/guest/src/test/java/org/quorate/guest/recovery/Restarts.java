@@ -3,20 +3,27 @@ package org.quorate.guest.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.PendingRestart;
+import org.quorate.guest.ShutdownOptions;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.migration.MigrationContext;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
 
 /** The recovery of pending restarts on one node, and its contract for both types of guest. */
 public final class Restarts {
@@ -67,34 +74,96 @@ public final class Restarts {
     assertThat(driver.running(vmid)).as("after the user's stop").isFalse();
 
     driver.startAfterShutdown(vmid, Progress.SILENT);
+    assertThatThrownBy(
+            () ->
+                PendingRestart.reboot(
+                    node.journal(),
+                    forced(driver, vmid, true, true),
+                    vmid,
+                    Duration.ZERO,
+                    Progress.SILENT))
+        .isInstanceOf(Crash.class);
+    assertThat(recover()).isTrue();
+    assertThat(driver.running(vmid)).as("after an interrupted reboot").isTrue();
+
     crashInShutdown(driver, vmid, true);
     managedByHa = true;
     assertThat(recover()).isTrue();
     assertThat(driver.running(vmid)).as("left to HA").isFalse();
+
+    driver.enforce(
+        _ -> {
+          throw new Refused("no lease");
+        });
+    assertThatThrownBy(() -> driver.startAfterShutdown(vmid, Progress.SILENT))
+        .hasMessage("no lease");
+    driver.start(vmid, StartOptions.DEFAULT.byHa(), Progress.SILENT);
+    assertThatThrownBy(() -> driver.reboot(vmid, Duration.ZERO, Progress.SILENT))
+        .hasMessage("no lease");
+    assertThat(driver.running(vmid)).isTrue();
   }
 
   /** The shutdown is forced, because a VM of the tests has no operating system. */
+  private GuestDriver forced(GuestDriver real, VmId vmid, boolean down, boolean crash) {
+    return (GuestDriver)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {GuestDriver.class},
+            (_, method, arguments) -> {
+              if (!method.getName().equals("shutdown")) {
+                try {
+                  return method.invoke(real, arguments);
+                } catch (InvocationTargetException failed) {
+                  throw failed.getCause();
+                }
+              }
+              if (down) {
+                real.shutdown(
+                    vmid,
+                    new ShutdownOptions(
+                        Duration.ZERO, true, false, ((ShutdownOptions) arguments[1]).forRestart()),
+                    Progress.SILENT);
+              }
+              if (crash) {
+                throw new Crash();
+              }
+              return true;
+            });
+  }
+
   private void crashInShutdown(GuestDriver real, VmId vmid, boolean down) {
-    GuestDriver crashing =
-        (GuestDriver)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {GuestDriver.class},
-                (_, method, arguments) -> {
-                  if (!method.getName().equals("shutdown")) {
-                    return method.invoke(real, arguments);
-                  }
-                  if (down) {
-                    real.shutdown(vmid, Duration.ZERO, true, false, Progress.SILENT);
-                  }
-                  throw new Crash();
-                });
+    BackupRunner.Archiver none =
+        (_, _, _, _) -> {
+          throw new AssertionError("no archive is written");
+        };
+    assertThatThrownBy(() -> run(forced(real, vmid, down, true), none, vmid, Progress.SILENT))
+        .isInstanceOf(Crash.class);
+  }
+
+  /** Backs up a running guest in mode stop, and returns the archive. */
+  public Path backUp(GuestDriver driver, BackupRunner.Archiver archiver, VmId vmid, Progress log)
+      throws Exception {
+    List<VolumeId> made = new ArrayList<>();
+    run(
+        forced(driver, vmid, true, false),
+        (id, options, now, progress) -> {
+          made.add(archiver.take(id, options, now, progress));
+          return made.getFirst();
+        },
+        vmid,
+        log);
+    assertThat(driver.running(vmid)).isTrue();
+    assertThat(driver.option(vmid, "lock")).isEmpty();
+    assertThat(node.journal().list(PendingRestart.KIND)).isEmpty();
+    return node.volumes().storages().path(made.getFirst());
+  }
+
+  private void run(GuestDriver driver, BackupRunner.Archiver archiver, VmId vmid, Progress log)
+      throws Exception {
     BackupRunner runner =
         new BackupRunner(
-            crashing,
-            (_, _, _, _) -> {
-              throw new AssertionError("no archive is written");
-            },
+            driver,
+            archiver,
             node.volumes().storages(),
             node.journal(),
             node.name(),
@@ -104,7 +173,6 @@ public final class Restarts {
             InstantSource.system());
     BackupRequest request =
         BackupRequest.of(Map.of("all", "1", "storage", "store", "mode", "stop"));
-    assertThatThrownBy(() -> runner.run(request, List.of(vmid), _ -> true, Progress.SILENT))
-        .isInstanceOf(Crash.class);
+    runner.run(request, List.of(vmid), _ -> true, log);
   }
 }

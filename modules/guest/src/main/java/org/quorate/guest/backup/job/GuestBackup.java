@@ -14,8 +14,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
-import org.quorate.guest.PendingRestart;
-import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupHook.Phase;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -144,7 +142,7 @@ final class GuestBackup {
     if (mode.equals("stop") && driver.running(vmid)) {
       made = whileShutDown(files, name);
     } else {
-      made = write(files, name, this::betweenStopAndRestart);
+      made = write(files, name, this::betweenStopAndRestart, Optional.empty());
     }
     if (restartFailure != null) {
       throw restartFailure;
@@ -158,57 +156,13 @@ final class GuestBackup {
   private Archive whileShutDown(DirectoryFiles files, String name)
       throws IOException, InterruptedException {
     hook.run(Phase.PRE_STOP);
-    PendingRestart restart = null;
+    Downtime downtime = new Downtime(run, driver, vmid, this::restartPhase, progress);
     try {
-      restart = shutDown();
-      return write(files, name, BackupOptions.PointInTime.PLAIN);
+      downtime.begin();
+      return write(files, name, BackupOptions.PointInTime.PLAIN, Optional.of(downtime::endEarly));
     } finally {
-      try (PendingRestart pending = restart) {
-        restartPhase(Phase.PRE_RESTART);
-        try {
-          if (pending != null) {
-            startAgain(pending);
-          }
-        } finally {
-          restartPhase(Phase.POST_RESTART);
-        }
-      }
+      downtime.end();
     }
-  }
-
-  /**
-   * If the wait fails or is cancelled, the guest may still go down; the recovery then starts it.
-   */
-  private PendingRestart shutDown() throws IOException, InterruptedException {
-    PendingRestart restart =
-        PendingRestart.begin(run.journal(), vmid, run.clock().instant().plus(request.stopWait()));
-    boolean down = false;
-    try {
-      restart.keepDuring(() -> driver.shutdown(vmid, request.stopWait(), false, false, progress));
-      down = true;
-      return restart;
-    } catch (Refused refused) {
-      if (driver.running(vmid)) {
-        restart.finish();
-      }
-      throw refused;
-    } finally {
-      if (!down) {
-        restart.close();
-      }
-    }
-  }
-
-  private void startAgain(PendingRestart restart) throws IOException, InterruptedException {
-    String guest = driver.type().label(vmid);
-    if (restart.isCancelled()) {
-      progress.line(guest + " is not restarted: another task has stopped, started or migrated it");
-    } else if (run.ha().isSteered(vmid)) {
-      progress.line(guest + " is managed by HA, which decides whether it starts");
-    } else {
-      driver.start(vmid, StartOptions.DEFAULT, progress);
-    }
-    restart.finish();
   }
 
   private void betweenStopAndRestart(Uninterruptible.Action step)
@@ -231,7 +185,11 @@ final class GuestBackup {
     }
   }
 
-  private Archive write(DirectoryFiles files, String name, BackupOptions.PointInTime pointInTime)
+  private Archive write(
+      DirectoryFiles files,
+      String name,
+      BackupOptions.PointInTime pointInTime,
+      Optional<BackupOptions.Restart> restart)
       throws IOException, InterruptedException {
     LocalDateTime now = LocalDateTime.ofInstant(run.clock().instant(), ZoneId.systemDefault());
     BackupOptions how =
@@ -242,7 +200,8 @@ final class GuestBackup {
             request.files(),
             request.dumpDirectory(),
             pointInTime,
-            request.format());
+            request.format(),
+            restart);
     VolumeId id = source.archiver().take(vmid, how, now.withNano(0), progress);
     Archive made = new Archive(files, id);
     archive = made;

@@ -105,12 +105,12 @@ public final class BootRounds {
             && !guest(vmid).driver().running(vmid)) {
           due.put(vmid, startup(vmid, options));
         } else {
-          queue.settle(vmid);
+          queue.dequeue(vmid);
         }
       } catch (IOException | Refused | InvalidInput unreadable) {
         if (ownership.isPresent()) { // else /etc/pve is restarting
           log.warn("skipping " + guest(vmid).label() + ": " + unreadable.getMessage());
-          queue.settle(vmid);
+          queue.dequeue(vmid);
         }
       }
     }
@@ -151,7 +151,7 @@ public final class BootRounds {
       }
     } catch (IOException | RuntimeException failed) {
       log.warn(guest(vmid).label() + ": " + failed.getMessage());
-      queue.settle(vmid);
+      queue.dequeue(vmid);
       return false;
     }
   }

@@ -203,7 +203,7 @@ public final class BootStart {
     Files.writeString(mark, DONE);
 
     for (VmId vmid : queue.waiting().keySet()) {
-      queue.settle(vmid);
+      queue.dequeue(vmid);
     }
   }
 

@@ -180,14 +180,20 @@ public record ContainerBackups(
 
   private void save(VmId vmid, ArchiveWriter archive, RunningOperation running, Progress progress)
       throws IOException, InterruptedException {
+    SortedMap<String, VolumeId> volumes = new TreeMap<>();
+    archive.included().forEach(mount -> volumes.put(mount.key(), mount.volume().orElseThrow()));
     if (!processes.isRunning(vmid)) {
       progress.line("backup mode: stop");
-      pack(vmid, archive, Access.READ, progress);
+      Optional<BackupOptions.Restart> restart = archive.options().restart();
+      Access access = Access.READ;
+      if (restart.isPresent() && snapshotForRestart(vmid, volumes, progress)) {
+        restart.get().start(() -> {});
+        access = Access.snapshot(SnapshotSections.BACKUP);
+      }
+      pack(vmid, archive, access, progress);
       return;
     }
     if (!archive.options().files().suspend()) {
-      SortedMap<String, VolumeId> volumes = new TreeMap<>();
-      archive.included().forEach(mount -> volumes.put(mount.key(), mount.volume().orElseThrow()));
       Optional<String> obstacle = snapshots.obstacle(volumes);
       if (obstacle.isEmpty()) {
         progress.line("backup mode: snapshot");
@@ -199,6 +205,28 @@ public record ContainerBackups(
     }
     progress.line("backup mode: suspend");
     archive.write(copy(vmid, archive, running, progress), List.of(), progress);
+  }
+
+  /** Returns false if the container has to stay stopped. */
+  private boolean snapshotForRestart(
+      VmId vmid, SortedMap<String, VolumeId> volumes, Progress progress)
+      throws IOException, InterruptedException {
+    Optional<String> pending =
+        volumes.keySet().stream().filter(store.require(vmid).pending()::concerns).findFirst();
+    Optional<String> obstacle =
+        snapshots
+            .obstacle(volumes)
+            .or(() -> pending.map(key -> "its start applies a pending change of " + key));
+    if (obstacle.isEmpty()) {
+      try {
+        snapshot(vmid, volumes);
+      } catch (IOException failed) {
+        obstacle = Optional.of("its snapshot failed: " + failed.getMessage());
+      }
+    }
+    obstacle.ifPresent(
+        why -> progress.line("CT " + vmid + " stays stopped during the backup: " + why));
+    return obstacle.isEmpty();
   }
 
   private void pack(VmId vmid, ArchiveWriter archive, Access access, Progress progress)

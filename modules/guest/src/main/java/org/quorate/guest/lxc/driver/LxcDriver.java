@@ -6,8 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestStatus;
+import org.quorate.guest.PendingRestart;
+import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.lifecycle.ContainerStatus;
@@ -123,25 +126,25 @@ public final class LxcDriver implements GuestDriver {
   }
 
   @Override
-  public boolean shutdown(
-      VmId vmid, Duration timeout, boolean force, boolean ignoreLock, Progress progress)
+  public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
-    return wiring.run.stop.shutdown(vmid, timeout, force, ignoreLock, progress);
+    return wiring.run.stop.guarded().shutdown(vmid, options, progress);
   }
 
-  /** Shuts the container down and starts it again, with its pending changes. */
-  public void reboot(VmId vmid, Duration limit, Progress progress)
+  @Override
+  public void enforce(GuardedStart.HaRule rule) {
+    wiring.start.guard().enforce(rule);
+  }
+
+  @Override
+  public void reboot(VmId vmid, Duration timeout, Progress progress)
       throws IOException, InterruptedException {
-    String undone = "cannot reboot " + type().label(vmid);
     wiring.run.processes.requireRunning(vmid);
-    wiring.run.ownership.await(vmid, undone, false, progress);
-    List<String> obstacles = wiring.run.startCheck.rebootObstacles(vmid);
-    if (!obstacles.isEmpty()) {
-      throw new Refused(
-          undone + ", because it would fail to start again: " + String.join("; ", obstacles));
-    }
-    shutdown(vmid, limit, false, false, progress);
-    startAfterShutdown(vmid, progress);
+    wiring
+        .start
+        .guard()
+        .requireMayReboot(vmid, () -> wiring.run.startCheck.rebootObstacles(vmid), progress);
+    PendingRestart.reboot(wiring.node.journal(), this, vmid, timeout, progress);
   }
 
   /** Freezes the container's processes. */

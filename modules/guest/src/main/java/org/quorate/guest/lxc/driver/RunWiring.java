@@ -1,6 +1,7 @@
 package org.quorate.guest.lxc.driver;
 
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.Ownership;
@@ -76,7 +77,8 @@ public final class RunWiring {
 
   /** The start comes last: applying pending changes needs the objects above. */
   public ContainerStart start(ContainerStart.PendingApplier pending) {
+    var guard = new GuardedStart(store, locker, bootQueue, ownership, misplaced::isElsewhere);
     return new ContainerStart(
-        store, locker, ownership, bootQueue, processes, startCheck, pending, launcher, cleanup);
+        store, guard, ownership, processes, startCheck, pending, launcher, cleanup);
   }
 }

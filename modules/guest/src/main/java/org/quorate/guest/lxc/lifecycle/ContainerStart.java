@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.guest.BootQueue;
-import org.quorate.guest.ConfigLock;
-import org.quorate.guest.GuestLocker;
-import org.quorate.guest.GuestLocks;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
@@ -34,9 +31,8 @@ import org.slf4j.LoggerFactory;
 /** Starts containers that this node owns. A start that fails leaves nothing behind. */
 public record ContainerStart(
     ContainerStore store,
-    GuestLocker locker,
+    GuardedStart guard,
     Ownership ownership,
-    BootQueue bootQueue,
     ContainerProcesses processes,
     ContainerStartCheck check,
     PendingApplier pending,
@@ -62,33 +58,27 @@ public record ContainerStart(
    */
   public void start(VmId vmid, StartOptions options, boolean debug, Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, ownership.notStarted(vmid), options.waitForQuorum(), progress);
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      startLocked(vmid, options, debug, progress);
-    }
+    guard.start(
+        vmid, options, permitted -> launch(vmid, options, debug, permitted, progress), progress);
   }
 
   /** As {@link org.quorate.guest.GuestDriver#startQueued}. */
   public boolean startQueued(VmId vmid, Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, ownership.notStarted(vmid), false, progress);
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      boolean queued = bootQueue.reason(vmid).isPresent();
-      if (queued) {
-        startLocked(vmid, StartOptions.DEFAULT, false, progress);
-      }
-      return queued;
-    }
+    return guard.startQueued(
+        vmid,
+        permitted -> launch(vmid, StartOptions.DEFAULT, false, permitted, progress),
+        progress);
   }
 
-  private void startLocked(VmId vmid, StartOptions options, boolean debug, Progress progress)
+  private GuardedStart.Launched launch(
+      VmId vmid,
+      StartOptions options,
+      boolean debug,
+      Uninterruptible.Action permitted,
+      Progress progress)
       throws IOException, InterruptedException {
     ContainerConfig stored = store.require(vmid);
-    ConfigLock.requireUnlocked(vmid, stored, options.ignoreLock());
-    ConfigLock.requireNoUnfinishedRollback(vmid, stored);
-    if (stored.isTemplate()) {
-      throw new Refused("CT " + vmid + " is a template: clone it and start the clone");
-    }
     if (!processes.cgroup(vmid).isEmpty()) {
       throw new Refused("CT " + vmid + " already running");
     }
@@ -111,9 +101,16 @@ public record ContainerStart(
     if (!obstacles.isEmpty()) {
       throw new Refused(ownership.notStarted(vmid) + ": " + StartObstacle.text(obstacles));
     }
+    options.beforeRun().run();
     boolean running =
-        run(vmid, config, options.fencedNode(), debug || config.isOn("debug"), progress);
-    bootQueue.settle(vmid);
+        run(vmid, config, options.fencedNode(), debug || config.isOn("debug"), permitted, progress);
+    return new GuardedStart.Launched(
+        () -> complete(vmid, config, running, progress), () -> undo(vmid, progress));
+  }
+
+  private void complete(VmId vmid, ContainerConfig config, boolean running, Progress progress)
+      throws IOException, InterruptedException {
+    cleanup.started(vmid);
     cleanup.hooks().tell(vmid, config, HookScript.Phase.POST_START, progress);
     if (running) {
       log.info("CT {} started", vmid);
@@ -129,6 +126,7 @@ public record ContainerStart(
       ContainerConfig config,
       Optional<NodeName> fenced,
       boolean debug,
+      Uninterruptible.Action permitted,
       Progress progress)
       throws IOException, InterruptedException {
     LaunchFiles files = processes.files(vmid);
@@ -137,9 +135,9 @@ public record ContainerStart(
     try {
       // Logged as plain lines: clients treat a task that ends with warnings as failed.
       launcher.prepare(files, config, debug).forEach(warning -> progress.line("WARN: " + warning));
-      requireOurs(vmid); // a mount writes to the volume
+      permitted.run(); // a mount writes to the volume
       cleanup.mounts().mountRoot(vmid, config, fenced, progress);
-      requireOurs(vmid); // and it may have waited for the multi-mount protection
+      permitted.run(); // and it may have waited for the multi-mount protection
       if (config.rootfs().filter(MountPoint::readOnly).isEmpty()) {
         GuestSetup.atStart(processes.paths().rootfs(vmid), vmid, config, progress);
       }
@@ -154,8 +152,6 @@ public record ContainerStart(
           LxcLog.read(files.log()).lines().forEach(progress::line);
         }
       }
-      requireStillOurs(vmid);
-      cleanup.started(vmid);
       started = true;
       return running;
     } finally {
@@ -163,25 +159,6 @@ public record ContainerStart(
       if (!started) {
         undo(vmid, progress);
       }
-    }
-  }
-
-  private void requireOurs(VmId vmid) throws IOException {
-    ownership.requirePresent(ownership.notStarted(vmid));
-    if (store.read(vmid).isEmpty()) {
-      throw new Refused("CT " + vmid + " moved to another node while it was being started here");
-    }
-  }
-
-  /** Another node may have taken over the container during its start. */
-  private void requireStillOurs(VmId vmid) throws IOException {
-    boolean lost = ownership.isLost();
-    if (lost || new MisplacedContainers(store, processes, ownership).isElsewhere(vmid)) {
-      throw new Refused(
-          "CT "
-              + vmid
-              + " was stopped right after its start, because "
-              + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
     }
   }
 

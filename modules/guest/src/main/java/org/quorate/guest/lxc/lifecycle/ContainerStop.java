@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.ConfigLock;
+import org.quorate.guest.GuardedStop;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.HookScript;
-import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -22,7 +22,8 @@ public record ContainerStop(
     GuestLocker locker,
     BootQueue bootQueue,
     ContainerProcesses processes,
-    ContainerCleanup cleanup) {
+    ContainerCleanup cleanup)
+    implements GuardedStop.Steps {
   /** An init that has just started ignores the signal, so it is sent again after this time. */
   private static final Duration REPEAT = Duration.ofSeconds(3);
 
@@ -36,11 +37,7 @@ public record ContainerStop(
   /** As {@link org.quorate.guest.GuestDriver#stop}. */
   public void stop(VmId vmid, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      requireAllowed(vmid, ignoreLock);
-      bootQueue.settle(vmid);
-      stop(vmid, progress);
-    }
+    guarded().stop(vmid, ignoreLock, () -> stop(vmid, progress));
   }
 
   /** Kills the container. Call with its lock held. A stopped container is no error. */
@@ -51,55 +48,35 @@ public record ContainerStop(
     cleanup.endAndRelease(vmid, progress);
   }
 
-  /** What runs here can be stopped here, even if its configuration has moved or is unreadable. */
-  private void requireAllowed(VmId vmid, boolean ignoreLock) throws IOException {
-    if (!processes.isRunning(vmid) && !cleanup.hasRemains(vmid)) {
-      ConfigLock.requireUnlocked(vmid, store.require(vmid), ignoreLock);
-    } else if (!ignoreLock) {
-      readable(vmid).ifPresent(config -> ConfigLock.requireUnlocked(vmid, config, false));
-    }
+  /** For a stop or shutdown that takes the guest's lock itself. */
+  public GuardedStop guarded() {
+    return new GuardedStop(store, locker, bootQueue, this);
   }
 
-  private Optional<ContainerConfig> readable(VmId vmid) {
-    try {
-      return store.read(vmid);
-    } catch (IOException unreadable) {
-      return Optional.empty();
-    }
+  @Override
+  public boolean isStoppable(VmId vmid, boolean ignoreLock) throws IOException {
+    return processes.isRunning(vmid) || cleanup.hasRemains(vmid);
   }
 
-  /**
-   * As {@link org.quorate.guest.GuestDriver#shutdown}. The lock is not held during the wait, so
-   * that a stop can preempt it.
-   */
-  public boolean shutdown(
-      VmId vmid, Duration limit, boolean force, boolean ignoreLock, Progress progress)
+  @Override
+  public Optional<GuardedStop.Shutdown> beginShutdown(VmId vmid, boolean force, Progress progress)
       throws IOException, InterruptedException {
     ContainerCgroup cgroup = processes.cgroup(vmid);
-    String run;
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      requireAllowed(vmid, ignoreLock);
-      bootQueue.settle(vmid);
-      if (!cgroup.isRunning()) {
-        cleanup.endAndRelease(vmid, progress);
-        return true;
-      }
-      cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
-      cgroup.thaw();
-      run = processes.files(vmid).identity();
+    if (!cgroup.isRunning()) {
+      cleanup.endAndRelease(vmid, progress);
+      return Optional.empty();
     }
-    Optional<String> failure = awaitShutdown(vmid, run, limit);
-    if (failure.isPresent() && !force) {
-      throw new IOException(failure.get() + ": wait longer or stop it");
-    }
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      if (!cgroup.isRunning() || isSameRun(vmid, run)) {
-        cleanup.end(vmid, progress);
-      }
-    }
-    // Not a task warning: clients that request force would treat that as a failure.
-    failure.ifPresent(why -> progress.line("WARN: " + why + ": stopped by force"));
-    return failure.isEmpty();
+    cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
+    cgroup.thaw();
+    String run = processes.files(vmid).identity();
+    return Optional.of(
+        new GuardedStop.Shutdown(
+            limit -> awaitShutdown(vmid, run, limit),
+            () -> {
+              if (!cgroup.isRunning() || isSameRun(vmid, run)) {
+                cleanup.end(vmid, progress);
+              }
+            }));
   }
 
   private boolean isSameRun(VmId vmid, String run) throws IOException {
@@ -107,7 +84,7 @@ public record ContainerStop(
   }
 
   /** Returns why the container still runs; empty if it has ended. */
-  private Optional<String> awaitShutdown(VmId vmid, String run, Duration limit)
+  private Optional<GuardedStop.Failure> awaitShutdown(VmId vmid, String run, Duration limit)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     long nextRequest = System.nanoTime();
@@ -119,9 +96,7 @@ public record ContainerStop(
         }
         nextRequest = System.nanoTime() + REPEAT.toNanos();
       } else if (System.nanoTime() - end >= 0) {
-        return Optional.of(
-            "CT %s did not shut down within %d s%s"
-                .formatted(vmid, limit.toSeconds(), refusal.orElse("")));
+        return Optional.of(GuardedStop.Failure.timeout(limit, refusal.orElse("")));
       }
       Thread.sleep(POLL);
     }

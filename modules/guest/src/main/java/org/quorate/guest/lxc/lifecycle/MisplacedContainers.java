@@ -36,7 +36,7 @@ public record MisplacedContainers(
    * Whether the file is certainly not this node's. All files are absent while quorate-clusterfs
    * restarts, hence the check between the reads.
    */
-  boolean isElsewhere(VmId vmid) throws IOException {
+  public boolean isElsewhere(VmId vmid) throws IOException {
     return store.read(vmid).isEmpty() && ownership.isPresent() && store.read(vmid).isEmpty();
   }
 

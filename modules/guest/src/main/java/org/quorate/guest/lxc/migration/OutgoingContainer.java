@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.PendingRestart;
+import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.firewall.UnenforcedFirewall;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -74,17 +75,9 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
     }
   }
 
-  private boolean restarts() throws IOException {
+  @Override
+  protected boolean restarts() throws IOException {
     return restart != null && !restart.isCancelled();
-  }
-
-  private void keepingRestart(Uninterruptible.Action step)
-      throws IOException, InterruptedException {
-    if (restart == null) {
-      step.run();
-    } else {
-      restart.keepDuring(step);
-    }
   }
 
   @Override
@@ -101,7 +94,11 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
         restart = PendingRestart.begin(node.journal(), vmid, Instant.now().plus(request.timeout()));
       }
       progress.line("shutting down CT " + vmid);
-      keepingRestart(() -> parts.stop().shutdown(vmid, request.timeout(), true, true, progress));
+      parts
+          .stop()
+          .guarded()
+          .shutdown(
+              vmid, new ShutdownOptions(request.timeout(), true, true, restart != null), progress);
     }
   }
 
@@ -162,7 +159,7 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
     if (restart != null) {
       restart.allowOn(there, Instant.now());
     }
-    keepingRestart(super::commit);
+    super.commit();
   }
 
   private void startHere() throws InterruptedException {

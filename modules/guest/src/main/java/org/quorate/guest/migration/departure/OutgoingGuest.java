@@ -81,6 +81,11 @@ public abstract class OutgoingGuest<C extends GuestConfig> {
   /** Called without the guest's lock. */
   protected void shutDown() throws IOException, InterruptedException {}
 
+  /** Whether this migration has shut the guest down, and will start it again. */
+  protected boolean restarts() throws IOException {
+    return false;
+  }
+
   /** Refuses unless it is proven that this node no longer writes to the guest's volumes. */
   protected abstract void requireReleased() throws IOException;
 
@@ -200,7 +205,7 @@ public abstract class OutgoingGuest<C extends GuestConfig> {
     }
   }
 
-  /** Renames the configuration file, and cancels the guest's pending starts on this node. */
+  /** Renames the configuration file, and cancels the starts that others have left pending. */
   protected void commit() throws IOException, InterruptedException {
     requireReleased();
     awaitMembership();
@@ -212,7 +217,9 @@ public abstract class OutgoingGuest<C extends GuestConfig> {
         throw unknown;
       }
     }
-    node.bootQueue().settle(vmid);
+    if (!restarts()) {
+      node.bootQueue().settle(vmid);
+    }
   }
 
   /** Completes or rolls back, by where the file is. The journal repeats what fails. */

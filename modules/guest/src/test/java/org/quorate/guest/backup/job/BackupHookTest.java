@@ -48,6 +48,7 @@ class BackupHookTest {
   private BackupLog log = new BackupLog();
   private GuestType type = GuestType.VM;
   private boolean running = true;
+  private boolean restartsEarly;
   private Path script;
   private Path old;
 
@@ -104,6 +105,8 @@ class BackupHookTest {
         (vmid, options, time, _) -> {
           if (running) {
             options.pointInTime().take(() -> step("SNAPSHOT"));
+          } else if (restartsEarly) {
+            options.restart().orElseThrow().start(() -> {});
           }
           String name = new BackupName(type.apiName(), vmid, time) + ".tar";
           try (PartialFile file = options.target(storages).receive(Content.BACKUP, name)) {
@@ -260,5 +263,12 @@ class BackupHookTest {
     backUp("stop");
 
     assertThat(steps()).contains("SHUTDOWN ARCHIVE pre-restart post-restart backup-end");
+  }
+
+  @Test
+  void theRestartPhasesSurroundAnEarlyStart() throws Exception {
+    restartsEarly = true;
+    backUp("stop");
+    assertThat(steps()).contains("SHUTDOWN pre-restart START post-restart ARCHIVE backup-end");
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.guest.lxc.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorate.guest.BackupLog;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupReport;
@@ -463,5 +465,34 @@ class ContainerBackupsTest extends WithCopyNode {
     node.container("store", "0T", "");
     node.start();
     new Restarts(node.guests).verifyBackups(node.containers.driver(), CT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pool,32M,true", "pool,0T,true", "store,0T,false"})
+  void modeStopRestartsTheContainerAfterASnapshot(String storage, String size, boolean early)
+      throws Exception {
+    node.container(storage, size, "");
+    node.start();
+    BackupLog log =
+        new BackupLog() {
+          @Override
+          public void line(String text) {
+            super.line(text);
+            if (text.endsWith("running again")) {
+              assertThatCode(() -> node.inTree(CT, "echo second >note")).doesNotThrowAnyException();
+            }
+          }
+        };
+
+    Path archive =
+        new Restarts(node.guests)
+            .backUp(node.containers.driver(), node.containers.backups(), CT, log);
+
+    assertThat(log.lines.toString())
+        .containsSubsequence(early ? "running again" : "stays stopped", "archive file size");
+    assertThat(node.config(CT).snapshots()).isEmpty();
+    node.assertClean();
+    node.restore(archive, OTHER, false, Map.of());
+    assertThat(node.notes(OTHER)).isEqualTo("first first");
   }
 }

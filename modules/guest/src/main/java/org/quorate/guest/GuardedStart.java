@@ -1,0 +1,154 @@
+package org.quorate.guest;
+
+import java.io.IOException;
+import java.util.List;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.process.Uninterruptible;
+
+/** The sequence of every start of a guest: only on the node that owns it, and under HA's rules. */
+public final class GuardedStart {
+  /** Refuses the starts that HA forbids on this node now. */
+  @FunctionalInterface
+  public interface HaRule {
+    void require(VmId vmid) throws IOException;
+  }
+
+  /** Whether a guest's configuration is certainly not this node's. */
+  @FunctionalInterface
+  public interface Elsewhere {
+    boolean test(VmId vmid) throws IOException;
+  }
+
+  /** What differs between the types of guest. It runs with the guest's lock held. */
+  @FunctionalInterface
+  public interface Launch {
+    /**
+     * A launch that fails leaves nothing behind.
+     *
+     * @param permitted to be run right before the guest's volumes are written
+     */
+    Launched run(Uninterruptible.Action permitted) throws IOException, InterruptedException;
+  }
+
+  /** The two ways to go on with a guest that was launched. */
+  public record Launched(Uninterruptible.Action complete, Uninterruptible.Action undo) {}
+
+  private final ConfigStore<?> store;
+  private final GuestLocker locker;
+  private final BootQueue bootQueue;
+  private final Ownership ownership;
+  private final Elsewhere elsewhere;
+
+  /** Set once by the daemon, before its first start: HA's objects are built from the guests'. */
+  private volatile HaRule ha = _ -> {};
+
+  public GuardedStart(
+      ConfigStore<?> store,
+      GuestLocker locker,
+      BootQueue bootQueue,
+      Ownership ownership,
+      Elsewhere elsewhere) {
+    this.store = store;
+    this.locker = locker;
+    this.bootQueue = bootQueue;
+    this.ownership = ownership;
+    this.elsewhere = elsewhere;
+  }
+
+  /** As {@link GuestDriver#enforce}. */
+  public void enforce(HaRule rule) {
+    ha = rule;
+  }
+
+  /** As {@link GuestDriver#start}. */
+  public void start(VmId vmid, StartOptions options, Launch launch, Progress progress)
+      throws IOException, InterruptedException {
+    ownership.await(vmid, ownership.notStarted(vmid), options.waitForQuorum(), progress);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      startLocked(vmid, options, launch);
+    }
+  }
+
+  /** As {@link GuestDriver#startQueued}. */
+  public boolean startQueued(VmId vmid, Launch launch, Progress progress)
+      throws IOException, InterruptedException {
+    ownership.await(vmid, ownership.notStarted(vmid), false, progress);
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      boolean queued = bootQueue.reason(vmid).isPresent();
+      if (queued) {
+        startLocked(vmid, StartOptions.DEFAULT, launch);
+      }
+      return queued;
+    }
+  }
+
+  /** Refuses the reboot of a guest that would not start again. */
+  public void requireMayReboot(
+      VmId vmid, Uninterruptible.Work<List<String>> obstacles, Progress progress)
+      throws IOException, InterruptedException {
+    String undone = "cannot reboot " + store.type().label(vmid);
+    ownership.await(vmid, undone, false, progress);
+    ha.require(vmid);
+    List<String> found = obstacles.run();
+    if (!found.isEmpty()) {
+      throw new Refused(
+          undone + ", because it would fail to start again: " + String.join("; ", found));
+    }
+  }
+
+  public static void requireNoTemplate(VmId vmid, GuestConfig config) {
+    if (Flag.guards(config.get("template"))) {
+      throw new Refused(config.type().label(vmid) + " is a template: clone it and start the clone");
+    }
+  }
+
+  private void startLocked(VmId vmid, StartOptions options, Launch launch)
+      throws IOException, InterruptedException {
+    GuestConfig config = store.require(vmid);
+    ConfigLock.requireUnlocked(
+        vmid, config, options.ignoreLock() || ConfigLock.isHibernated(config));
+    ConfigLock.requireNoUnfinishedRollback(vmid, config);
+    requireNoTemplate(vmid, config);
+    HaRule rule = options.fromHa() ? _ -> {} : ha;
+    rule.require(vmid);
+    Launched launched =
+        launch.run(
+            () -> {
+              requireOurs(vmid);
+              rule.require(vmid);
+            });
+    boolean ours = false;
+    try {
+      requireStillOurs(vmid);
+      ours = true;
+    } finally {
+      if (!ours) {
+        launched.undo().run();
+      }
+    }
+    bootQueue.settle(vmid);
+    launched.complete().run();
+  }
+
+  private void requireOurs(VmId vmid) throws IOException {
+    ownership.requirePresent(ownership.notStarted(vmid));
+    if (store.read(vmid).isEmpty()) {
+      throw new Refused(
+          store.type().label(vmid) + " moved to another node while it was being started here");
+    }
+  }
+
+  /** A launch may take long; another node may have taken over the guest meanwhile. */
+  private void requireStillOurs(VmId vmid) throws IOException {
+    boolean lost = ownership.isLost();
+    if (lost || elsewhere.test(vmid)) {
+      throw new Refused(
+          store.type().label(vmid)
+              + " was stopped right after its start, because "
+              + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
+    }
+  }
+}
