@@ -5,6 +5,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigStore;
@@ -49,6 +50,9 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
 
   private final List<VolumeId> disks = new ArrayList<>();
   private final List<VolumeId> replaced = new ArrayList<>();
+
+  /** Set by {@link #expect}, and reset when the next volume is added. */
+  private Optional<VolumeId> expected = Optional.empty();
 
   /** Marks the operation as running; null before the first record and after the end. */
   private GuestLocks.@Nullable Held held;
@@ -140,6 +144,7 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     }
     List<VolumeId> all = new ArrayList<>(disks);
     all.addAll(replaced);
+    expected.ifPresent(all::add);
     if (running == null) {
       running = journal.begin(operation.withAllocated(all));
     } else {
@@ -147,7 +152,17 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     }
   }
 
+  /**
+   * Records the name that a storage is about to allocate, for a daemon that dies before {@link
+   * #add}. Only recovery frees it: if the allocation fails, the name may be someone else's.
+   */
+  public void expect(Optional<VolumeId> next) throws IOException, InterruptedException {
+    expected = next;
+    note();
+  }
+
   public void add(VolumeId made) throws IOException, InterruptedException {
+    expected = Optional.empty();
     disks.add(made);
     note();
   }

@@ -35,6 +35,9 @@ public final class DriveKeys {
   /** As {@link #MOUNT_POINT}, for unvalidated text, in which an index may have leading zeros. */
   public static final Pattern UNVALIDATED_MOUNT_POINT = Pattern.compile("rootfs|mp[0-9]{1,3}");
 
+  /** A detached volume of either guest type. */
+  public static final Pattern UNUSED = Pattern.compile("unused[0-9]{1,3}");
+
   /** Every key, of either guest type and with any index, that can keep a volume in use. */
   public static final Pattern VOLUME_REFERENCE =
       Pattern.compile(DRIVE_WITH_ANY_INDEX + "|(?:unused|mp)[0-9]+|vmstate|rootfs|cdrom");

@@ -105,6 +105,39 @@ public final class Storages {
     return withUnreferencedName(storage(storage).allocate(vmid, format, size), vmid, named);
   }
 
+  /** The id that {@link #allocate} would create now; empty if that is not known. */
+  public Optional<VolumeId> nextDisk(StorageId id, VmId vmid, DiskFormat format)
+      throws IOException {
+    requireImages(id);
+    List<String> taken = new ArrayList<>(reservedNames(id));
+    list(id).forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
+    if (!definition(id).isDirectory()) {
+      taken.replaceAll(name -> name.replaceFirst("^base-", "vm-"));
+    }
+    return missingDisk(id, vmid, "disk-" + DirectoryLayout.nextDisk(vmid, taken), format);
+  }
+
+  /** The id that {@link #seed} would create now; empty if it creates none. */
+  public Optional<VolumeId> nextSeed(StorageId id, VmId vmid, DiskFormat format)
+      throws IOException {
+    return missingDisk(id, vmid, "cloudinit", format);
+  }
+
+  private Optional<VolumeId> missingDisk(StorageId id, VmId vmid, String suffix, DiskFormat format)
+      throws IOException {
+    StorageDefinition definition = definition(id);
+    String name = "vm-" + vmid + "-" + suffix;
+    VolumeId disk =
+        new VolumeId(id, definition.isDirectory() ? vmid + "/" + name + "." + format.word() : name);
+    try {
+      return definition.offersLuns() || find(disk).isPresent()
+          ? Optional.empty()
+          : Optional.of(disk);
+    } catch (IOException damaged) { // it may exist, and must not prevent the allocation
+      return Optional.empty();
+    }
+  }
+
   /**
    * Allocates an empty container volume under the guest's next free name: a dataset on ZFS, a
    * directory for size 0, and otherwise a raw image without a file system.
