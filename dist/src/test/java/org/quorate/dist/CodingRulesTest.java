@@ -114,8 +114,6 @@ class CodingRulesTest {
   private static final Map<String, String> LIST_DRIVE_KEYS =
       Map.ofEntries(
           Map.entry("DriveKeys", "the definition"),
-          Map.entry("Reassignment", "the keys that a reassigned disk can get"),
-          Map.entry("VmaConfig", "the drives of an archive, without leading zeros"),
           Map.entry("HotplugPlanner", "the buses that support hotplug"));
 
   /** The classes outside the module {@code storage} with a storage type's name as a string. */

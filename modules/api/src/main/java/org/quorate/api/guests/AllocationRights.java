@@ -1,6 +1,8 @@
 package org.quorate.api.guests;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -9,6 +11,7 @@ import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.migration.TargetStorages;
+import org.quorate.guest.restore.GuestRestores;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
@@ -45,6 +48,25 @@ public record AllocationRights(
               targets.others().ifPresent(to -> VolumeRights.requireSpace(call, to));
             })
         .ifGiven(parameter);
+  }
+
+  /** The archive that a parameter names; refuses a path of the host. */
+  public static VolumeId archive(Call call, String parameter) {
+    if (call.string(parameter).startsWith("/")) {
+      throw ApiException.parameter(parameter, "Only root can pass arbitrary filesystem paths.");
+    }
+    return VolumeId.parse(call.string(parameter));
+  }
+
+  /** The path of a backup; refused unless the caller may restore it. */
+  public static Path requireBackup(Call call, GuestRestores<?> restores, VolumeId backup)
+      throws IOException {
+    VolumeRights.require(
+        call,
+        backup,
+        new VolumeRights.Use.Backup(
+            () -> Files.getLastModifiedTime(restores.file(backup)).toInstant().getEpochSecond()));
+    return restores.file(backup);
   }
 
   /** Whether a restore by this caller would replace an existing guest. */

@@ -3,13 +3,17 @@ package org.quorate.api.guests;
 import java.io.IOException;
 import org.quorate.access.pool.GuestPools;
 import org.quorate.access.pool.PoolPlacement;
+import org.quorate.api.Call;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.edit.DestroyedGuests;
+import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.GuestEntries;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.usage.PreallocatedDisks;
 
 /**
@@ -22,6 +26,32 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
 
   PreallocatedDisks preallocatedDisks() {
     return new PreallocatedDisks(tree, lock);
+  }
+
+  /**
+   * Starts a task that creates or restores the call's guest, then adds it to its pool and to HA,
+   * and starts it.
+   */
+  public String create(
+      Call call,
+      String taskType,
+      ConfigStore<?> configs,
+      GuestStarter starter,
+      HaGuestRules ha,
+      TaskBody work)
+      throws IOException {
+    VmId vmid = call.vmid();
+    FirstStart first = FirstStart.of(call);
+    PoolPlacement pool =
+        PoolParameters.read(call, pools(), vmid, !configs.everywhere().containsKey(vmid));
+    return GuestTasks.start(
+        call,
+        taskType,
+        log -> {
+          work.run(log);
+          add(configs.type(), pool, log);
+          first.begin(starter, ha, vmid, log);
+        });
   }
 
   public void add(GuestType type, PoolPlacement placement, Progress log) throws IOException {

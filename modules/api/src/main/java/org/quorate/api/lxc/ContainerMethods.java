@@ -22,7 +22,7 @@ import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.GuestRegistrations;
-import org.quorate.api.guests.GuestTasks;
+import org.quorate.api.guests.RemovalMethods;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -259,26 +259,12 @@ public final class ContainerMethods implements MethodSet {
     VmId vmid = call.vmid();
     boolean ignoreLock = ContainerParameters.ignoreLock(call);
     boolean force = call.flag("force", false);
-    boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
-    boolean purge = call.flag("purge", false);
-    containers.config(vmid);
-    haRules.requireMayDestroy(vmid, purge);
-    GuestTasks.awaitStop(call);
-    containers.removal().check(vmid, ignoreLock, force);
-    return GuestTasks.start(
-        call,
-        "vzdestroy",
-        log -> {
-          containers
-              .removal()
-              .destroy(
-                  vmid,
-                  unreferenced,
-                  ignoreLock,
-                  force,
-                  () -> haRules.leave(vmid, purge, log),
-                  log);
-          registrations.remove(GuestType.CONTAINER, vmid, purge, log);
-        });
+    return new RemovalMethods(containers.configs(), haRules, registrations)
+        .destroy(
+            call,
+            "vzdestroy",
+            () -> containers.removal().check(vmid, ignoreLock, force),
+            (unreferenced, first, log) ->
+                containers.removal().destroy(vmid, unreferenced, ignoreLock, force, first, log));
   }
 }

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -15,18 +14,14 @@ import org.quorate.api.guests.BandwidthLimit;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
-import org.quorate.api.guests.GuestTasks;
-import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.lxc.backup.ContainerRestores;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.ha.manage.commands.HaGuestRules;
-import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
-import org.quorate.storage.VolumeId;
 
 /** Creates a container from a template, or restores it from a backup. */
 record CreationMethods(
@@ -71,8 +66,7 @@ record CreationMethods(
   private Object restore(Call call) throws IOException {
     VmId vmid = call.vmid();
     ContainerRestores restores = containers.restores();
-    String named = call.string(CreationParameters.ARCHIVE);
-    Path archive = named.startsWith("/") ? Path.of(named) : restores.file(VolumeId.parse(named));
+    Path archive = restores.locate(call.string(CreationParameters.ARCHIVE));
     ContainerConfig planned =
         restores.check(archive, vmid, CreationParameters.restore(call, 0, call.isRoot()));
     long bytesPerSecond =
@@ -84,28 +78,14 @@ record CreationMethods(
     return task(call, "vzrestore", log -> restores.restore(archive, vmid, request, rights, log));
   }
 
-  /** Runs the work, then adds the container to its pool and to HA, and starts it. */
   private Object task(Call call, String type, TaskBody work) throws IOException {
-    VmId vmid = call.vmid();
     FirstStart first = FirstStart.of(call);
     if (call.flag("template", false) && (first.start() || first.managed())) {
       throw ApiException.parameter(
           first.start() ? "start" : "ha-managed",
           "A template cannot be started: omit this option.");
     }
-    PoolPlacement pool =
-        PoolParameters.read(
-            call,
-            registrations.pools(),
-            vmid,
-            !containers.configs().everywhere().containsKey(vmid));
-    return GuestTasks.start(
-        call,
-        type,
-        log -> {
-          work.run(log);
-          registrations.add(GuestType.CONTAINER, pool, log);
-          first.begin(GuestStarter.of(containers, ha), ha, vmid, log);
-        });
+    return registrations.create(
+        call, type, containers.configs(), GuestStarter.of(containers, ha), ha, work);
   }
 }

@@ -2,10 +2,9 @@ package org.quorate.api.lxc;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.guests.AllocationRights;
@@ -62,17 +61,13 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
         (restores || CreationParameters.overwrites(call)) && allocation().replaces(call);
     OptionRights options =
         new OptionRights(call, call.vmid(), allocation().requireCreation(call, replaces));
-    String archive = call.string(CreationParameters.ARCHIVE);
-    if (archive.startsWith("/")) {
-      throw ApiException.parameter(
-          CreationParameters.ARCHIVE, "Only root can pass arbitrary filesystem paths.");
-    }
+    VolumeId archive = AllocationRights.archive(call, CreationParameters.ARCHIVE);
     options.requireNew(ContainerParameters.givenAtCreation(call));
     if (restores) {
-      requireBackup(call, VolumeId.parse(archive));
+      requireBackup(call, archive);
       return;
     }
-    VolumeRights.require(call, VolumeId.parse(archive), new VolumeRights.Use.Template());
+    VolumeRights.require(call, archive, new VolumeRights.Use.Template());
     Map<String, String> volumes = CreationParameters.creation(call, 0).volumeOptions();
     volumes.forEach(options::requireVolume);
     options.requireOwnImages(
@@ -81,16 +76,10 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
 
   private void requireBackup(Call call, VolumeId backup) throws IOException {
     ContainerRestores restores = containers.restores();
-    VolumeRights.require(
-        call,
-        backup,
-        new VolumeRights.Use.Backup(
-            () -> Files.getLastModifiedTime(restores.file(backup)).toInstant().getEpochSecond()));
+    Path file = AllocationRights.requireBackup(call, restores, backup);
     // Planned as for root, so that a refusal comes from these rules and has their status.
     requireRestore(
-        call,
-        restores.check(
-            restores.file(backup), call.vmid(), CreationParameters.restore(call, 0, true)));
+        call, restores.check(file, call.vmid(), CreationParameters.restore(call, 0, true)));
   }
 
   /**

@@ -3,11 +3,8 @@ package org.quorate.api.lxc;
 import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -17,13 +14,11 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.GuestDiskMethods;
 import org.quorate.api.guests.GuestTasks;
-import org.quorate.api.guests.ReassignParameters;
 import org.quorate.api.rights.VolumeRights;
-import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.driver.Containers;
-import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.operations.tasks.TaskBody;
@@ -36,7 +31,6 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
   private static final String OWN = CONTAINER + "/quorate/";
   private static final String VOLUME = "volume";
   private static final String STORAGE = "storage";
-  private static final String DIGEST = "digest";
   private static final String TARGET = "target-vmid";
   private static final String TARGET_KEY = "target-volume";
   private static final String TARGET_DIGEST = "target-digest";
@@ -48,27 +42,12 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
             Verb.PUT,
             CONTAINER + "/resize",
             "Increase the size of a volume and its file system.",
-            ContainerParameters.digest(Parameters.builder())
-                .required("disk", MOUNTED_KEY, "Volume: rootfs or mpN")
-                .required(
-                    "size",
-                    Type.matching("\\+?[0-9]+(\\.[0-9]+)?[KMGT]?"),
-                    "New size, such as 32G, or an increase, such as +10G; in bytes, or with the suffix K, M, G or T")
+            GuestDiskMethods.size(
+                    ContainerParameters.digest(Parameters.builder())
+                        .required("disk", MOUNTED_KEY, "Volume: rootfs or mpN"))
                 .build(),
             volumeIn("disk"),
-            call ->
-                task(
-                    call,
-                    "resize",
-                    log ->
-                        containers
-                            .disks()
-                            .resize(
-                                call.vmid(),
-                                call.string("disk"),
-                                call.string("size"),
-                                call.optional(DIGEST),
-                                log))),
+            call -> shared().resize(call)),
         new Method(
             Verb.POST,
             CONTAINER + "/move_volume",
@@ -92,7 +71,7 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
                 .and(
                     Permission.on("/storage/{storage}", VolumeRights.SPACE).ifGiven(STORAGE),
                     Permission.on("/vms/{target-vmid}", "VM.Config.Disk").ifGiven(TARGET)),
-            call -> call.optional(TARGET).isPresent() ? reassign(call) : move(call)),
+            this::move),
         new Method(
             Verb.GET,
             OWN + "df",
@@ -170,7 +149,7 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
                 .optional("dryrun", Type.BOOLEAN, "Only show what would change")
                 .build(),
             Permission.rootOnly(),
-            this::rescan));
+            call -> shared().rescan(call, "vzrescan", call.optional("vmid").map(VmId::parse))));
   }
 
   /** The right to change the option that a parameter names. */
@@ -185,59 +164,18 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
                             containers.config(call.vmid()), call.string(parameter))));
   }
 
+  private GuestDiskMethods shared() {
+    return new GuestDiskMethods(containers.configs(), containers.disks(), speed);
+  }
+
   private Object move(Call call) throws IOException {
-    refuse(
-        call, "Only a reassignment takes this option: add target-vmid.", TARGET_KEY, TARGET_DIGEST);
-    StorageId target =
-        new StorageId(
-            call.optional(STORAGE)
-                .orElseThrow(
-                    () ->
-                        ApiException.parameter(
-                            STORAGE, "Specify a target storage or a target container.")));
-    String key = call.string(VOLUME);
-    Set<StorageId> storages = new HashSet<>(Set.of(target));
-    containers
-        .config(call.vmid())
-        .get(key)
-        .flatMap(MountPoint::volumeIn)
-        .ifPresent(volume -> storages.add(volume.storage()));
-    long bytesPerSecond = speed.of(call, "move", storages);
-    return GuestTasks.start(
-        call,
-        "move_volume",
-        log ->
-            containers
-                .disks()
-                .move(
-                    call.vmid(),
-                    key,
-                    target,
-                    call.flag("delete", false),
-                    call.optional(DIGEST),
-                    bytesPerSecond,
-                    log));
-  }
-
-  private Object reassign(Call call) throws IOException {
-    String key = call.string(VOLUME);
-    var from = new Reassignment.DriveSlot(call.vmid(), key, call.optional(DIGEST));
-    var to =
-        new Reassignment.DriveSlot(
-            VmId.parse(call.string(TARGET)),
-            call.optional(TARGET_KEY).orElse(key),
-            call.optional(TARGET_DIGEST));
-    ReassignParameters.check(
-        call, containers.config(call.vmid()).get(key).flatMap(MountPoint::volumeIn));
-    return task(call, "move_volume", log -> containers.disks().reassign(from, to, log));
-  }
-
-  private static void refuse(Call call, String reason, String... parameters) {
-    for (String parameter : parameters) {
-      if (call.optional(parameter).isPresent()) {
-        throw ApiException.parameter(parameter, reason);
+    for (String parameter : List.of(TARGET_KEY, TARGET_DIGEST)) {
+      if (call.optional(TARGET).isEmpty() && call.optional(parameter).isPresent()) {
+        throw ApiException.parameter(
+            parameter, "Only a reassignment takes this option: add target-vmid.");
       }
     }
+    return shared().move(call, "move_volume", VOLUME);
   }
 
   private Object df(Call call) throws IOException, InterruptedException {
@@ -258,17 +196,6 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
                     "avail",
                     one.available()))
         .toList();
-  }
-
-  private Object rescan(Call call) {
-    Optional<VmId> only = call.optional("vmid").map(VmId::parse);
-    return call.tasks()
-        .start(
-            "vzrescan",
-            only.map(VmId::toString).orElse(""),
-            call.user(),
-            log -> containers.disks().rescan(only, call.flag("dryrun", false), log))
-        .toString();
   }
 
   private Object task(Call call, String type, TaskBody body) throws IOException {

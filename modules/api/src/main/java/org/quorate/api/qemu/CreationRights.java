@@ -3,16 +3,16 @@ package org.quorate.api.qemu;
 import static org.quorate.api.qemu.GuestRights.OPTIONS;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.rights.VolumeRights;
+import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
@@ -52,33 +52,28 @@ record CreationRights(Guests guests, GuestRegistrations registrations) {
     boolean restores = call.optional("archive").isPresent();
     boolean replaces = restores && allocation().replaces(call);
     String path = allocation().requireCreation(call, replaces);
-    OptionRights options = new GuestRights(guests).options(call, vmid, path);
     if (restores) {
-      boolean here = replaces && guests.driver().local().contains(vmid);
-      requireRestore(call, options, here ? guests.config(vmid) : VmConfig.empty());
+      VolumeId backup = AllocationRights.archive(call, "archive");
+      Restores vms = guests.restores();
+      VmConfig saved = vms.config(AllocationRights.requireBackup(call, vms, backup));
+      requireRestore(call, saved, vms.targetStorages(saved, vmid, RestoreHandler.request(call)));
     } else {
-      options.requireChange(VmConfig.empty());
+      new GuestRights(guests).options(call, vmid, path).requireChange(VmConfig.empty());
     }
   }
 
-  private void requireRestore(Call call, OptionRights options, VmConfig present)
+  /** Repeated under the VM's lock, because its disks may have moved since the call. */
+  void requireRestore(Call call, VmConfig backup, Collection<StorageId> targets)
       throws IOException {
-    String archive = call.string("archive");
-    if (archive.startsWith("/")) {
-      throw ApiException.parameter("archive", "Only root can pass arbitrary filesystem paths.");
+    if (call.isRoot()) {
+      return;
     }
-    VolumeId backup = VolumeId.parse(archive);
-    VolumeRights.require(
-        call,
-        backup,
-        new VolumeRights.Use.Backup(
-            () ->
-                Files.getLastModifiedTime(guests.restores().file(backup))
-                    .toInstant()
-                    .getEpochSecond()));
-    SortedMap<String, String> saved =
-        guests.restores().config(guests.restores().file(backup)).values();
-    requireCopy(call, saved, false);
+    OptionRights options =
+        new GuestRights(guests).options(call, call.vmid(), "/vms/" + call.vmid());
+    VmConfig present = guests.configs().read(call.vmid()).orElse(VmConfig.empty());
+    SortedMap<String, String> saved = backup.values();
+    OptionRights.requireCopy(call, saved, false);
+    targets.forEach(storage -> VolumeRights.requireSpace(call, storage));
     if (!present.values().isEmpty()) {
       OptionRights.requireReturn(call, present.values(), saved);
     }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -17,12 +16,11 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
-import org.quorate.api.guests.ReassignParameters;
+import org.quorate.api.guests.GuestDiskMethods;
+import org.quorate.api.guests.GuestTasks;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
-import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -30,17 +28,13 @@ import org.quorate.model.config.DriveKeys;
 import org.quorate.storage.DiskFormat;
 
 /** The methods that operate on a guest's existing disks. */
-final class DiskMethods implements MethodSet {
+record DiskMethods(Guests guests, BandwidthLimit speed) implements MethodSet {
   private static final String DISK = DriveKeys.DRIVE_PARAMETER.pattern();
 
-  private static final String ANY_DISK = DISK + "|unused[0-9]{1,3}";
+  private static final String ANY_DISK = DISK + "|" + DriveKeys.UNUSED;
 
-  private final Guests guests;
-  private final BandwidthLimit speed;
-
-  DiskMethods(Guests guests, BandwidthLimit speed) {
-    this.speed = speed;
-    this.guests = guests;
+  private GuestDiskMethods shared() {
+    return new GuestDiskMethods(guests.configs(), guests.disks(), speed);
   }
 
   @Override
@@ -75,18 +69,14 @@ final class DiskMethods implements MethodSet {
                     "Reject the change if the target VM's configuration no longer has this digest")
                 .build(),
             rights.moveDisk(),
-            this::move),
+            call -> shared().move(call, "qmmove", "disk")),
         new Method(
             Verb.PUT,
             QemuMethods.GUEST + "/resize",
             "Increase the size of a disk.",
-            Parameters.builder()
-                .required("disk", Type.matching(DISK), "Disk, such as scsi0")
-                .required(
-                    "size",
-                    Type.matching("\\+?[0-9]+(\\.[0-9]+)?[KMGT]?"),
-                    "New size, such as 32G, or an increase, such as +10G; in bytes, or with the suffix"
-                        + " K, M, G or T")
+            GuestDiskMethods.size(
+                    Parameters.builder()
+                        .required("disk", Type.matching(DISK), "Disk, such as scsi0"))
                 .optional(
                     "digest",
                     Type.text(40),
@@ -94,7 +84,7 @@ final class DiskMethods implements MethodSet {
                 .optional("skiplock", Type.BOOLEAN, "Ignore locks; root@pam only")
                 .build(),
             rights.drives("disk").and(GuestRights.SKIPLOCK),
-            this::resize),
+            call -> shared().resize(call)),
         new Method(
             Verb.PUT,
             QemuMethods.GUEST + "/unlink",
@@ -137,7 +127,7 @@ final class DiskMethods implements MethodSet {
             "Rescan the storages and update the VM's disk sizes and unused disks.",
             Parameters.none(),
             Permission.on("/vms/{vmid}", "VM.Config.Disk"),
-            this::rescan),
+            call -> shared().rescan(call, "qmrescan", Optional.of(call.vmid()))),
         new Method(
             Verb.POST,
             "/nodes/{node}/quorate/rescan",
@@ -147,55 +137,7 @@ final class DiskMethods implements MethodSet {
                 .optional("dryrun", Type.BOOLEAN, "Only show what would change")
                 .build(),
             Permission.rootOnly(),
-            this::rescanAll));
-  }
-
-  private Object move(Call call) throws IOException {
-    VmId vmid = call.vmid();
-    String disk = call.string("disk");
-    Optional<VmId> taker = call.optional("target-vmid").map(VmId::parse);
-    if (taker.isPresent()) {
-      return give(call, taker.get());
-    }
-    if (call.optional("storage").isEmpty()) {
-      throw ApiException.parameter("storage", "Specify a target storage or a target VM.");
-    }
-    StorageId storage = new StorageId(call.string("storage"));
-    Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
-    boolean delete = call.flag("delete", false);
-    Optional<String> digest = call.optional("digest");
-
-    Set<StorageId> storages = guests.disks().involvedStorages(vmid, disk, storage);
-    long bytesPerSecond = speed.of(call, "move", storages);
-    return call.tasks()
-        .start(
-            "qmmove",
-            vmid.toString(),
-            call.user(),
-            log ->
-                guests
-                    .disks()
-                    .limited(bytesPerSecond)
-                    .move(vmid, disk, storage, format, delete, digest, log))
-        .toString();
-  }
-
-  private Object give(Call call, VmId taker) throws IOException {
-    guests.config(taker);
-    String disk = call.string("disk");
-    var from = new Reassignment.DriveSlot(call.vmid(), disk, call.optional("digest"));
-    var to =
-        new Reassignment.DriveSlot(
-            taker, call.optional("target-disk").orElse(disk), call.optional("target-digest"));
-    ReassignParameters.check(
-        call, guests.config(call.vmid()).get(disk).flatMap(GuestDisks::volumeOf));
-    return call.tasks()
-        .start(
-            "qmmove",
-            call.vmid().toString(),
-            call.user(),
-            log -> guests.disks().give(from, to, log))
-        .toString();
+            call -> shared().rescan(call, "qmrescan", call.optional("vmid").map(VmId::parse))));
   }
 
   private @Nullable Object unlink(Call call) throws IOException, InterruptedException {
@@ -228,15 +170,12 @@ final class DiskMethods implements MethodSet {
     StorageId storage = new StorageId(call.string("storage"));
     Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
     guests.config(vmid);
-    return call.tasks()
-        .start(
-            "imgcopy",
-            vmid.toString(),
-            call.user(),
-            log -> {
-              var key = guests.imports().take(vmid, file, storage, format, log);
-            })
-        .toString();
+    return GuestTasks.start(
+        call,
+        "imgcopy",
+        log -> {
+          var key = guests.imports().take(vmid, file, storage, format, log);
+        });
   }
 
   private Object descriptor(Call call) throws IOException, InterruptedException {
@@ -251,13 +190,8 @@ final class DiskMethods implements MethodSet {
     }
     StorageId storage = new StorageId(call.string("storage"));
     Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
-    return call.tasks()
-        .start(
-            "qmcreate",
-            vmid.toString(),
-            call.user(),
-            log -> guests.ovf().take(vmid, file, storage, format, log))
-        .toString();
+    return GuestTasks.start(
+        call, "qmcreate", log -> guests.ovf().take(vmid, file, storage, format, log));
   }
 
   private static Map<String, Object> told(OvfMachine machine) {
@@ -268,54 +202,5 @@ final class DiskMethods implements MethodSet {
           disk.file().orElse("empty") + disk.size().map(size -> ", " + size).orElse(""));
     }
     return row;
-  }
-
-  private Object rescan(Call call) throws IOException {
-    VmId vmid = call.vmid();
-    guests.config(vmid);
-    return call.tasks()
-        .start(
-            "qmrescan",
-            vmid.toString(),
-            call.user(),
-            log -> guests.imports().rescan(vmid, false, log))
-        .toString();
-  }
-
-  private Object rescanAll(Call call) throws IOException {
-    Optional<VmId> one = call.optional("vmid").map(VmId::parse);
-    boolean dryRun = call.flag("dryrun", false);
-    if (one.isPresent()) {
-      guests.config(one.get());
-    }
-    return call.tasks()
-        .start(
-            "qmrescan",
-            one.map(VmId::toString).orElse(""),
-            call.user(),
-            log -> {
-              if (one.isPresent()) {
-                guests.imports().rescan(one.get(), dryRun, log);
-              } else {
-                guests.imports().rescanAll(dryRun, log);
-              }
-            })
-        .toString();
-  }
-
-  private Object resize(Call call) throws IOException {
-    VmId vmid = call.vmid();
-    String disk = call.string("disk");
-    String size = call.string("size");
-    Optional<String> digest = call.optional("digest");
-    boolean ignoreLock = QemuMethods.ignoreLock(call);
-    guests.config(vmid);
-    return call.tasks()
-        .start(
-            "resize",
-            vmid.toString(),
-            call.user(),
-            log -> guests.disks().resize(vmid, disk, size, digest, ignoreLock, log))
-        .toString();
   }
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -28,10 +27,12 @@ import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
+import org.quorate.api.guests.RemovalMethods;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.lifecycle.VmRemoval;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -41,6 +42,7 @@ import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskBody;
 
 /** Creates, changes and queries guests; {@link PowerMethods} has their power operations. */
 public final class QemuMethods implements MethodSet {
@@ -341,19 +343,9 @@ public final class QemuMethods implements MethodSet {
     Map<String, String> options = GuestOptions.givenAtCreation(call);
     call.ignore("storage", "", "without 'archive', each disk names its own storage");
     guests.creation().check(vmid, options);
-    FirstStart first = FirstStart.of(call);
-    PoolPlacement pool = PoolParameters.read(call, registrations.pools(), vmid, true);
-    return call.tasks()
-        .start(
-            "qmcreate",
-            vmid.toString(),
-            call.user(),
-            log -> {
-              guests.creation().create(vmid, options, log);
-              registrations.add(GuestType.VM, pool, log);
-              first.begin(GuestStarter.of(guests, haRules), haRules, vmid, log);
-            })
-        .toString();
+    TaskBody work = log -> guests.creation().create(vmid, options, log);
+    return registrations.create(
+        call, "qmcreate", guests.configs(), GuestStarter.of(guests, haRules), haRules, work);
   }
 
   private @Nullable Object changeNow(Call call) throws IOException, InterruptedException {
@@ -401,23 +393,16 @@ public final class QemuMethods implements MethodSet {
   private Object destroy(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     boolean ignoreLock = ignoreLock(call);
-    boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
-    boolean purge = call.flag("purge", false);
-    guests.config(vmid);
-    haRules.requireMayDestroy(vmid, purge);
-    GuestTasks.awaitStop(call);
-    if (guests.driver().running(vmid)) {
-      throw ApiException.failed(
-          "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");
-    }
-    return GuestTasks.start(
-        call,
-        "qmdestroy",
-        log -> {
-          guests
-              .driver()
-              .destroy(vmid, unreferenced, ignoreLock, () -> haRules.leave(vmid, purge, log), log);
-          registrations.remove(GuestType.VM, vmid, purge, log);
-        });
+    return new RemovalMethods(guests.configs(), haRules, registrations)
+        .destroy(
+            call,
+            "qmdestroy",
+            () -> {
+              if (guests.driver().running(vmid)) {
+                throw ApiException.failed(VmRemoval.runningMessage(vmid));
+              }
+            },
+            (unreferenced, first, log) ->
+                guests.driver().destroy(vmid, unreferenced, ignoreLock, first, log));
   }
 }

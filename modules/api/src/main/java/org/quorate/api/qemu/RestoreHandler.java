@@ -3,23 +3,19 @@ package org.quorate.api.qemu;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
-import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.BandwidthLimit;
-import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
-import org.quorate.api.guests.PoolParameters;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
-import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.storage.VolumeId;
+import org.quorate.operations.tasks.TaskBody;
 
 /** Handles a create request that restores a guest from a backup. */
 record RestoreHandler(
@@ -30,33 +26,21 @@ record RestoreHandler(
   /** Checks what can be checked, and restores in a task. */
   Object start(Call call) throws IOException {
     VmId vmid = call.vmid();
-    Path archive = archive(call);
-    Restores.Request request =
-        new Restores.Request(
-            call.optional("storage").map(StorageId::new),
-            call.flag("force", false) && AllocationRights.mayReplace(call, vmid),
-            call.flag("unique", false));
+    Path archive = guests.restores().locate(call.string("archive"));
+    Restores.Request request = request(call);
     VmConfig saved = guests.restores().config(archive);
     ignoreOptions(call, saved);
-    Set<StorageId> storages = Restores.targetStorages(saved, request);
+    Set<StorageId> storages = guests.restores().targetStorages(saved, vmid, request);
 
     guests.restores().check(archive, vmid, request);
     long bytesPerSecond = speed.of(call, "restore", storages);
-    FirstStart first = FirstStart.of(call);
-    PoolPlacement pool =
-        PoolParameters.read(
-            call, registrations.pools(), vmid, !guests.configs().everywhere().containsKey(vmid));
-    return call.tasks()
-        .start(
-            "qmrestore",
-            vmid.toString(),
-            call.user(),
-            log -> {
-              guests.restores().limited(bytesPerSecond).restore(archive, vmid, request, log);
-              registrations.add(GuestType.VM, pool, log);
-              first.begin(GuestStarter.of(guests, ha), ha, vmid, log);
-            })
-        .toString();
+    Restores.Rights rights =
+        (backup, targets) ->
+            new CreationRights(guests, registrations).requireRestore(call, backup, targets);
+    TaskBody work =
+        log -> guests.restores().restore(archive, vmid, request, bytesPerSecond, rights, log);
+    return registrations.create(
+        call, "qmrestore", guests.configs(), GuestStarter.of(guests, ha), ha, work);
   }
 
   /** A restored VM has the options of its backup. */
@@ -70,8 +54,10 @@ record RestoreHandler(
     }
   }
 
-  private Path archive(Call call) throws IOException {
-    String text = call.string("archive");
-    return text.startsWith("/") ? Path.of(text) : guests.restores().file(VolumeId.parse(text));
+  static Restores.Request request(Call call) {
+    return new Restores.Request(
+        call.optional("storage").map(StorageId::new),
+        call.flag("force", false) && AllocationRights.mayReplace(call, call.vmid()),
+        call.flag("unique", false));
   }
 }

@@ -19,14 +19,18 @@ import java.util.stream.Stream;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.backup.Backups;
+import org.quorate.guest.backup.Restores;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.disk.Disks;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.lxc.backup.ContainerRestores;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.disks.ContainerDisks;
 import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
@@ -128,6 +132,10 @@ final class GuestScenarios {
         containerAllocation(),
         reassignment(),
         containerReassignment(),
+        resize(),
+        containerResize(),
+        restore(),
+        containerRestore(),
         snapshot(),
         template(),
         backup(),
@@ -288,6 +296,79 @@ final class GuestScenarios {
               .containsOnlyOnce("store:")
               .contains("mp1: store:900211/vm-900211-disk-0.raw,mp=/data,size=1M");
         });
+  }
+
+  private static CrashScenario resize() {
+    return command(
+        Disks.RESIZE,
+        (node, phase) ->
+            node.guests
+                .disks()
+                .resize(VM, "scsi0", "+9M", Optional.empty(), false, Progress.SILENT),
+        (node, phase) -> assertThat(node.guests.config(VM).text()).contains(QCOW2 + ",size=20M"));
+  }
+
+  /** The container has another volume by now. {@code ContainerDisksTest} grows a file system. */
+  private static CrashScenario containerResize() {
+    String config = "rootfs: store:900210/" + RAW + ",size=1M\n";
+    return staged(
+        ContainerDisks.RESIZE,
+        (node, phase) -> {
+          node.guests.containers().configs().create(VM, ContainerConfig.parse(config));
+          node.journal.write(
+              ContainerDisks.RESIZE
+                  .of(VM + ".1")
+                  .with("vmid", VM)
+                  .with("disk", "rootfs")
+                  .with("volume", "store:900210/vm-900210-disk-1.raw")
+                  .with("size", "2M"));
+        },
+        (node, phase) -> assertThat(node.guests.containers().config(VM).text()).isEqualTo(config));
+  }
+
+  /** Of two recorded snapshots, the configuration still has one. */
+  private static CrashScenario restore() {
+    VolumeId disk = VolumeId.parse("store:900210/" + QCOW2);
+    return staged(
+        Restores.KIND,
+        (node, phase) -> {
+          node.guests
+              .creation()
+              .create(VM, Map.of("scsi0", "store:0.01,format=qcow2"), Progress.SILENT);
+          node.guests.snapshots().take(VM, "kept", "", Progress.SILENT);
+          VmConfig config = node.guests.config(VM);
+          node.guests.snapshots().take(VM, "former", "", Progress.SILENT);
+          node.guests.configs().write(VM, config);
+          node.journal.write(
+              Restores.KIND
+                  .of(VM + ".1")
+                  .with("vmid", VM)
+                  .withAllocated(List.of("kept " + disk, "former " + disk)));
+        },
+        (node, phase) -> {
+          assertThat(node.wiring.volumes.guestDisks.snapshots(disk).has("kept")).isTrue();
+          assertThat(node.wiring.volumes.guestDisks.snapshots(disk).has("former")).isFalse();
+        });
+  }
+
+  /** The recorded snapshot is deleted already. */
+  private static CrashScenario containerRestore() {
+    String volume = "store:900210/" + RAW;
+    return staged(
+        ContainerRestores.KIND,
+        (node, phase) -> {
+          node.image(VM, RAW);
+          node.guests
+              .containers()
+              .configs()
+              .create(VM, ContainerConfig.parse("unused0: " + volume));
+          node.journal.write(
+              ContainerRestores.KIND
+                  .of(VM + ".1")
+                  .with("vmid", VM)
+                  .withAllocated(List.of("former " + volume)));
+        },
+        (node, phase) -> assertThat(node.images(VM)).containsExactly(RAW));
   }
 
   private static CrashScenario snapshot() {

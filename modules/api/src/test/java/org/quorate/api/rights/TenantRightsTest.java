@@ -280,6 +280,19 @@ class TenantRightsTest {
   }
 
   @Test
+  void aRestoreNeedsSpaceOnTheStorageOfTheDiskThatItReplaces() throws IOException {
+    String restore = "POST /qemu vmid=110 force=1 archive=" + backUp(ANNA);
+    Path fast = Files.createDirectory(dir.resolve("fast"));
+    Files.writeString(
+        pve.resolve("storage.cfg"),
+        "\ndir: fast\n\tpath " + fast + "\n\tcontent images\n",
+        StandardOpenOption.APPEND);
+    call(ROOT, "POST /qemu/110/move_disk disk=scsi0 storage=fast delete=1");
+    denied(ANNA, restore, "/storage/fast");
+    call(ANNA, restore + " storage=local");
+  }
+
+  @Test
   void anotherTenantsVolumesAreNeitherListedNorUsable() {
     String backup = backUp(ANNA);
     assertThat(volumes(ANNA, "GET " + CONTENT))

@@ -1,34 +1,30 @@
 package org.quorate.guest.backup;
 
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.quorate.guest.ConfigLock;
-import org.quorate.guest.GuestLocker;
-import org.quorate.guest.GuestLocks;
 import org.quorate.guest.clone.Clones;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.lifecycle.GuestRemoval;
-import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.restore.GuestRestores;
 import org.quorate.guest.snapshot.DiskSnapshots;
-import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.QemuVolumes;
+import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -36,118 +32,56 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.archive.FileVersion;
-import org.quorate.storage.node.Storages;
 
-/** Restores guests from backups. */
-public final class Restores {
+/** Restores VMs from backups. */
+public final class Restores extends GuestRestores<VmConfig> {
+  /** The subject is {@code VMID.UNIQUE}. */
+  public static final OperationKind KIND = OperationKind.persistent("restore", "restoring");
+
   /** Options that refer to an operation, a snapshot or saved memory, none of which is saved. */
   private static final Set<String> NOT_RESTORED =
       Set.of("lock", "parent", "vmstate", "runningmachine", "runningcpu");
 
-  private final GuestSettings settings;
-  private final VmConfigStore store;
-  private final Storages storages;
-  private final GuestLocker locker;
-  private final QemuProcesses processes;
+  private final QemuVolumes vms;
   private final Clones clones;
   private final DiskSnapshots diskSnapshots;
   private final ActiveVolumes activeVolumes;
   private final DiskCopy diskCopy;
-  private final GuestDisks guestDisks;
-  private final NewDisks.Factory newDisksFactory;
-  private final long bytesPerSecond;
 
   public Restores(
-      GuestSettings settings,
-      VmConfigStore store,
-      Storages storages,
-      GuestLocker locker,
-      QemuProcesses processes,
+      QemuVolumes vms,
       Clones clones,
       DiskSnapshots diskSnapshots,
       ActiveVolumes activeVolumes,
-      DiskCopy diskCopy,
-      GuestDisks guestDisks,
-      NewDisks.Factory newDisksFactory) {
-    this(
-        settings,
-        store,
-        storages,
-        locker,
-        processes,
-        clones,
-        diskSnapshots,
-        activeVolumes,
-        diskCopy,
-        guestDisks,
-        newDisksFactory,
-        0);
-  }
-
-  private Restores(
-      GuestSettings settings,
-      VmConfigStore store,
-      Storages storages,
-      GuestLocker locker,
-      QemuProcesses processes,
-      Clones clones,
-      DiskSnapshots diskSnapshots,
-      ActiveVolumes activeVolumes,
-      DiskCopy diskCopy,
-      GuestDisks guestDisks,
-      NewDisks.Factory newDisksFactory,
-      long bytesPerSecond) {
-    this.settings = settings;
-    this.store = store;
-    this.storages = storages;
-    this.locker = locker;
-    this.processes = processes;
+      DiskCopy diskCopy) {
+    super(KIND, vms);
+    this.vms = vms;
     this.clones = clones;
     this.diskSnapshots = diskSnapshots;
     this.activeVolumes = activeVolumes;
     this.diskCopy = diskCopy;
-    this.guestDisks = guestDisks;
-    this.newDisksFactory = newDisksFactory;
-
-    this.bytesPerSecond = bytesPerSecond;
-  }
-
-  /** A copy with a write limit in bytes per second; 0 for no limit. */
-  public Restores limited(long atMost) {
-    return new Restores(
-        settings,
-        store,
-        storages,
-        locker,
-        processes,
-        clones,
-        diskSnapshots,
-        activeVolumes,
-        diskCopy,
-        guestDisks,
-        newDisksFactory,
-        atMost);
   }
 
   /**
    * The options of a restore.
    *
-   * @param storage for all disks; empty for their original storages
+   * @param storage for all disks; empty for those of the replaced disks, else their original ones
    * @param replace whether to overwrite a guest with that ID, which frees its disks
    * @param renewed whether to generate new MAC addresses and identifiers
    */
   public record Request(Optional<StorageId> storage, boolean replace, boolean renewed) {}
 
-  /** The path of a backup on this node. */
-  public Path file(VolumeId backup) throws IOException {
-    return storages.path(backup);
+  /** Refuses a restore that its caller may not make. */
+  @FunctionalInterface
+  public interface Rights {
+    void require(VmConfig saved, Collection<StorageId> targets) throws IOException;
   }
 
   /**
@@ -171,97 +105,78 @@ public final class Restores {
 
   /** Runs the checks of {@link #restore} that do not read the disks. */
   public void check(Path archive, VmId vmid, Request request) throws IOException {
-    check(open(archive), vmid, request);
+    var unused = check(open(archive), vmid, request);
   }
 
-  private void check(VmBackup backup, VmId vmid, Request request) throws IOException {
+  private ReplacedGuest check(VmBackup backup, VmId vmid, Request request) throws IOException {
     var readable = backup.config();
     var valid = backup.disks();
     if (request.storage().isPresent()) {
       storages.requireImages(request.storage().get());
     }
-    if (store.everywhere().containsKey(vmid)) {
-      if (!request.replace()) {
-        throw new Refused(
-            "VM " + vmid + " already exists: choose another VMID, or use --force 1 to replace it");
-      }
-      VmConfig there = store.require(vmid);
-      ConfigLock.requireUnlocked(vmid, there, false);
-      GuestRemoval.requireUnprotected(vmid, there, "replace");
-      guestDisks.requireNoDependents(GuestDisks.owned(vmid, there));
-      if (processes.findUnlessEnded(vmid).isPresent()) {
-        throw new Refused("VM " + vmid + " is running: shut it down to replace it");
-      }
-    }
+    return new ReplacedGuest(vmid, replaceable(vmid, request.replace()).orElseGet(VmConfig::empty));
   }
 
-  /**
-   * Verifies the archive and creates the guest. An existing guest is changed only after all new
-   * disks are durable; if the restore fails before that, it stays as it was.
-   */
+  /** A restore with all rights and no bandwidth limit. */
   public void restore(Path archive, VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      FileVersion version = FileVersion.of(archive);
-      VmBackup backup = open(archive);
-      check(backup, vmid, request);
-      try {
-        restoreLocked(new Source(archive, version, backup), vmid, request, progress);
-      } finally {
-        activeVolumes.release(vmid);
-      }
-    }
+    restore(archive, vmid, request, 0, (_, _) -> {}, progress);
   }
 
   /**
-   * @param version of the file before it was first read
+   * Verifies the archive and creates the VM.
+   *
+   * @param bytesPerSecond the write limit; 0 for none
+   * @param rights is asked under the lock
    */
-  private record Source(Path file, FileVersion version, VmBackup backup) {}
-
-  private void restoreLocked(Source source, VmId vmid, Request request, Progress progress)
+  public void restore(
+      Path archive,
+      VmId vmid,
+      Request request,
+      long bytesPerSecond,
+      Rights rights,
+      Progress progress)
       throws IOException, InterruptedException {
-    Optional<VmConfig> before = store.read(vmid);
-    ReplacedGuest old = new ReplacedGuest(diskSnapshots, vmid, before.orElseGet(VmConfig::empty));
-    NewDisks allocated = before.isEmpty() ? take(vmid) : newDisksFactory.of(vmid);
-    Set<VolumeId> replaced;
-    boolean done = false;
-    try {
-      VmBackup backup = source.backup();
-      backup.prepareRestore(progress);
-      SequencedMap<String, Volume> disks = new LinkedHashMap<>();
-      VmConfig config = restored(backup, vmid, request, old, allocated, disks, progress);
-      backup.extract(
-          disks, new RestoreTarget(storages, diskCopy, settings.run(), bytesPerSecond), progress);
-      replaced = old.replacedBy(disks.keySet(), config);
-      if (!FileVersion.of(source.file()).equals(source.version())) {
-        throw new IOException(
-            "cannot restore VM "
-                + vmid
-                + ": '"
-                + source.file()
-                + "' changed during the restore. Try again when nothing writes to it");
-      }
-      allocated.replace(replaced);
-      allocated.name(old.withRemainingDisks(config, replaced));
-      done = true;
-    } finally {
-      if (!done) {
-        allocated.undoEvenIfCancelled();
-      }
-    }
-    allocated.keepAndFree(progress);
-    old.deleteSnapshots(replaced, progress);
-    VmConfig config = store.require(vmid);
-    if (config.isTemplate()) {
-      clones.makeTemplate(vmid, config, progress);
-    }
+    RestoreTarget writer = new RestoreTarget(storages, diskCopy, settings.run(), bytesPerSecond);
+    Planner<VmConfig> planner =
+        () -> {
+          VmBackup backup = open(archive);
+          ReplacedGuest old = check(backup, vmid, request);
+          Map<String, StorageId> targets = targets(backup.config(), old, request, progress);
+          rights.require(backup.config(), targets.values());
+          return allocated -> {
+            backup.prepareRestore(progress);
+            SequencedMap<String, Volume> disks = new LinkedHashMap<>();
+            VmConfig config = restored(backup, targets, request, old, allocated, disks, progress);
+            backup.extract(disks, writer, progress);
+            return new Restored<>(
+                config.isTemplate() ? config.with("lock", "create") : config,
+                old.replacedBy(disks.keySet(), config));
+          };
+        };
+    run(archive, vmid, planner, progress);
   }
 
-  private NewDisks take(VmId vmid) throws IOException, InterruptedException {
+  @Override
+  protected RecordedVolumes<VmConfig> reserve(VmId vmid) throws IOException, InterruptedException {
+    return vms.newDisks().ofNew(vmid, "create", vmid);
+  }
+
+  @Override
+  protected void deleteSnapshot(VmId vmid, VolumeId volume, String name)
+      throws IOException, InterruptedException {
+    diskSnapshots.delete(vmid, new TreeMap<>(Map.of("disk", volume)), name);
+  }
+
+  @Override
+  protected void finish(VmId vmid, VmConfig config, Progress progress)
+      throws IOException, InterruptedException {
     try {
-      return newDisksFactory.ofNew(vmid, "create", vmid);
-    } catch (FileAlreadyExistsException meanwhile) {
-      throw new Refused("VM " + vmid + " already exists: choose another VMID");
+      if (config.isTemplate()) {
+        clones.makeTemplate(vmid, config.without("lock"), progress);
+      }
+    } finally {
+      activeVolumes.release(vmid);
     }
   }
 
@@ -272,13 +187,14 @@ public final class Restores {
    */
   private VmConfig restored(
       VmBackup backup,
-      VmId vmid,
+      Map<String, StorageId> targets,
       Request request,
       ReplacedGuest old,
-      NewDisks allocated,
+      RecordedVolumes<VmConfig> allocated,
       Map<String, Volume> disks,
       Progress progress)
       throws IOException, InterruptedException {
+    VmId vmid = old.vmid();
     VmConfig saved = backup.config();
     saved.problems().forEach(problem -> progress.warn("configuration in the backup: " + problem));
     Map<String, DiskSize> sizes = backup.disks();
@@ -290,17 +206,19 @@ public final class Restores {
       DiskSize size = sizes.get(drive.key());
       Optional<VolumeId> was = drive.volume();
       if (drive.isSeed()) {
-        StorageId storage = target(drive.key(), was.orElseThrow(), request);
+        StorageId storage = target(drive.key(), targets);
         DiskFormat format = storages.format(storage, DirectoryLayout.format(was.orElseThrow()));
+        allocated.expect(storages.nextSeed(storage, vmid, format));
         Volume seed = storages.seed(storage, vmid, format, Drive.SEED_SIZE);
         if (!old.volumes().contains(seed.id())) {
           allocated.add(seed.id());
         }
         values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
       } else if (size != null && was.isPresent()) {
-        StorageId storage = target(drive.key(), was.get(), request);
+        StorageId storage = target(drive.key(), targets);
         DiskFormat format = storages.format(storage, DirectoryLayout.format(was.get()));
-        Volume made = guestDisks.allocate(storage, vmid, format, size, progress);
+        allocated.expect(storages.nextDisk(storage, vmid, format));
+        Volume made = new GuestDisks(storages).allocate(storage, vmid, format, size, progress);
         allocated.add(made.id());
         progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
         disks.put(drive.key(), made);
@@ -326,8 +244,8 @@ public final class Restores {
     return restored;
   }
 
-  private StorageId target(String key, VolumeId was, Request request) throws IOException {
-    StorageId storage = request.storage().orElse(was.storage());
+  private StorageId target(String key, Map<String, StorageId> targets) throws IOException {
+    StorageId storage = Objects.requireNonNull(targets.get(key));
     try {
       storages.requireImages(storage);
       return storage;
@@ -337,13 +255,30 @@ public final class Restores {
   }
 
   /** The storages that a restore writes to. */
-  public static Set<StorageId> targetStorages(VmConfig saved, Request request) {
-    Set<StorageId> targets = new LinkedHashSet<>();
+  public Set<StorageId> targetStorages(VmConfig saved, VmId vmid, Request request)
+      throws IOException {
+    VmConfig old = vms.store().read(vmid).filter(_ -> request.replace()).orElse(VmConfig.empty());
+    return new LinkedHashSet<>(
+        targets(saved, new ReplacedGuest(vmid, old), request, Progress.SILENT).values());
+  }
+
+  /** The storages of the disks and of the cloud-init drive, by option. */
+  private Map<String, StorageId> targets(
+      VmConfig saved, ReplacedGuest old, Request request, Progress progress) throws IOException {
+    Map<String, StorageId> targets = new LinkedHashMap<>();
     for (Drive drive : Drive.in(saved.values())) {
-      Optional<StorageId> storage =
-          request.storage().or(() -> drive.volume().map(VolumeId::storage));
-      if (!drive.cdrom() && storage.isPresent()) {
-        targets.add(storage.get());
+      if (drive.volume().isPresent() && (!drive.cdrom() || drive.isSeed())) {
+        StorageId was = drive.volume().get().storage();
+        targets.put(
+            drive.key(),
+            request.storage().isPresent()
+                ? request.storage().get()
+                : defaultStorage(
+                    drive.key(),
+                    old.presentStorage(drive),
+                    was,
+                    storages::requireImages,
+                    progress));
       }
     }
     return targets;

@@ -13,6 +13,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -34,8 +35,6 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
   private static final Pattern MAP =
       Pattern.compile("#qmdump#map:([^:]+):([^:]+):([^:]*):([^:]*):?");
   private static final Pattern DEVICE = Pattern.compile("drive-([a-z]+[0-9]+)(?:-backup)?");
-  private static final Pattern DRIVE =
-      Pattern.compile("(?:ide|sata|scsi|virtio|efidisk|tpmstate)(?:0|[1-9][0-9]?)");
 
   /** For a disk that was on no storage, such as a device of the host. Every node has it. */
   private static final String DEFAULT_STORAGE = "local";
@@ -97,7 +96,7 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
       Optional<PropertyString> disk =
           config
               .get(key)
-              .filter(_ -> DRIVE.matcher(key).matches())
+              .filter(_ -> isDriveKey(key))
               .map(value -> PropertyString.parse(value, "file"))
               .filter(drive -> !drive.get("media").equals(Optional.of("cdrom")));
       if (disk.isPresent()) {
@@ -119,6 +118,12 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
       }
     }
     return new VmaConfig(config, Map.copyOf(disks), List.copyOf(skipped));
+  }
+
+  /** With a leading zero, two options would name the same drive. */
+  private static boolean isDriveKey(String key) {
+    Matcher parts = DriveKeys.DRIVE.matcher(key);
+    return parts.matches() && !parts.group(2).matches("0.");
   }
 
   private static void read(

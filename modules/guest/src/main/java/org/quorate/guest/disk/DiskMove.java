@@ -21,7 +21,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -92,14 +92,13 @@ public final class DiskMove {
   Volume copy(
       Volume old,
       StorageId target,
-      Optional<DiskFormat> format,
+      DiskFormat format,
       long bytesPerSecond,
-      NewDisks allocated)
+      RecordedVolumes<VmConfig> allocated)
       throws IOException, InterruptedException {
     requireKept(drive, "move it");
     new VolumeChains(storages).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
-    DiskFormat wanted = format.isPresent() ? format.get() : storages.format(target, old.format());
-    Volume made = guestDisks.allocate(target, vmid, wanted, old.size(), progress);
+    Volume made = guestDisks.allocate(target, vmid, format, old.size(), progress);
     allocated.add(made.id());
     storages.activate(made.id());
     progress.line(

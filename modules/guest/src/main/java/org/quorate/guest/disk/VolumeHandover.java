@@ -2,19 +2,24 @@ package org.quorate.guest.disk;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.config.PendingChanges;
+import org.quorate.guest.disk.Reassignment.DriveSlot;
+import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.guest.volume.Protection;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.DriveKeys;
+import org.quorate.model.config.Flag;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -35,23 +40,15 @@ public abstract class VolumeHandover<C extends GuestConfig> {
   private final OperationKind kind;
   private final ConfigStore<C> store;
   private final Storages storages;
-  private final GuestLocks locks;
   private final Journal journal;
-  private final Cluster cluster;
+  private final GuestVolumes<C> guests;
 
-  protected VolumeHandover(
-      OperationKind kind,
-      ConfigStore<C> store,
-      Storages storages,
-      GuestLocks locks,
-      Journal journal,
-      Cluster cluster) {
+  protected VolumeHandover(OperationKind kind, GuestVolumes<C> guests) {
     this.kind = kind;
-    this.store = store;
-    this.storages = storages;
-    this.locks = locks;
-    this.journal = journal;
-    this.cluster = cluster;
+    this.guests = guests;
+    store = guests.store();
+    storages = guests.storages();
+    journal = guests.context().journal();
   }
 
   /**
@@ -59,32 +56,82 @@ public abstract class VolumeHandover<C extends GuestConfig> {
    */
   protected abstract C with(C config, String key, String before, Volume given);
 
-  /** The configuration with a volume as {@code unusedN}. */
-  protected abstract C withUnused(C config, VolumeId volume);
+  protected abstract C without(C config, String key);
 
-  /** Every volume that a configuration references. */
-  protected abstract Collection<VolumeId> named(C config);
+  protected abstract PendingChanges pending(C config);
 
-  /** The volume in the value of an option. */
-  protected abstract Optional<VolumeId> volumeOf(String value);
+  /** The volume of the source option; refused if this type cannot give it to the target option. */
+  protected abstract VolumeId givable(
+      DriveSlot from, C giver, DriveSlot to, C taker, Progress progress) throws IOException;
 
-  protected abstract boolean isRunning(VmId vmid) throws IOException;
+  protected static boolean isUnused(String key) {
+    return DriveKeys.UNUSED.matcher(key).matches();
+  }
 
   /**
-   * Renames the volume and changes both configurations. Call with both guests locked.
-   *
-   * @param without the giver's configuration without the volume
+   * @param to the target option, which must be free
    */
-  protected final void handOver(
-      Reassignment.DriveSlot from,
-      C giver,
-      C without,
-      Reassignment.DriveSlot to,
-      C taker,
-      VolumeId disk,
-      Progress progress)
+  final void give(DriveSlot from, DriveSlot to, Progress progress)
+      throws IOException, InterruptedException {
+    if (from.vmid().equals(to.vmid())) {
+      throw new InvalidInput(
+          label(to.vmid()) + " already owns the " + guests.noun() + ": specify another guest");
+    }
+    boolean ordered = from.vmid().value() < to.vmid().value();
+    try (GuestLocks.Held first = guests.locker().lock(ordered ? from.vmid() : to.vmid());
+        GuestLocks.Held second = guests.locker().lock(ordered ? to.vmid() : from.vmid())) {
+      C giver = read(from);
+      C taker = read(to);
+      VolumeId disk = givable(from, giver, to, taker, progress);
+      requireFree(to, taker);
+      requireDetachable(from, giver, disk);
+      handOver(from, giver, to, taker, disk, progress);
+    }
+  }
+
+  private C read(DriveSlot slot) throws IOException {
+    C config = guests.unlocked(slot.vmid(), slot.digest(), false);
+    if (guests.isRunning(slot.vmid()) && !isUnused(slot.key())) {
+      throw new Refused(
+          "%s is running: shut it down. Only an unused %s, such as unused0, can be reassigned from or to a running guest"
+              .formatted(label(slot.vmid()), guests.noun()));
+    }
+    return config;
+  }
+
+  private void requireFree(DriveSlot to, C taker) {
+    if (taker.get(to.key()).isPresent() || pending(taker).concerns(to.key())) {
+      throw new Refused(
+          "%s already has a %s '%s': specify another key with --target-%s"
+              .formatted(label(to.vmid()), guests.noun(), to.key(), guests.noun()));
+    }
+    if (Flag.guards(taker.get("template"))) {
+      throw new Refused(
+          label(to.vmid()) + " is a template, so its " + guests.noun() + "s cannot be changed");
+    }
+  }
+
+  private void requireDetachable(DriveSlot from, C giver, VolumeId disk) {
+    if (!disk.owner().equals(Optional.of(from.vmid()))) {
+      throw new InvalidInput("'" + disk + "' is not owned by " + label(from.vmid()));
+    }
+    if (disk.isBase()) {
+      throw new Refused(
+          "'" + disk + "' is a template's base image and cannot be reassigned: clone the template");
+    }
+    Protection.requireOff(from.vmid(), giver, "reassign its " + guests.noun() + " '" + disk + "'");
+    if (guests.named(without(giver, from.key())).stream().anyMatch(disk::isSameAs)) {
+      throw new Refused(
+          "'" + disk + "' is used by snapshots or other options of " + label(from.vmid()));
+    }
+  }
+
+  private void handOver(
+      DriveSlot from, C giver, DriveSlot to, C taker, VolumeId disk, Progress progress)
       throws IOException, InterruptedException {
     String value = giver.get(from.key()).orElseThrow();
+    // An invalid option must fail before the volume is renamed.
+    var unused = with(taker, to.key(), value, DiskOperations.existing(storages, from.key(), disk));
     storages.requireExclusive("reassign", disk, from.vmid());
     List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
     ReassignmentRecord note =
@@ -93,7 +140,7 @@ public abstract class VolumeHandover<C extends GuestConfig> {
     Volume given;
     try (RunningOperation running = journal.begin(note.toOperation(kind))) {
       try {
-        store.write(from.vmid(), without);
+        store.write(from.vmid(), without(giver, from.key()));
         given = storages.give(disk, to.vmid());
       } catch (IOException | InvalidInput refused) {
         store.writeWithRetry(from.vmid(), giver);
@@ -104,17 +151,8 @@ public abstract class VolumeHandover<C extends GuestConfig> {
       running.finish();
     }
     progress.line(
-        "reassigned '"
-            + disk
-            + "' of "
-            + label(from.vmid())
-            + " to "
-            + label(to.vmid())
-            + " as "
-            + to.key()
-            + " ('"
-            + given.id()
-            + "')");
+        "reassigned '%s' of %s to %s as %s ('%s')"
+            .formatted(disk, label(from.vmid()), label(to.vmid()), to.key(), given.id()));
   }
 
   private List<Volume> volumes(StorageId storage, VmId owner) throws IOException {
@@ -127,9 +165,9 @@ public abstract class VolumeHandover<C extends GuestConfig> {
   public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
     ReassignmentRecord note = ReassignmentRecord.of(operation);
-    try (GuestLocks.Held giver = locks.take(note.giver(), Duration.ZERO);
-        GuestLocks.Held taker = locks.take(note.taker(), Duration.ZERO)) {
-      if (giver == null || taker == null || !cluster.quorate()) {
+    try (GuestLocks.Held giver = guests.locks().take(note.giver(), Duration.ZERO);
+        GuestLocks.Held taker = guests.locks().take(note.taker(), Duration.ZERO)) {
+      if (giver == null || taker == null || !guests.quorate().getAsBoolean()) {
         return Outcome.RETRY;
       }
       if (!journal.find(operation.kind(), operation.subject()).equals(Optional.of(operation))) {
@@ -144,7 +182,9 @@ public abstract class VolumeHandover<C extends GuestConfig> {
 
   private void end(ReassignmentRecord note, Consumer<String> told) throws IOException {
     VolumeId disk =
-        volumeOf(note.value()).orElseThrow(() -> new IOException(note.value() + " is not a disk"));
+        guests
+            .volumeIn(note.value())
+            .orElseThrow(() -> new IOException(note.value() + " is not a disk"));
 
     Optional<Volume> stayed = storages.find(disk);
     if (stayed.isPresent()) {
@@ -172,9 +212,10 @@ public abstract class VolumeHandover<C extends GuestConfig> {
               + "' to find '"
               + disk.id()
               + "'");
-    } else if (named(config).stream().noneMatch(disk.id()::isSameAs)) {
-      boolean free = config.get(key).isEmpty() && !isRunning(vmid);
-      store.write(vmid, free ? with(config, key, before, disk) : withUnused(config, disk.id()));
+    } else if (guests.named(config).stream().noneMatch(disk.id()::isSameAs)) {
+      boolean free = config.get(key).isEmpty() && !guests.isRunning(vmid);
+      store.write(
+          vmid, free ? with(config, key, before, disk) : guests.withUnused(config, disk.id()));
       told.accept(
           "volume '"
               + disk.id()

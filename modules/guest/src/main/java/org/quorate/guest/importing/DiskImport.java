@@ -2,14 +2,11 @@ package org.quorate.guest.importing;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
@@ -29,15 +26,9 @@ import org.quorate.storage.VolumeName;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.ForeignImage;
 import org.quorate.storage.node.Storages;
-import org.quorate.storage.usage.VolumeUsage;
 
-/** Imports disk images into a guest, and finds its unreferenced disks. */
+/** Imports disk images into a guest. */
 public final class DiskImport {
-  /** These may hold the data of an earlier guest with the same id. */
-  private static final Pattern OF_REPLICATION =
-      Pattern.compile(
-          "(.*/)?(vm|base|subvol|basevol)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
-
   private final VmConfigStore store;
   private final Storages storages;
   private final GuestLocker locker;
@@ -92,9 +83,10 @@ public final class DiskImport {
       DiskFormat nearest = image.nearestFormat();
       DiskFormat wanted = format.isPresent() ? format.get() : storages.format(target, nearest);
       NewDisks fresh = newDisksFactory.of(vmid);
-      Volume made = guestDisks.allocate(target, vmid, wanted, size, progress);
       boolean done = false;
       try {
+        fresh.expect(storages.nextDisk(target, vmid, wanted));
+        Volume made = guestDisks.allocate(target, vmid, wanted, size, progress);
         fresh.add(made.id());
         progress.line(
             "importing disk '" + image.label() + "' to VM " + vmid + " as '" + made.id() + "'");
@@ -172,71 +164,6 @@ public final class DiskImport {
           ("WARN: '%s' is copied as a raw image, but begins with a qcow2 header: if it is a"
                   + " qcow2 image, give it the extension .qcow2")
               .formatted(image.label()));
-    }
-  }
-
-  /**
-   * Reconciles the guest's configuration with the storages: unreferenced disks are added as unused,
-   * and sizes are updated.
-   *
-   * @param tells dry run: only report, and write nothing
-   */
-  public void rescan(VmId vmid, boolean tells, Progress progress)
-      throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      VmConfig config = store.require(vmid);
-      ConfigLock.requireUnlocked(vmid, config, false);
-      VmConfig now = config;
-      for (Drive drive : Drive.in(config.values())) {
-        Optional<VolumeId> id = drive.volume().filter(volume -> volume.owner().isPresent());
-        Optional<Volume> volume = id.isPresent() ? storages.find(id.get()) : Optional.empty();
-        if (volume.isPresent() && !drive.isSeed()) {
-          Drive right = drive.allocated(volume.get().id(), volume.get().size());
-          if (!right.properties().get("size").equals(drive.properties().get("size"))) {
-            now = now.with(drive.key(), right.toString());
-            progress.line(drive.key() + ": size is " + volume.get().size());
-          }
-        }
-      }
-      for (VolumeId volume : unreferenced(storages, storages.of(vmid), progress)) {
-        now = GuestDisks.withUnused(now, volume);
-        progress.line(key(now, volume) + ": found '" + volume + "'");
-      }
-      if (!tells && !now.text().equals(config.text())) {
-        store.write(vmid, now);
-      }
-    }
-  }
-
-  /** Those of a guest's volumes that no configuration names under any alias, each once. */
-  public static List<VolumeId> unreferenced(
-      Storages storages, List<VolumeId> volumes, Progress progress) throws IOException {
-    VolumeUsage usage = storages.usage();
-    List<VolumeId> found = new ArrayList<>();
-    for (VolumeId volume : volumes) {
-      boolean known = volume.name().contains("-cloudinit") || !usage.of(volume).isEmpty();
-      for (VolumeId earlier : found) {
-        known = known || usage.same(volume, earlier);
-      }
-      if (!known && OF_REPLICATION.matcher(volume.name()).matches()) {
-        progress.line(
-            "skipped '" + volume + "': it is a replica, or a conflict copy left by replication");
-      } else if (!known) {
-        found.add(volume);
-      }
-    }
-    return found;
-  }
-
-  /** As {@link #rescan} for every VM of this node. A VM that is refused only causes a warning. */
-  public void rescanAll(boolean dryRun, Progress progress)
-      throws IOException, InterruptedException {
-    for (VmId vmid : store.local()) {
-      try {
-        rescan(vmid, dryRun, progress);
-      } catch (InvalidInput | Refused skipped) {
-        progress.warn("VM " + vmid + ": " + skipped.getMessage());
-      }
     }
   }
 }

@@ -1,55 +1,30 @@
 package org.quorate.guest.lifecycle;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
-import org.quorate.guest.ConfigLock;
-import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
-import org.quorate.guest.cleanup.RuntimeCleanup;
-import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.vmfiles.VmConfigStore;
-import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
-import org.quorate.guest.volume.StrandedDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
-import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
-/** Removes stopped guests with their disks. */
-public final class GuestRemoval {
-  private final VmConfigStore store;
-  private final Storages storages;
-  private final GuestLocker locker;
-  private final QemuProcesses processes;
-  private final RuntimeCleanup cleanup;
-  private final GuestDisks guestDisks;
-  private final StrandedDisks strandedDisks;
+/**
+ * Removes guests with their volumes.
+ *
+ * @param <C> the configuration of the type of guest
+ */
+public abstract class GuestRemoval<C extends GuestConfig> {
+  private final GuestVolumes<C> guests;
+  private final Ownership ownership;
 
-  public GuestRemoval(
-      VmConfigStore store,
-      Storages storages,
-      GuestLocker locker,
-      QemuProcesses processes,
-      RuntimeCleanup cleanup,
-      GuestDisks guestDisks,
-      StrandedDisks strandedDisks) {
-    this.store = store;
-    this.storages = storages;
-    this.locker = locker;
-    this.processes = processes;
-    this.cleanup = cleanup;
-    this.guestDisks = guestDisks;
-    this.strandedDisks = strandedDisks;
-  }
-
-  /** Refuses an action that would remove a protected guest's disks. */
-  public static void requireUnprotected(VmId vmid, VmConfig config, String action) {
-    Protection.requireOff(vmid, config, action + " it");
+  protected GuestRemoval(GuestVolumes<C> guests, Ownership ownership) {
+    this.guests = guests;
+    this.ownership = ownership;
   }
 
   /** What has to be done before a guest is removed. */
@@ -58,47 +33,68 @@ public final class GuestRemoval {
     void run() throws IOException, InterruptedException;
   }
 
+  /** Refuses a running guest, with a message that clients compare. */
+  protected abstract void requireStopped(VmId vmid, boolean force) throws IOException;
+
+  /** Ends this node's use of the guest's volumes. */
+  protected void release(VmId vmid, Progress progress) throws IOException, InterruptedException {}
+
+  protected abstract void removeHostFiles(VmId vmid, Progress progress)
+      throws IOException, InterruptedException;
+
+  /** Refuses what {@link #destroy} would refuse, without changing anything. */
+  public final void check(VmId vmid, boolean ignoreLock, boolean force) throws IOException {
+    C config = guests.unlocked(vmid, Optional.empty(), ignoreLock);
+    Protection.requireOff(vmid, config, "destroy it");
+    requireStopped(vmid, force);
+    guests.requireNoClones(guests.owned(vmid, config));
+  }
+
   /**
-   * Removes a stopped guest with all of its disks; missing disks are no error.
+   * Removes a guest with all of its volumes; missing volumes are no error. The configuration goes
+   * last, so that an interrupted removal can be repeated.
    *
-   * @param unreferenced also remove the guest's disks that its configuration does not reference
+   * @param unreferenced also remove the guest's volumes that its configuration does not name
+   * @param force stop a running container; a running VM is always refused
    * @param first runs after all checks have passed, while the guest cannot be started; if it fails,
    *     the guest is unchanged
    */
-  public void destroy(
-      VmId vmid, boolean unreferenced, boolean ignoreLock, BeforeRemoval first, Progress progress)
+  public final void destroy(
+      VmId vmid,
+      boolean unreferenced,
+      boolean ignoreLock,
+      boolean force,
+      BeforeRemoval first,
+      Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      VmConfig config = store.require(vmid);
-      ConfigLock.requireUnlocked(vmid, config, ignoreLock);
-      requireUnprotected(vmid, config, "destroy");
-      if (processes.findUnlessEnded(vmid).isPresent()) {
-        throw new Refused(
-            "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running");
-      }
-      SortedSet<VolumeId> volumes = new TreeSet<>(GuestDisks.owned(vmid, config));
+    ownership.await(vmid, "cannot destroy " + guests.label(vmid), false, progress);
+    try (GuestLocks.Held held = guests.locker().lock(vmid)) {
+      check(vmid, ignoreLock, force);
+      C config = guests.store().require(vmid);
+      SortedSet<VolumeId> volumes = guests.owned(vmid, config);
       if (unreferenced) {
-        for (VolumeId found : storages.of(vmid)) {
+        for (VolumeId found : guests.stored(vmid)) {
           if (volumes.stream().noneMatch(found::isSameAs)) {
             volumes.add(found);
           }
         }
+        guests.requireNoClones(volumes);
       }
-      guestDisks.requireNoDependents(volumes);
       first.run();
-      // Without quorum the file could not be removed, so fail before the disks are freed.
-      store.write(vmid, config);
-      strandedDisks.release(vmid, volumes);
+      // Without quorum the file could not be removed, so fail before anything is stopped or freed.
+      guests.store().write(vmid, config);
+      release(vmid, progress);
+      guests.context().strandedDisks().release(vmid, volumes);
       for (VolumeId volume : volumes) {
         try {
-          storages.freeWithGuest(volume, vmid);
+          guests.storages().freeWithGuest(volume, vmid);
           progress.line("freed '" + volume + "'");
         } catch (InvalidInput unusable) {
           progress.warn("cannot free '" + volume + "': " + unusable.getMessage());
         }
       }
-      store.delete(vmid);
-      cleanup.afterExit(vmid);
+      guests.store().delete(vmid);
+      removeHostFiles(vmid, progress);
     }
   }
 }

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.backup.Backups;
+import org.quorate.guest.backup.Restores;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
+import org.quorate.guest.disk.Disks;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lifecycle.GuestStart;
@@ -47,6 +49,8 @@ public record GuestRecovery(
     Reattach reattach,
     OrphanedAllocations allocations,
     Reassignment reassignment,
+    Disks disks,
+    Restores restores,
     InterruptedChanges changes,
     HibernationRecovery hibernations,
     StartRecovery starts,
@@ -100,6 +104,8 @@ public record GuestRecovery(
     journal.register(
         Allocation.KIND, afterHelpers(barrier.before(reports.of(allocations::recover))));
     journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
+    journal.register(Disks.RESIZE, barrier.before(reports.of(disks::recoverResize)));
+    journal.register(Restores.KIND, barrier.before(reports.of(restores::recover)));
     journal.register(Snapshots.KIND, barrier.before(reports.of(changes::recover)));
     journal.register(Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(changes::recover)));
     journal.register(Hibernation.KIND, afterHelpers(barrier.before(reports.of(hibernations))));

@@ -43,17 +43,7 @@ public final class CopyWiring {
             volumes.newDisksFactory);
     restores =
         new Restores(
-            runtime.settings,
-            runtime.store,
-            runtime.storages,
-            runtime.locker,
-            runtime.processes,
-            clones,
-            volumes.diskSnapshots,
-            runtime.activeVolumes,
-            volumes.diskCopy,
-            volumes.guestDisks,
-            volumes.newDisksFactory);
+            volumes.vms, clones, volumes.diskSnapshots, runtime.activeVolumes, volumes.diskCopy);
     snapshots =
         new Snapshots(
             runtime.store,

@@ -2,11 +2,12 @@ package org.quorate.guest.vm;
 
 import java.nio.file.Path;
 import org.quorate.guest.GuardedStart;
-import org.quorate.guest.lifecycle.GuestRemoval;
+import org.quorate.guest.lifecycle.GuardedStart;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartCheck;
+import org.quorate.guest.lifecycle.VmRemoval;
 import org.quorate.guest.process.KernelFileLocks;
 
 /** Builds start, stop, hibernation and removal. */
@@ -15,7 +16,7 @@ public final class LifecycleWiring {
   public final Hibernation hibernation;
   public final GuestStart guestStart;
   public final GuardedStart guardedStart;
-  public final GuestRemoval guestRemoval;
+  public final VmRemoval guestRemoval;
   public final StartCheck startCheck;
 
   private final RuntimeWiring runtime;
@@ -59,15 +60,7 @@ public final class LifecycleWiring {
             runtime.bootQueue,
             runtime.ownership,
             runtime.misplacedGuests::isElsewhere);
-    guestRemoval =
-        new GuestRemoval(
-            runtime.store,
-            runtime.storages,
-            runtime.locker,
-            runtime.processes,
-            runtime.cleanup,
-            volumes.guestDisks,
-            volumes.strandedDisks);
+    guestRemoval = new VmRemoval(volumes.vms, runtime.ownership, runtime.cleanup);
     startCheck =
         new StartCheck(
             runtime.settings,

@@ -230,8 +230,7 @@ public final class QemuDriver implements GuestDriver {
       GuestRemoval.BeforeRemoval first,
       Progress progress)
       throws IOException, InterruptedException {
-    wiring.runtime.ownership.await(vmid, "cannot destroy VM " + vmid, false, progress);
-    wiring.lifecycle.guestRemoval.destroy(vmid, unreferenced, ignoreLock, first, progress);
+    wiring.lifecycle.guestRemoval.destroy(vmid, unreferenced, ignoreLock, false, first, progress);
     wiring.runtime.bootQueue.settle(vmid);
     wiring.replicating.replicaCleanup.afterDestroy(vmid, progress);
   }

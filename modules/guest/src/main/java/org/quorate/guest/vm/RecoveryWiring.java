@@ -57,6 +57,8 @@ final class RecoveryWiring {
         reattach,
         allocations,
         volumes.reassignment,
+        volumes.disks,
+        copies.restores,
         new InterruptedChanges(
             runtime.store, runtime.locks, runtime.cluster, copies.snapshots, copies.clones),
         new HibernationRecovery(

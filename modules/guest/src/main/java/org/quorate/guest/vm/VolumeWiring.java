@@ -12,6 +12,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.PointInTimeDisks;
+import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.guest.volume.ReceivedDisks;
 import org.quorate.guest.volume.SharedDiskCheck;
 import org.quorate.guest.volume.StrandedDisks;
@@ -24,6 +25,7 @@ public final class VolumeWiring {
   public final EfiImport efiImport;
   public final ImportSources importSources;
   public final SharedDiskCheck sharedDiskCheck;
+  public final QemuVolumes vms;
   public final Reassignment reassignment;
   public final StrandedDisks strandedDisks;
   public final NewDisks.Factory newDisksFactory;
@@ -50,15 +52,6 @@ public final class VolumeWiring {
             diskCopy,
             guestDisks);
     sharedDiskCheck = new SharedDiskCheck(runtime.settings, runtime.store, runtime.storages);
-    reassignment =
-        new Reassignment(
-            runtime.store,
-            runtime.storages,
-            runtime.locks,
-            runtime.locker,
-            runtime.processes,
-            runtime.journal,
-            runtime.cluster);
     strandedDisks =
         new StrandedDisks(runtime.settings, runtime.store, runtime.storages, runtime.hasReplica);
     newDisksFactory =
@@ -71,18 +64,15 @@ public final class VolumeWiring {
             strandedDisks);
     diskMoveFactory =
         new DiskMove.Factory(runtime.store, runtime.storages, runtime.processes, guestDisks);
-    disks =
-        new Disks(
-            runtime.store,
-            runtime.storages,
-            runtime.locker,
-            runtime.processes,
-            reassignment,
-            runtime.activeVolumes,
-            diskCopy,
-            guestDisks,
+    vms =
+        new QemuVolumes(
             newDisksFactory,
-            diskMoveFactory);
+            runtime.locker,
+            runtime.locks,
+            runtime.cluster::quorate,
+            runtime.processes);
+    reassignment = new Reassignment(vms);
+    disks = new Disks(vms, reassignment, runtime.activeVolumes, diskCopy, diskMoveFactory);
     diskSnapshots =
         new DiskSnapshots(runtime.store, runtime.storages, runtime.processes, guestDisks);
     diskImport =

@@ -233,4 +233,34 @@ class RestoresTest {
         .doesNotContainKey("scsi1")
         .containsEntry("unused0", excluded.toString());
   }
+
+  @Test
+  void aReplacedDiskStaysOnItsStorageUnlessThatIsGone() throws Exception {
+    Path archive = node.backUp(VM);
+    node.guests
+        .disks()
+        .move(
+            VM,
+            "scsi0",
+            new StorageId("other"),
+            Optional.empty(),
+            true,
+            Optional.empty(),
+            Progress.SILENT);
+    assertThat(node.restore(archive, VM).warnings).isEmpty();
+    assertThat(node.option(VM, "scsi0")).startsWith("other:");
+
+    node.wiring.runtime.store.write(
+        VM, node.guests.config(VM).with("scsi0", "gone:vm-900132-disk-0"));
+    assertThat(node.restore(archive, VM).warnings)
+        .anyMatch(line -> line.startsWith("scsi0 is restored to storage 'store'"));
+    node.io(VM, "scsi0", "read -P 0x41 1M 64k");
+  }
+
+  @Test
+  void aTemplateIsRestoredWithBaseImagesAndUnlocked() throws Exception {
+    node.guests.clones().template(VM, Progress.SILENT);
+    node.restore(node.backUp(VM), COPY);
+    assertThat(node.guests.config(COPY).text()).contains("base-900133-").doesNotContain("lock");
+  }
 }

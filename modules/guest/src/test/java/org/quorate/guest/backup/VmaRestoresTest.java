@@ -308,7 +308,10 @@ class VmaRestoresTest {
                 .bytes(random),
             "");
     var asItWas = new Restores.Request(Optional.empty(), false, false);
-    assertThat(Restores.targetStorages(node.guests.restores().config(archive), asItWas))
+    assertThat(
+            node.guests
+                .restores()
+                .targetStorages(node.guests.restores().config(archive), VM, asItWas))
         .containsExactly(new StorageId("other"));
     node.restore(archive, VM);
     assertThat(node.volume(VM, "scsi0").storage()).hasToString("other");

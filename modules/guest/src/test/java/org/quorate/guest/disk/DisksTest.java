@@ -17,15 +17,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.volume.Allocation;
+import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.operations.journal.Operation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** Disks of stopped guests, on a real file system. */
 class DisksTest {
@@ -178,7 +182,7 @@ class DisksTest {
             .runtime
             .storages
             .allocate(new StorageId("other"), VM, DiskFormat.RAW, DiskSize.parse("1M"));
-    node.guests.imports().rescan(VM, false, Progress.SILENT);
+    node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
     assertThat(option("scsi0")).endsWith("size=11M");
     assertThat(option("unused0")).isEqualTo(lost.id().toString());
   }
@@ -259,5 +263,19 @@ class DisksTest {
     assertThat(node.guests.config(VM).text()).isEqualTo(before);
     assertThat(dir.resolve("other/images/100")).doesNotExist();
     assertThat(disk).exists();
+  }
+
+  @Test
+  void aDiskIsRecordedBeforeItIsAllocated() throws Exception {
+    node.create(VM, Map.of("scsi0", "store:0.01"));
+    Storages storages = node.wiring().runtime.storages;
+    StorageId store = new StorageId("store");
+    try (NewDisks disks = node.wiring().volumes.newDisksFactory.of(VM)) {
+      disks.expect(storages.nextDisk(store, VM, DiskFormat.RAW));
+      Volume made = storages.allocate(store, VM, DiskFormat.RAW, DiskSize.parse("1M"));
+      assertThat(node.wiring().runtime.journal.list(Allocation.KIND))
+          .flatExtracting(Operation::allocated)
+          .containsExactly(made.id().toString());
+    }
   }
 }

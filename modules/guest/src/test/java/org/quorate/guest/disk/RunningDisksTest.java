@@ -169,7 +169,7 @@ class RunningDisksTest {
             .volumes
             .diskMoveFactory
             .create(VM, drive, Progress.SILENT)
-            .copy(old, new StorageId("other"), Optional.empty(), 0, made);
+            .copy(old, new StorageId("other"), old.format(), 0, made);
       }
       node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told -> {});
     }
@@ -279,7 +279,7 @@ class RunningDisksTest {
       Volume old = node.wiring().runtime.storages.find(drive.volume().orElseThrow()).orElseThrow();
       DiskMove move = node.wiring().volumes.diskMoveFactory.create(VM, drive, Progress.SILENT);
       NewDisks made = node.wiring().volumes.newDisksFactory.of(VM);
-      Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 1 << 30, made);
+      Volume copy = move.copy(old, new StorageId("other"), old.format(), 1 << 30, made);
       made.close();
       write("scsi0", "-P 6 3M 1M");
       if (named) {
@@ -359,7 +359,7 @@ class RunningDisksTest {
     Volume old = node.runtime().storages.find(drive.volume().orElseThrow()).orElseThrow();
     try (NewDisks made = node.wiring().volumes.newDisksFactory.of(VM)) {
       DiskMove move = node.wiring().volumes.diskMoveFactory.create(VM, drive, Progress.SILENT);
-      Volume copy = move.copy(old, new StorageId("other"), Optional.empty(), 0, made);
+      Volume copy = move.copy(old, new StorageId("other"), old.format(), 0, made);
       node.runtime()
           .store
           .write(VM, GuestDisks.withUnused(Disks.renamed(config, old.id(), copy), old.id()));
@@ -469,7 +469,7 @@ class RunningDisksTest {
               .volumes
               .diskMoveFactory
               .create(VM, drive, Progress.SILENT)
-              .copy(old, new StorageId("other"), Optional.empty(), 0, made);
+              .copy(old, new StorageId("other"), old.format(), 0, made);
       node.wiring()
           .runtime
           .store

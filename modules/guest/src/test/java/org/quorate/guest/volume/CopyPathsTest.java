@@ -31,6 +31,7 @@ import org.quorate.guest.TwoNodes;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.clone.Clones;
+import org.quorate.guest.disk.DiskOperations;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.nodes.DiskRequest;
@@ -208,13 +209,8 @@ class CopyPathsTest extends TwoNodes {
     AtomicBoolean done = new AtomicBoolean();
     source
         .disks()
-        .limited(8 << 20)
         .move(
-            VM,
-            "scsi0",
-            OTHER,
-            Optional.empty(),
-            true,
+            new DiskOperations.Move(VM, "scsi0", OTHER, Optional.empty(), true, 8 << 20),
             Optional.empty(),
             guestRunsAt(" %", done, "write -z -u 0 2M"));
     assertThat(done).isTrue();

@@ -79,7 +79,7 @@ class VolumeGuardTest {
     node.wiring()
         .lifecycle
         .guestRemoval
-        .destroy(VM, unreferenced, false, () -> {}, Progress.SILENT);
+        .destroy(VM, unreferenced, false, false, () -> {}, Progress.SILENT);
   }
 
   private void move() throws Exception {
@@ -105,7 +105,7 @@ class VolumeGuardTest {
   }
 
   private List<String> unusedAfterRescan() throws Exception {
-    node.guests.imports().rescan(VM, false, Progress.SILENT);
+    node.guests.disks().rescan(Optional.of(VM), false, Progress.SILENT);
     return node.guests.config(VM).values().entrySet().stream()
         .filter(option -> option.getKey().startsWith("unused"))
         .map(Map.Entry::getValue)

@@ -1,62 +1,65 @@
 package org.quorate.guest.lxc.backup;
 
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.quorate.guest.ConfigLock;
-import org.quorate.guest.GuestLocker;
-import org.quorate.guest.GuestLocks;
 import org.quorate.guest.lxc.clone.ContainerClones;
 import org.quorate.guest.lxc.clone.ContainerTemplates;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerOption;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
-import org.quorate.guest.lxc.edit.NewVolumes;
-import org.quorate.guest.lxc.files.ContainerStore;
-import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.rootfs.RootArchive;
 import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.guest.lxc.setup.Credentials;
 import org.quorate.guest.lxc.setup.GuestSetup;
 import org.quorate.guest.lxc.snapshot.SnapshotVolumes;
 import org.quorate.guest.lxc.volume.Access;
-import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.lxc.volume.MountedTree;
-import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.volume.Protection;
+import org.quorate.guest.restore.GuestRestores;
+import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.storage.DiskSize;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.archive.FileVersion;
-import org.quorate.storage.node.Storages;
 
 /** Restores containers from backups. */
-public record ContainerRestores(
-    GuestSettings settings,
-    ContainerStore store,
-    Storages storages,
-    GuestLocker locker,
-    ContainerProcesses processes,
-    NewVolumes.Factory newVolumes,
-    ContainerVolumes volumes,
-    ContainerMounts mounts,
-    SnapshotVolumes snapshots,
-    ContainerTemplates templates) {
+public final class ContainerRestores extends GuestRestores<ContainerConfig> {
+  /** The subject is {@code VMID.UNIQUE}. */
+  public static final OperationKind KIND =
+      OperationKind.persistent("container-restore", "restoring");
+
   /** The default of {@code --storage} (pct(1)). */
   private static final StorageId LOCAL = new StorageId("local");
+
+  private final LxcVolumes node;
+  private final ContainerVolumes volumes;
+  private final SnapshotVolumes snapshots;
+  private final ContainerTemplates templates;
+
+  public ContainerRestores(
+      LxcVolumes node,
+      ContainerVolumes volumes,
+      SnapshotVolumes snapshots,
+      ContainerTemplates templates) {
+    super(KIND, node);
+    this.node = node;
+    this.volumes = volumes;
+    this.snapshots = snapshots;
+    this.templates = templates;
+  }
 
   /**
    * The options of a restore.
@@ -84,11 +87,6 @@ public record ContainerRestores(
     }
   }
 
-  /** The path of a backup on this node. */
-  public Path file(VolumeId backup) throws IOException {
-    return storages.path(backup);
-  }
-
   /** As {@link ContainerArchive#config}. */
   public ContainerConfig config(Path archive) throws IOException {
     return ContainerArchive.config(archive);
@@ -100,45 +98,23 @@ public record ContainerRestores(
    * @return the container's configuration, with each volume to create as {@code STORAGE:SIZE}
    */
   public ContainerConfig check(Path archive, VmId vmid, Request request) throws IOException {
-    return planned(plan(archive, vmid, request), request);
+    return planned(plan(archive, vmid, request), request, Progress.SILENT);
   }
 
   private RestorePlan plan(Path archive, VmId vmid, Request request) throws IOException {
     Map<String, String> options = new TreeMap<>();
     request.options().forEach((key, value) -> options.put(key, ContainerOption.normal(key, value)));
     options.remove("unprivileged", ""); // removing the option would make it privileged
-    ContainerConfig old =
-        store.everywhere().containsKey(vmid) ? replaceable(vmid, request) : ContainerConfig.empty();
+    ContainerConfig old = replaceable(vmid, request.replace()).orElseGet(ContainerConfig::empty);
     RestorePlan plan = new RestorePlan(vmid, config(archive), old, options);
     if (!request.byRoot()) {
       plan.requireHarmless();
     }
-    for (VolumeId volume : plan.oldVolumes()) {
-      Optional<String> clones = volume.isBase() ? storages.need(volume) : Optional.empty();
-      if (clones.isPresent()) {
-        throw new Refused(clones.get());
-      }
-    }
     return plan;
   }
 
-  private ContainerConfig replaceable(VmId vmid, Request request) throws IOException {
-    if (store.readOnAnyNode(vmid).isEmpty()) {
-      throw new Refused(
-          "VM " + vmid + " already exists, and a container cannot replace it: choose another ID");
-    }
-    if (!request.replace()) {
-      throw new Refused(
-          "CT " + vmid + " already exists: choose another ID, or use --force 1 to replace it");
-    }
-    ContainerConfig old = store.require(vmid);
-    ConfigLock.requireUnlocked(vmid, old, false);
-    Protection.requireOff(vmid, old, "replace it");
-    processes.requireStopped(vmid, "cannot replace CT " + vmid);
-    return old;
-  }
-
-  private ContainerConfig planned(RestorePlan plan, Request request) throws IOException {
+  private ContainerConfig planned(RestorePlan plan, Request request, Progress progress)
+      throws IOException {
     Optional<StorageId> fallback =
         storages
             .config()
@@ -147,12 +123,18 @@ public record ContainerRestores(
             .map(StorageDefinition::id);
     ContainerConfig config =
         plan.config(
-            (mount, was) ->
-                request
-                    .storage()
-                    .or(() -> plan.presentStorage(mount))
-                    .or(() -> fallback)
-                    .orElse(was));
+            (mount, was) -> {
+              DiskSize size = mount.size().orElse(RestorePlan.DEFAULT_SIZE);
+              StorageCheck usable = storage -> storages.containerFormat(storage, size);
+              return request.storage().isPresent()
+                  ? request.storage().get()
+                  : defaultStorage(
+                      mount.key(),
+                      plan.presentStorage(mount),
+                      fallback.orElse(was),
+                      usable,
+                      progress);
+            });
     List<String> invalid = config.invalidOptions();
     if (!invalid.isEmpty()) {
       throw new InvalidInput(
@@ -175,57 +157,47 @@ public record ContainerRestores(
   }
 
   /**
-   * Verifies the archive and creates the container. An existing one is changed only after all new
-   * volumes are durable; if the restore fails before that, it stays as it was.
+   * Verifies the archive and creates the container.
    *
    * @param rights gets the result of {@link #check} under the lock, and throws to refuse
    */
   public void restore(
       Path archive, VmId vmid, Request request, Consumer<ContainerConfig> rights, Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      FileVersion verified = FileVersion.of(archive);
-      RestorePlan plan = plan(archive, vmid, request);
-      ContainerConfig config = planned(plan, request);
-      rights.accept(config);
-      mounts.requireReleased(vmid);
-      NewVolumes allocated =
-          request.replace() && store.read(vmid).isPresent() ? newVolumes.of(vmid) : reserve(vmid);
-      boolean done = false;
-      try {
-        progress.line("archive: " + ContainerArchive.verify(archive, progress).text());
-        warn(archive, plan, progress);
-        config = fill(archive, plan, config, request, allocated, progress);
-        if (!FileVersion.of(archive).equals(verified)) {
-          throw new IOException(
-              "cannot restore CT %s: '%s' changed during the restore. Try again when nothing writes to it"
-                  .formatted(vmid, archive));
-        }
-        allocated.replace(plan.replacedBy(config));
-        ContainerConfig whole = plan.withRemainingVolumes(config);
-        allocated.name(whole.isTemplate() ? ContainerTemplates.begun(whole) : whole);
-        done = true;
-      } finally {
-        if (!done) {
-          allocated.undoEvenIfCancelled();
-        }
-      }
-      try {
-        allocated.keepAndFree(progress);
-      } finally {
-        deleteOldSnapshots(plan, plan.replacedBy(config), progress);
-        templates.recover(vmid, store.require(vmid), progress);
-      }
-      progress.line("restored CT " + vmid);
-    }
+    Planner<ContainerConfig> planner =
+        () -> {
+          RestorePlan plan = plan(archive, vmid, request);
+          ContainerConfig planned = planned(plan, request, progress);
+          rights.accept(planned);
+          node.mounts().requireReleased(vmid);
+          return allocated -> {
+            progress.line("archive: " + ContainerArchive.verify(archive, progress).text());
+            warn(archive, plan, progress);
+            ContainerConfig config = fill(archive, plan, planned, request, allocated, progress);
+            return new Restored<>(
+                config.isTemplate() ? ContainerTemplates.begun(config) : config,
+                plan.replacedBy(config));
+          };
+        };
+    run(archive, vmid, planner, progress);
+    progress.line("restored CT " + vmid);
   }
 
-  private NewVolumes reserve(VmId vmid) throws IOException, InterruptedException {
-    try {
-      return newVolumes.ofNew(vmid, "create", vmid);
-    } catch (FileAlreadyExistsException meanwhile) {
-      throw new Refused("a guest with ID " + vmid + " already exists: choose another ID");
-    }
+  @Override
+  protected RecordedVolumes<ContainerConfig> reserve(VmId vmid)
+      throws IOException, InterruptedException {
+    return node.newVolumes().ofNew(vmid, "create", vmid);
+  }
+
+  @Override
+  protected void deleteSnapshot(VmId vmid, VolumeId volume, String name) throws IOException {
+    snapshots.delete(volume, name);
+  }
+
+  @Override
+  protected void finish(VmId vmid, ContainerConfig config, Progress progress)
+      throws IOException, InterruptedException {
+    templates.recover(vmid, config, progress);
   }
 
   private static void warn(Path archive, RestorePlan plan, Progress progress) throws IOException {
@@ -248,7 +220,7 @@ public record ContainerRestores(
       RestorePlan plan,
       ContainerConfig planned,
       Request request,
-      NewVolumes allocated,
+      RecordedVolumes<ContainerConfig> allocated,
       Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = plan.vmid();
@@ -275,27 +247,10 @@ public record ContainerRestores(
             .ignoringErrors(request.ignoreUnpackErrors())
             .limitedTo(request.bytesPerSecond());
     try (MountedTree tree =
-        mounts.mount(vmid, "restore", config.idMap(), fresh, Access.WRITE, progress)) {
+        node.mounts().mount(vmid, "restore", config.idMap(), fresh, Access.WRITE, progress)) {
       RootArchive.unpack(archive, tree.root(), config, how, progress);
       GuestSetup.afterRestore(tree.root(), vmid, config, request.credentials(), progress);
     }
     return config;
-  }
-
-  /** Nothing references them any more. */
-  private void deleteOldSnapshots(RestorePlan plan, Set<VolumeId> freed, Progress progress) {
-    for (String name : plan.old().snapshots()) {
-      for (VolumeId volume : SnapshotVolumes.in(plan.old().snapshot(name).orElseThrow()).values()) {
-        try {
-          if (plan.oldVolumes().contains(volume) && !freed.contains(volume)) {
-            snapshots.delete(volume, name);
-          }
-        } catch (IOException | InvalidInput | Refused failed) {
-          progress.warn(
-              "cannot delete the former snapshot '%s' of '%s': %s. Remove it with the storage's own tools"
-                  .formatted(name, volume, failed.getMessage()));
-        }
-      }
-    }
   }
 }

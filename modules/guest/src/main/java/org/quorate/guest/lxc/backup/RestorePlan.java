@@ -1,5 +1,6 @@
 package org.quorate.guest.lxc.backup;
 
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
@@ -37,7 +37,7 @@ import org.quorate.storage.VolumeId;
 record RestorePlan(
     VmId vmid, ContainerConfig saved, ContainerConfig old, Map<String, String> options) {
   /** For a volume whose size the archive does not state. */
-  private static final DiskSize DEFAULT_SIZE = DiskSize.parse("4G");
+  static final DiskSize DEFAULT_SIZE = DiskSize.parse("4G");
 
   private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
@@ -72,12 +72,14 @@ record RestorePlan(
     }
   }
 
-  /**
-   * The configuration with each volume to create as {@code STORAGE:SIZE}.
-   *
-   * @param target the storage for a mount point of the archive, which was on the given one
-   */
-  ContainerConfig config(BiFunction<MountPoint, StorageId, StorageId> target) {
+  /** Chooses the storage for a mount point of the archive. */
+  @FunctionalInterface
+  interface Target {
+    StorageId of(MountPoint mount, StorageId original) throws IOException;
+  }
+
+  /** The configuration with each volume to create as {@code STORAGE:SIZE}. */
+  ContainerConfig config(Target target) throws IOException {
     ContainerConfig config = inherited();
     for (MountPoint mount : config.mountPoints()) {
       if (mount.hostPath().isEmpty() && !stays(mount)) {
@@ -89,7 +91,7 @@ record RestorePlan(
         BigDecimal bytes = BigDecimal.valueOf(mount.size().orElse(DEFAULT_SIZE).bytes());
         String size =
             bytes.divide(GIB, DECIMALS, RoundingMode.FLOOR).stripTrailingZeros().toPlainString();
-        config = config.with(mount.withSource(target.apply(mount, was) + ":" + size));
+        config = config.with(mount.withSource(target.of(mount, was) + ":" + size));
       }
     }
     for (Map.Entry<String, String> option : options.entrySet()) {
@@ -120,10 +122,7 @@ record RestorePlan(
     return config;
   }
 
-  /**
-   * Where the replaced container has this mount point, or else its root. On another storage, the
-   * container might no longer fail over.
-   */
+  /** Where the replaced container has this mount point, or else its root. */
   Optional<StorageId> presentStorage(MountPoint mount) {
     return storageOfOld(other -> other.path().equals(mount.path()))
         .or(() -> storageOfOld(other -> other.key().equals(mount.key())))
@@ -171,7 +170,7 @@ record RestorePlan(
   }
 
   /** All volumes that the replaced container owns. */
-  List<VolumeId> oldVolumes() {
+  private List<VolumeId> oldVolumes() {
     return old.volumes().stream()
         .filter(volume -> volume.owner().filter(vmid::equals).isPresent())
         .toList();
@@ -216,12 +215,5 @@ record RestorePlan(
     }
     replaced.removeAll(restored.volumes());
     return replaced;
-  }
-
-  /** The configuration to write: old volumes that are neither attached nor freed become unused. */
-  ContainerConfig withRemainingVolumes(ContainerConfig restored) {
-    List<VolumeId> remaining = new ArrayList<>(oldVolumes());
-    remaining.removeAll(replacedBy(restored));
-    return SnapshotSections.keeping(vmid, restored, remaining);
   }
 }

@@ -2,7 +2,6 @@ package org.quorate.guest.lxc.driver;
 
 import org.quorate.guest.lxc.disks.ContainerDisks;
 import org.quorate.guest.lxc.disks.ContainerReassignment;
-import org.quorate.guest.lxc.disks.DiskContext;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
@@ -39,12 +38,10 @@ public final class ContainerWiring {
     run = new RunWiring(node, store, mounts);
 
     edit = new EditWiring(node, store, run, mounts, volumes);
-    copies = new CopyWiring(node, store, run, mounts, volumes, edit.newVolumes);
+    copies = new CopyWiring(node, store, run, mounts, volumes, edit.containers);
 
-    DiskContext context = new DiskContext(store, run.locker, run.processes, run.ownership, volumes);
-    reassignment = new ContainerReassignment(context, node.locks(), node.journal(), node.cluster());
-    disks = new ContainerDisks(context, edit.newVolumes, reassignment);
-
+    reassignment = new ContainerReassignment(edit.containers);
+    disks = new ContainerDisks(edit.containers, reassignment, volumes, run.ownership);
     start = run.start(edit.changes::applyPending);
     move = new MoveWiring(node, run, volumes, start);
   }

@@ -57,6 +57,8 @@ public final class Containers {
   public void supervise(Scheduler scheduler) {
     wiring.node.journal().register(OrphanedVolumes.KIND, wiring.edit.orphans::recover);
     wiring.node.journal().register(ReassignmentRecord.CONTAINER_KIND, wiring.reassignment::recover);
+    wiring.node.journal().register(ContainerDisks.RESIZE, wiring.disks::recoverResize);
+    wiring.node.journal().register(ContainerRestores.KIND, wiring.copies.restores::recover);
     new CopyRecovery(wiring.node, wiring.store, wiring.copies).start();
     wiring.node.journal().register(DepartureRecords.CONTAINER, wiring.move.departures::recover);
     wiring.node.journal().register(Arrival.KIND, wiring.move.incoming::recover);

@@ -5,6 +5,7 @@ import org.quorate.guest.lxc.backup.ContainerBackups;
 import org.quorate.guest.lxc.backup.ContainerRestores;
 import org.quorate.guest.lxc.clone.ContainerClones;
 import org.quorate.guest.lxc.clone.ContainerTemplates;
+import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.edit.NewVolumes;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.snapshot.ContainerFreeze;
@@ -31,7 +32,8 @@ public final class CopyWiring {
       RunWiring run,
       ContainerMounts mounts,
       ContainerVolumes volumes,
-      NewVolumes.Factory newVolumes) {
+      LxcVolumes containers) {
+    NewVolumes.Factory newVolumes = containers.newVolumes();
     Storages storages = node.storages();
     Journal journal = node.journal();
     freeze = new ContainerFreeze(run.processes, mounts, journal);
@@ -61,17 +63,6 @@ public final class CopyWiring {
             mounts,
             snapshotVolumes,
             backupCleanup);
-    restores =
-        new ContainerRestores(
-            node.settings(),
-            store,
-            storages,
-            run.locker,
-            run.processes,
-            newVolumes,
-            volumes,
-            mounts,
-            snapshotVolumes,
-            templates);
+    restores = new ContainerRestores(containers, volumes, snapshotVolumes, templates);
   }
 }

@@ -5,6 +5,7 @@ import org.quorate.guest.lxc.edit.ContainerCreation;
 import org.quorate.guest.lxc.edit.ContainerEdit;
 import org.quorate.guest.lxc.edit.ContainerRemoval;
 import org.quorate.guest.lxc.edit.LxcHotplug;
+import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.edit.MountedVolumes;
 import org.quorate.guest.lxc.edit.NewVolumes;
 import org.quorate.guest.lxc.edit.OrphanedVolumes;
@@ -19,6 +20,7 @@ import org.quorate.storage.node.Storages;
 /** Builds what creates, changes and removes containers. */
 public final class EditWiring {
   public final NewVolumes.Factory newVolumes;
+  public final LxcVolumes containers;
   public final OrphanedVolumes orphans;
   public final ContainerEdit options;
   public final ContainerChange changes;
@@ -55,9 +57,10 @@ public final class EditWiring {
             new GuestDisks(storages),
             newVolumes,
             options);
-    removal =
-        new ContainerRemoval(
-            store, storages, run.locker, run.processes, run.stop, mounts, node.strandedDisks());
+    containers =
+        new LxcVolumes(
+            newVolumes, run.locker, node.locks(), node.cluster()::quorate, run.processes, mounts);
+    removal = new ContainerRemoval(containers, run.ownership, run.stop);
     creation =
         new ContainerCreation(store, storages, run.locker, mounts, newVolumes, options, removal);
   }

@@ -75,7 +75,7 @@ public record ContainerCreation(
             configuration(edit.withAllocations(vmid, asked, plan.values, made::add, progress));
         ContainerConfig config = install(request, plan, allocated, progress);
         if (plan.replaced.isPresent()) {
-          List<VolumeId> old = new ArrayList<>(ContainerRemoval.owned(vmid, plan.replaced.get()));
+          List<VolumeId> old = new ArrayList<>(removal.owned(vmid, plan.replaced.get()));
           old.removeIf(volume -> config.volumes().stream().anyMatch(volume::isSameAs));
           made.replace(old);
         }

@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class RestorePlanTest {
   }
 
   @Test
-  void whatIsOverriddenOrInOtherSectionsIsNotRestored() {
+  void whatIsOverriddenOrInOtherSectionsIsNotRestored() throws IOException {
     RestorePlan plan =
         plan(
             ROOT
@@ -54,7 +55,7 @@ class RestorePlanTest {
   }
 
   @Test
-  void anArchiveCannotAttachTheVolumeOfAnotherGuest() {
+  void anArchiveCannotAttachTheVolumeOfAnotherGuest() throws IOException {
     String foreign = "tank:subvol-200-disk-0,mp=/loot,size=1G";
     String both = SAFE + "mp0: " + foreign + "\n";
     assertThat(plan(both, both, Map.of()).config((_, was) -> was).volumes()).isEmpty();
@@ -81,12 +82,11 @@ class RestorePlanTest {
         ContainerConfig.parse(
             "rootfs: tank:subvol-100-disk-2\nmp0: tank:subvol-100-disk-3,mp=/a,backup=1\n");
     assertThat(plan.replacedBy(restored)).containsExactly(VolumeId.parse("tank:subvol-100-disk-0"));
-    assertThat(plan.withRemainingVolumes(restored).get("unused0"))
-        .contains("tank:subvol-100-disk-1");
   }
 
   @Property
-  void aVolumeGetsItsArchivedSize(@ForAll @IntRange(min = 0, max = 9_000_000) int mebibytes) {
+  void aVolumeGetsItsArchivedSize(@ForAll @IntRange(min = 0, max = 9_000_000) int mebibytes)
+      throws IOException {
     ContainerConfig config =
         plan("rootfs: tank:subvol-100-disk-0,size=" + mebibytes + "M\n", "", Map.of())
             .config((_, was) -> was);

@@ -25,6 +25,8 @@ import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.guest.lxc.setup.Credentials;
 import org.quorate.guest.lxc.volume.VolumeNode;
 import org.quorate.model.StorageId;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
@@ -61,7 +63,7 @@ class ContainerDisksTest {
     node.create(CT, "rootfs: store:0.03125");
     node.write(CT, "file", "kept");
 
-    node.disks.resize(CT, "rootfs", "+32M", ANY, node);
+    node.disks.resize(CT, "rootfs", "+32M", ANY, false, node);
 
     assertThat(node.config(CT).get("rootfs").orElseThrow()).endsWith("size=64M");
     assertThat(node.disks.df(CT).getFirst().size()).isGreaterThan(48 << 20);
@@ -74,8 +76,25 @@ class ContainerDisksTest {
     formatWithoutProtection();
     run("truncate", "--size", "64M", image("rootfs").toString());
 
-    node.disks.resize(CT, "rootfs", "64M", ANY, node);
+    node.disks.resize(CT, "rootfs", "64M", ANY, false, node);
 
+    assertThat(node.config(CT).get("rootfs").orElseThrow()).endsWith("size=64M");
+    assertThat(node.disks.df(CT).getFirst().size()).isGreaterThan(48 << 20);
+  }
+
+  @Test
+  void recoveryCompletesAnInterruptedResize() throws Exception {
+    node.create(CT, "rootfs: store:0.03125");
+    formatWithoutProtection();
+    run("truncate", "--size", "64M", image("rootfs").toString());
+    Operation record =
+        ContainerDisks.RESIZE
+            .of(CT + ".1")
+            .with("vmid", CT)
+            .with("disk", "rootfs")
+            .with("volume", node.volume(CT, "rootfs"))
+            .with("size", "64M");
+    assertThat(node.disks.recoverResize(record, node)).isEqualTo(Outcome.DONE);
     assertThat(node.config(CT).get("rootfs").orElseThrow()).endsWith("size=64M");
     assertThat(node.disks.df(CT).getFirst().size()).isGreaterThan(48 << 20);
   }
@@ -86,7 +105,7 @@ class ContainerDisksTest {
     node.write(CT, "data/file", "moved");
     VolumeId old = node.volume(CT, "mp0");
 
-    node.disks.move(CT, "mp0", SECOND, false, ANY, 0, node);
+    node.move(CT, "mp0", SECOND, false);
 
     assertThat(node.config(CT).get("mp0").orElseThrow())
         .startsWith("second:")
@@ -102,7 +121,7 @@ class ContainerDisksTest {
     Files.writeString(image("rootfs").resolve("large"), "x".repeat(4 << 20));
     run("mount", "-t", "tmpfs", "-o", "size=1M", "small", node.path("second").toString());
     try {
-      assertThatThrownBy(() -> node.disks.move(CT, "rootfs", SECOND, true, ANY, 0, node))
+      assertThatThrownBy(() -> node.move(CT, "rootfs", SECOND, true))
           .hasMessageContainingAll("cannot copy", "No space left");
 
       assertThat(node.config(CT).text()).isEqualTo(before);
@@ -150,12 +169,12 @@ class ContainerDisksTest {
     assertThatThrownBy(() -> node.disks.fsck(CT, "mp0", true, node))
         .hasMessageContaining("mounted");
     for (boolean delete : List.of(true, false)) {
-      assertThatThrownBy(() -> node.disks.move(CT, "mp0", SECOND, delete, ANY, 0, node))
+      assertThatThrownBy(() -> node.move(CT, "mp0", SECOND, delete))
           .hasMessageContaining("mounted");
     }
     assertThatThrownBy(
             () ->
-                node.disks.reassign(
+                node.disks.give(
                     new DriveSlot(CT, "mp0", ANY), new DriveSlot(OTHER, "mp0", ANY), node))
         .hasMessageContaining("mounted");
     assertThat(node.allocated(CT)).hasSize(2);
@@ -222,7 +241,7 @@ class ContainerDisksTest {
       assertThatThrownBy(() -> node.mounts.hotplug(CT, node.config(CT), redirected, node))
           .hasMessageContaining("symbolic link");
       assertThat(outside).isEmptyDirectory();
-      assertThatThrownBy(() -> node.disks.move(CT, "rootfs", SECOND, true, ANY, 0, node))
+      assertThatThrownBy(() -> node.move(CT, "rootfs", SECOND, true))
           .hasMessageContaining("is running");
       assertThatThrownBy(() -> node.disks.fsck(CT, "rootfs", true, node))
           .hasMessageContaining("is running");

@@ -73,11 +73,11 @@ class VolumeRulesTest {
   }
 
   private void reassign(String from, String to) throws Exception {
-    node.disks.reassign(new DriveSlot(CT, from, ANY), new DriveSlot(OTHER, to, ANY), node);
+    node.disks.give(new DriveSlot(CT, from, ANY), new DriveSlot(OTHER, to, ANY), node);
   }
 
   private void moveAndDelete() throws Exception {
-    node.disks.move(CT, "mp0", SECOND, true, ANY, 0, node);
+    node.move(CT, "mp0", SECOND, true);
   }
 
   private void assertVolumesAreUnchanged() throws IOException {
@@ -95,18 +95,19 @@ class VolumeRulesTest {
     "memory, +1G, no mount point 'memory'"
   })
   void anImpossibleResizeIsRefused(String key, String size, String reason) throws Exception {
-    assertThatThrownBy(() -> node.disks.resize(CT, key, size, ANY, node))
+    assertThatThrownBy(() -> node.disks.resize(CT, key, size, ANY, false, node))
         .hasMessageContaining(reason);
     assertVolumesAreUnchanged();
   }
 
   @Test
   void aLockAndAStaleDigestPreventChanges() throws Exception {
-    assertThatThrownBy(() -> node.disks.resize(CT, "mp0", "+1M", Optional.of("0".repeat(40)), node))
+    assertThatThrownBy(
+            () -> node.disks.resize(CT, "mp0", "+1M", Optional.of("0".repeat(40)), false, node))
         .isInstanceOf(Refused.class);
     node.configure(CT, CONFIG + "lock: backup\n");
 
-    assertThatThrownBy(() -> node.disks.resize(CT, "mp0", "+1M", ANY, node))
+    assertThatThrownBy(() -> node.disks.resize(CT, "mp0", "+1M", ANY, false, node))
         .hasMessageContaining("backup");
     assertThatThrownBy(this::moveAndDelete).hasMessageContaining("backup");
     assertThatThrownBy(() -> reassign("mp0", "mp1")).hasMessageContaining("backup");
@@ -130,10 +131,9 @@ class VolumeRulesTest {
   void aMoveNeedsAnotherStorageForContainers() throws Exception {
     node.addStorage("dir: vms\n\tpath " + node.path("vms") + "\n\tcontent images");
 
-    assertThatThrownBy(() -> node.disks.move(CT, "mp0", new StorageId("vms"), true, ANY, 0, node))
+    assertThatThrownBy(() -> node.move(CT, "mp0", new StorageId("vms"), true))
         .hasMessageContaining("rootdir");
-    assertThatThrownBy(() -> node.disks.move(CT, "mp0", STORE, true, ANY, 0, node))
-        .hasMessageContaining("already on");
+    assertThatThrownBy(() -> node.move(CT, "mp0", STORE, true)).hasMessageContaining("already on");
     assertVolumesAreUnchanged();
   }
 
@@ -233,7 +233,7 @@ class VolumeRulesTest {
     guests.creation().create(vm, Map.of(), node);
     VolumeId directory = node.storages.allocateForContainer(STORE, vm, NO_SIZE).id();
 
-    guests.imports().rescan(vm, false, node);
+    guests.disks().rescan(Optional.of(vm), false, node);
     assertThat(guests.config(vm).text()).doesNotContain("subvol");
     assertThatThrownBy(
             () -> guests.changes().set(vm, ConfigChange.set(Map.of("scsi0", "" + directory)), node))
@@ -261,5 +261,22 @@ class VolumeRulesTest {
 
     assertThat(node.storages.nextContainerVolume(STORE, CT, NO_SIZE))
         .hasToString("store:900400/subvol-900400-disk-3.subvol");
+  }
+
+  @Test
+  void theVolumeOfAnotherIdIsOnlyDetachedByAMove() throws Exception {
+    node.configure(OTHER, "mp0: " + DATA + ",mp=/data\n");
+    node.move(OTHER, "mp0", SECOND, false);
+    assertThat(node.config(OTHER).text()).contains("mp0: second:").doesNotContain(DATA);
+    assertVolumesAreUnchanged();
+  }
+
+  @Test
+  void aNodeThatMayNotOwnAContainerDoesNotDestroyIt() throws Exception {
+    node.quorate.set(false);
+    assertThatThrownBy(
+            () -> node.wiring.edit.removal.destroy(CT, false, false, false, () -> {}, node))
+        .hasMessageStartingWith("cannot destroy CT");
+    assertVolumesAreUnchanged();
   }
 }

@@ -90,7 +90,8 @@ abstract class VolumeContract {
     File root = node.mount(CT).toFile();
     long before = root.getTotalSpace();
 
-    Throwable refusal = catchThrowable(() -> node.disks.resize(CT, "rootfs", "+32M", ANY, node));
+    Throwable refusal =
+        catchThrowable(() -> node.disks.resize(CT, "rootfs", "+32M", ANY, false, node));
 
     if (type.size().equals("0")) {
       assertThat(refusal).hasMessageContaining("limited only by its storage");
@@ -114,9 +115,9 @@ abstract class VolumeContract {
     node.create(OTHER, "rootfs: store:0");
     node.write(CT, "data/file", "moved");
 
-    node.disks.move(CT, "mp0", new StorageId("store"), true, ANY, 0, node);
-    node.disks.move(CT, "mp0", TESTED, true, ANY, 0, node);
-    node.disks.reassign(new DriveSlot(CT, "mp0", ANY), new DriveSlot(OTHER, "mp3", ANY), node);
+    node.move(CT, "mp0", new StorageId("store"), true);
+    node.move(CT, "mp0", TESTED, true);
+    node.disks.give(new DriveSlot(CT, "mp0", ANY), new DriveSlot(OTHER, "mp3", ANY), node);
 
     assertThat(node.allocated(CT)).containsExactly(node.volume(CT, "rootfs").toString());
     assertThat(node.volume(OTHER, "mp3").storage()).isEqualTo(TESTED);

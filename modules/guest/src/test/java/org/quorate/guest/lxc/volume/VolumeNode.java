@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.quorate.guest.disk.DiskOperations;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.disks.ContainerDisks;
@@ -21,6 +22,7 @@ import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.tree.Quorum;
@@ -168,5 +170,13 @@ public final class VolumeNode implements Progress, AutoCloseable {
     assertThat(records.containers()).isEmpty();
     assertThat(mountTable()).isEmpty();
     assertThat(wiring.node.journal().pending()).isEmpty();
+  }
+
+  public void move(VmId vmid, String key, StorageId target, boolean delete)
+      throws IOException, InterruptedException {
+    disks.move(
+        new DiskOperations.Move(vmid, key, target, Optional.empty(), delete, 0),
+        Optional.empty(),
+        this);
   }
 }

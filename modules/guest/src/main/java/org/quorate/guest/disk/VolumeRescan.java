@@ -1,0 +1,80 @@
+package org.quorate.guest.disk;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.usage.VolumeUsage;
+
+/** Adds a guest's unreferenced volumes as unused, and updates the sizes in its configuration. */
+record VolumeRescan<C extends GuestConfig>(GuestVolumes<C> guests, DiskOperations<C> disks) {
+  /** These may hold the data of an earlier guest with the same id. */
+  private static final Pattern OF_REPLICATION =
+      Pattern.compile(
+          "(.*/)?(vm|base|subvol|basevol)-[0-9]+-(conflict|replica|arriving-replica)-[^/]+");
+
+  /** A guest that is refused only causes a warning. */
+  void all(boolean dryRun, Progress progress) throws IOException, InterruptedException {
+    for (VmId vmid : guests.store().local()) {
+      try {
+        one(vmid, dryRun, progress);
+      } catch (InvalidInput | Refused skipped) {
+        progress.warn(guests.label(vmid) + ": " + skipped.getMessage());
+      }
+    }
+  }
+
+  void one(VmId vmid, boolean dryRun, Progress progress) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = guests.locker().lock(vmid)) {
+      C config = guests.unlocked(vmid, Optional.empty(), false);
+      C now = config;
+      for (DiskOperations.StatedSize stated : disks.statedSizes(config)) {
+        VolumeId id = stated.volume();
+        Volume volume = guests.storages().find(id).orElse(null);
+        if (volume != null
+            && !stated.size().map(DiskSize::parse).equals(Optional.of(volume.size()))) {
+          now = disks.withVolume(now, id, volume);
+          progress.line(guests.label(vmid) + ": " + stated.key() + ": size is " + volume.size());
+        }
+      }
+      for (VolumeId volume : unreferenced(vmid, progress)) {
+        now = guests.withUnused(now, volume);
+        progress.line("%s: found '%s', which is unused".formatted(guests.label(vmid), volume));
+      }
+      if (!dryRun && !now.text().equals(config.text())) {
+        guests.store().write(vmid, now);
+      }
+    }
+  }
+
+  /** Those of a guest's volumes that no configuration names under any alias, each once. */
+  private List<VolumeId> unreferenced(VmId vmid, Progress progress) throws IOException {
+    List<VolumeId> volumes = guests.stored(vmid);
+    VolumeUsage usage = guests.storages().usage();
+    List<VolumeId> found = new ArrayList<>();
+    for (VolumeId volume : volumes) {
+      boolean known = volume.name().contains("-cloudinit") || !usage.of(volume).isEmpty();
+      for (VolumeId earlier : found) {
+        known = known || usage.same(volume, earlier);
+      }
+      if (!known && OF_REPLICATION.matcher(volume.name()).matches()) {
+        progress.line(
+            "skipped '" + volume + "': it is a replica, or a conflict copy left by replication");
+      } else if (!known) {
+        found.add(volume);
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,40 @@
+package org.quorate.guest.lifecycle;
+
+import java.io.IOException;
+import org.quorate.guest.Ownership;
+import org.quorate.guest.cleanup.RuntimeCleanup;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.volume.QemuVolumes;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+
+/** Removes stopped VMs. */
+public final class VmRemoval extends GuestRemoval<VmConfig> {
+  private final QemuVolumes vms;
+  private final RuntimeCleanup cleanup;
+
+  public VmRemoval(QemuVolumes vms, Ownership ownership, RuntimeCleanup cleanup) {
+    super(vms, ownership);
+    this.vms = vms;
+    this.cleanup = cleanup;
+  }
+
+  /** Why a running VM is refused. */
+  public static String runningMessage(VmId vmid) {
+    return "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running";
+  }
+
+  @Override
+  protected void requireStopped(VmId vmid, boolean force) throws IOException {
+    if (vms.isRunning(vmid)) {
+      throw new Refused(runningMessage(vmid));
+    }
+  }
+
+  @Override
+  protected void removeHostFiles(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    cleanup.afterExit(vmid);
+  }
+}

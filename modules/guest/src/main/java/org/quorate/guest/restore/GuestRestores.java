@@ -1,0 +1,241 @@
+package org.quorate.guest.restore;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.guest.volume.Protection;
+import org.quorate.guest.volume.RecordedVolumes;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.TrackedOperation;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.archive.FileVersion;
+import org.quorate.storage.node.Storages;
+
+/**
+ * Restores guests from backups. An existing guest is changed only after all new volumes are
+ * durable; if the restore fails before that, it stays as it was.
+ *
+ * @param <C> the configuration of the type of guest
+ */
+public abstract class GuestRestores<C extends GuestConfig> {
+  private final OperationKind kind;
+  private final GuestVolumes<C> guests;
+  protected final GuestSettings settings;
+  protected final Storages storages;
+
+  /**
+   * @param kind of the record of a replaced guest's snapshots, each as {@code NAME VOLUME}
+   */
+  protected GuestRestores(OperationKind kind, GuestVolumes<C> guests) {
+    this.kind = kind;
+    this.guests = guests;
+    settings = guests.context().settings();
+    storages = guests.storages();
+  }
+
+  /** Checks a restore and the caller's rights, under the guest's lock. */
+  @FunctionalInterface
+  protected interface Planner<C extends GuestConfig> {
+    Extraction<C> plan() throws IOException;
+  }
+
+  /** Verifies the archive, and writes it durably into new volumes. */
+  @FunctionalInterface
+  protected interface Extraction<C extends GuestConfig> {
+    Restored<C> into(RecordedVolumes<C> allocated) throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param config a template's has the lock of a conversion, which recovery would complete
+   * @param replaced the former volumes whose content the archive replaces
+   */
+  public record Restored<C>(C config, Set<VolumeId> replaced) {}
+
+  /** Reserves the ID of a new guest. */
+  protected abstract RecordedVolumes<C> reserve(VmId vmid) throws IOException, InterruptedException;
+
+  /** Succeeds if the snapshot does not exist. */
+  protected abstract void deleteSnapshot(VmId vmid, VolumeId volume, String name)
+      throws IOException, InterruptedException;
+
+  /** Completes a template, and releases the volumes. */
+  protected abstract void finish(VmId vmid, C config, Progress progress)
+      throws IOException, InterruptedException;
+
+  /** The path of a backup on this node. */
+  public final Path file(VolumeId backup) throws IOException {
+    return storages.path(backup);
+  }
+
+  /** The path of a backup that is given as an absolute path or a volume ID. */
+  public final Path locate(String archive) throws IOException {
+    return archive.startsWith("/") ? Path.of(archive) : file(VolumeId.parse(archive));
+  }
+
+  /** The guest that has the ID, if any; refused unless a restore may replace it. */
+  protected final Optional<C> replaceable(VmId vmid, boolean replace) throws IOException {
+    if (!guests.store().everywhere().containsKey(vmid)) {
+      return Optional.empty();
+    }
+    String label = guests.label(vmid);
+    if (guests.store().readOnAnyNode(vmid).isEmpty()) {
+      throw new Refused(
+          "cannot restore " + label + ": a guest of another type already exists with this VMID");
+    }
+    if (!replace) {
+      throw new Refused(
+          label + " already exists: choose another VMID, or use --force 1 to replace it");
+    }
+    C old = guests.unlocked(vmid, Optional.empty(), false);
+    Protection.requireOff(vmid, old, "replace it");
+    guests.requireNoClones(guests.owned(vmid, old));
+    if (guests.isRunning(vmid)) {
+      throw new Refused(
+          label + " is running: shut it down, it cannot be replaced while it is running");
+    }
+    return Optional.of(old);
+  }
+
+  /** Refuses a storage that cannot hold a volume. */
+  @FunctionalInterface
+  protected interface StorageCheck {
+    void require(StorageId storage) throws IOException;
+  }
+
+  /**
+   * The storage for a volume if the caller names none. It stays where the volume that it replaces
+   * is: on another storage, the guest might no longer fail over.
+   */
+  protected static StorageId defaultStorage(
+      String key,
+      Optional<StorageId> present,
+      StorageId fallback,
+      StorageCheck usable,
+      Progress progress)
+      throws IOException {
+    if (present.isPresent() && !present.get().equals(fallback)) {
+      try {
+        usable.require(present.get());
+        return present.get();
+      } catch (InvalidInput gone) {
+        progress.warn(key + " is restored to storage '" + fallback + "': " + gone.getMessage());
+      }
+    }
+    return fallback;
+  }
+
+  /** Runs a restore whose planner calls {@link #replaceable}. */
+  protected final void run(Path archive, VmId vmid, Planner<C> planner, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = guests.locker().lock(vmid)) {
+      FileVersion version = FileVersion.of(archive);
+      // Before the checks: a guest that appears after them makes the reservation fail.
+      Optional<C> old = guests.store().read(vmid);
+      Extraction<C> extraction = planner.plan();
+      Operation record =
+          kind.of(vmid + "." + UUID.randomUUID())
+              .with("vmid", vmid)
+              .withAllocated(old.map(this::snapshots).orElse(List.of()));
+      try (TrackedOperation tracked =
+          record.allocated().isEmpty() ? () -> {} : guests.context().journal().track(record)) {
+        RecordedVolumes<C> allocated = old.isPresent() ? guests.record(vmid) : reserveFree(vmid);
+        boolean done = false;
+        try {
+          Restored<C> restored = extraction.into(allocated);
+          if (!FileVersion.of(archive).equals(version)) {
+            throw new IOException(
+                "cannot restore %s: '%s' changed during the restore. Try again when nothing writes to it"
+                    .formatted(guests.label(vmid), archive));
+          }
+          allocated.replace(restored.replaced());
+          allocated.name(old.isPresent() ? keeping(vmid, old.get(), restored) : restored.config());
+          done = true;
+        } finally {
+          if (!done) {
+            allocated.undoEvenIfCancelled();
+          }
+        }
+        try {
+          allocated.keepAndFree(progress);
+        } finally { // also in a cancelled task, or a template would stay locked
+          Uninterruptible.run(
+              () -> {
+                C config = guests.store().require(vmid);
+                deleteSnapshots(vmid, config, record, progress);
+                finish(vmid, config, progress);
+              });
+        }
+      }
+    }
+  }
+
+  private RecordedVolumes<C> reserveFree(VmId vmid) throws IOException, InterruptedException {
+    try {
+      return reserve(vmid);
+    } catch (FileAlreadyExistsException meanwhile) {
+      throw new Refused(guests.label(vmid) + " already exists: choose another VMID");
+    }
+  }
+
+  /** Former volumes that are neither attached nor freed become unused. */
+  private C keeping(VmId vmid, C old, Restored<C> restored) {
+    C config = restored.config();
+    for (VolumeId volume : guests.owned(vmid, old)) {
+      if (restored.replaced().stream().noneMatch(volume::isSameAs)
+          && guests.named(config).stream().noneMatch(volume::isSameAs)) {
+        config = guests.withUnused(config, volume);
+      }
+    }
+    return config;
+  }
+
+  private List<String> snapshots(C old) {
+    List<String> all = new ArrayList<>();
+    for (String name : old.snapshots()) {
+      guests.attached(old.snapshot(name).orElseThrow()).forEach(id -> all.add(name + " " + id));
+    }
+    return all;
+  }
+
+  /** Deletes the former snapshots that an interrupted restore has left on the remaining volumes. */
+  public final Outcome recover(Operation record, Progress progress)
+      throws IOException, InterruptedException {
+    return guests.recover(
+        record, (vmid, config) -> deleteSnapshots(vmid, config, record, progress));
+  }
+
+  private void deleteSnapshots(VmId vmid, C config, Operation record, Progress progress)
+      throws InterruptedException {
+    Set<VolumeId> remaining = guests.owned(vmid, config);
+    for (String entry : record.allocated()) {
+      String name = entry.substring(0, entry.indexOf(' '));
+      VolumeId volume = VolumeId.parse(entry.substring(name.length() + 1));
+      try {
+        if (remaining.contains(volume) && !config.snapshots().contains(name)) {
+          deleteSnapshot(vmid, volume, name);
+        }
+      } catch (IOException | InvalidInput | Refused failed) {
+        progress.warn(
+            "cannot delete the former snapshot '%s' of '%s': %s. Remove it with the storage's own tools"
+                .formatted(name, volume, failed.getMessage()));
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package org.quorate.guest.volume;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+
+/** The {@link GuestVolumes} of VMs. */
+public record QemuVolumes(
+    NewDisks.Factory newDisks,
+    GuestLocker locker,
+    GuestLocks locks,
+    BooleanSupplier quorate,
+    QemuProcesses processes)
+    implements GuestVolumes<VmConfig> {
+  @Override
+  public RecordedVolumes.Context<VmConfig> context() {
+    return newDisks.context();
+  }
+
+  @Override
+  public String noun() {
+    return "disk";
+  }
+
+  @Override
+  public boolean isRunning(VmId vmid) throws IOException {
+    return processes.findUnlessEnded(vmid).isPresent();
+  }
+
+  @Override
+  public RecordedVolumes<VmConfig> record(VmId vmid) {
+    return newDisks.of(vmid);
+  }
+
+  @Override
+  public List<VolumeId> stored(VmId vmid) throws IOException {
+    return storages().of(vmid);
+  }
+
+  @Override
+  public Set<VolumeId> named(VmConfig config) {
+    return GuestDisks.named(config);
+  }
+
+  @Override
+  public Collection<VolumeId> attached(Map<String, String> options) {
+    return options.entrySet().stream()
+        .flatMap(option -> GuestDisks.drive(option.getKey(), option.getValue()).stream())
+        .filter(drive -> !drive.cdrom())
+        .flatMap(drive -> drive.volume().stream())
+        .toList();
+  }
+
+  @Override
+  public Optional<VolumeId> volumeIn(String value) {
+    return GuestDisks.volumeOf(value);
+  }
+
+  @Override
+  public VmConfig withUnused(VmConfig config, VolumeId volume) {
+    return GuestDisks.withUnused(config, volume);
+  }
+}
