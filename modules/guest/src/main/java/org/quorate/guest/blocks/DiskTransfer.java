@@ -80,7 +80,7 @@ public final class DiskTransfer {
       send(peer, export, there, percent);
     } else {
       try (RateLimitedRelay relay = new RateLimitedRelay(peer, bytesPerSecond)) {
-        send(relay.entrance(), export, there, percent);
+        send(relay.entrance(), export, () -> relay.limitsWhile(there), percent);
       }
     }
   }

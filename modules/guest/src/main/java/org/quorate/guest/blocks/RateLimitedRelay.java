@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.quorate.guest.process.TcpOptions;
 
 /**
@@ -32,6 +33,9 @@ final class RateLimitedRelay implements Closeable {
 
   private boolean closed;
 
+  /** Set once, when the copy is given up. */
+  private volatile boolean lifted;
+
   /**
    * @param bytesPerSecond more than 0
    */
@@ -46,6 +50,17 @@ final class RateLimitedRelay implements Closeable {
   Mirrors.Peer entrance() {
     return new Mirrors.Peer(
         server.getInetAddress().getHostAddress(), server.getLocalPort(), peer.name());
+  }
+
+  /**
+   * Returns whether the copy is wanted. If not, lifts the limit: a cancelled job waits for its
+   * requests in flight.
+   */
+  boolean limitsWhile(BooleanSupplier wanted) {
+    if (!wanted.getAsBoolean()) {
+      lifted = true;
+    }
+    return !lifted;
   }
 
   private void serve() {
@@ -92,7 +107,7 @@ final class RateLimitedRelay implements Closeable {
     try (InputStream in = from.getInputStream();
         OutputStream out = to.getOutputStream()) {
       for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
-        if (limited) {
+        if (limited && !lifted) {
           TimeUnit.NANOSECONDS.sleep(pace.pause(count, System.nanoTime()));
         }
         out.write(chunk, 0, count);

@@ -96,8 +96,8 @@ record RemoteDisk(BlockLayer blocks, String node) {
         now -> {
           if (there.getAsBoolean()) {
             percent.accept(now);
-          } else {
-            cut();
+          } else if (!cut()) { // qemu-storage-daemon has no yank
+            tryCommand("job-cancel", Map.of("id", id));
           }
         });
   }
@@ -124,15 +124,21 @@ record RemoteDisk(BlockLayer blocks, String node) {
     return Thread.ofVirtual().name("watch-" + node).start(watch)::interrupt;
   }
 
-  /** An unresponsive connection would block QEMU. */
-  void cut() {
+  /** An unresponsive connection would block QEMU. Returns whether it was cut. */
+  boolean cut() {
+    Map<String, String> connection = Map.of("type", "block-node", "node-name", node);
+    return tryCommand("yank", Map.of("instances", List.of(connection)));
+  }
+
+  private boolean tryCommand(String command, Map<String, ?> arguments) {
     try {
-      Map<String, String> connection = Map.of("type", "block-node", "node-name", node);
-      blocks.execute("yank", Map.of("instances", List.of(connection)));
+      blocks.execute(command, arguments);
+      return true;
     } catch (IOException gone) {
-      // It has no connection any more.
+      return false;
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
+      return false;
     }
   }
 }
