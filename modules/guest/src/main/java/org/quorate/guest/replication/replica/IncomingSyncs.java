@@ -119,17 +119,15 @@ final class IncomingSyncs {
       StreamServer server = new StreamServer(tls, settings.node(), address, receivers);
       open.put(arrival.guest(), SyncReceiver.of(server));
       return server.endpoint();
-    } finally {
-      if (!open.containsKey(arrival.guest())) {
-        drop(arrival.guest());
-      }
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      dropAfter(arrival.guest(), failed);
+      throw failed;
     }
   }
 
   /** Listens for the mirrors of a live migration. */
   Mirrors.Peer listenForMirrors(SyncRequest arrival, String address)
       throws IOException, InterruptedException {
-    boolean listens = false;
     try (TlsDirectory identity =
         TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
       InPlaceReceiver receiver = new InPlaceReceiver(settings.run());
@@ -140,12 +138,10 @@ final class IncomingSyncs {
           receiver.export(i, files.makeInPlace(arrival.disks().get(i)));
         }
       }
-      listens = true;
       return new Mirrors.Peer(address, port, settings.node().value());
-    } finally {
-      if (!listens) {
-        drop(arrival.guest());
-      }
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      dropAfter(arrival.guest(), failed);
+      throw failed;
     }
   }
 
@@ -155,7 +151,6 @@ final class IncomingSyncs {
     ReplicaInventory record = replicaRecords.read(arrival.guest());
     ReplicaReceiver receiver = new ReplicaReceiver(settings.run());
     open.put(arrival.guest(), receiver);
-    boolean listens = false;
     try (TlsDirectory identity =
         TlsDirectory.of(settings.run(), settings.nodes(), settings.node())) {
       int port = receiver.listen(address, identity);
@@ -164,12 +159,10 @@ final class IncomingSyncs {
           receiver.export(i, files.make(arrival.disks().get(i), record));
         }
       }
-      listens = true;
       return new Mirrors.Peer(address, port, settings.node().value());
-    } finally {
-      if (!listens) {
-        drop(arrival.guest());
-      }
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      dropAfter(arrival.guest(), failed);
+      throw failed;
     }
   }
 
@@ -268,14 +261,27 @@ final class IncomingSyncs {
 
   private boolean closeOrDrop(VmId guest, ReplicaInventory kept)
       throws IOException, InterruptedException {
-    boolean closed = false;
     try {
-      closed = close(guest, kept.arriving());
-      return closed;
-    } finally {
-      if (!closed) {
-        drop(guest);
+      if (close(guest, kept.arriving())) {
+        return true;
       }
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      dropAfter(guest, failed);
+      throw failed;
+    }
+    drop(guest);
+    return false;
+  }
+
+  /** A cleanup that fails must not hide why it was needed. The next sync or takeover repeats it. */
+  private void dropAfter(VmId guest, Exception cause) {
+    try {
+      drop(guest);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException also) {
+      log.warn("{}: cannot discard its incomplete sync: {}", store.label(guest), also.getMessage());
+      cause.addSuppressed(also);
     }
   }
 
@@ -293,7 +299,11 @@ final class IncomingSyncs {
     try {
       Uninterruptible.run(receiver::confirm);
     } catch (IOException lost) {
-      endWriting(guest); // a second flush would not report the error again
+      try {
+        endWriting(guest); // a second flush would not report the error again
+      } catch (IOException also) {
+        lost.addSuppressed(also);
+      }
       throw new Refused(String.valueOf(lost.getMessage()), lost);
     }
     ReplicaInventory complete = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
