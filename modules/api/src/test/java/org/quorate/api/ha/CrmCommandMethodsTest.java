@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
@@ -257,5 +260,41 @@ class CrmCommandMethodsTest extends HaStory {
       assertThatThrownBy(() -> rules.requireMayStartHere(vm, _ -> true))
           .hasMessageContaining("not in state 'started'");
     }
+  }
+
+  private void masterLists(String state) throws IOException {
+    write(
+        "ha/manager_status",
+        """
+        {"master_node":"node1","timestamp":%d,"node_status":{"node1":"online"},
+         "service_status":{"vm:100":{"state":"%s","node":"node1","uid":"a","running":1}}}
+        """
+            .formatted(Instant.now().getEpochSecond(), state));
+  }
+
+  @Test
+  void aServiceIsReadyOnlyIfTheMasterWouldTakeACommand() throws IOException {
+    ServiceId sid = ServiceId.parse("vm:100");
+    assertThatThrownBy(() -> commands.requireReady(sid)).hasMessageContaining("not under HA");
+    manage("100");
+    masterLists("started");
+    commands.requireReady(sid);
+    for (String state : List.of("migrate", "fence", "freeze", "error")) {
+      masterLists(state);
+      assertThatThrownBy(() -> commands.requireReady(sid)).hasMessageContaining(state);
+    }
+    write("ha/manager_status", "{\"disarm\":{\"mode\":\"freeze\",\"state\":\"disarmed\"}}");
+    assertThatThrownBy(() -> commands.requireReady(sid)).hasMessageContaining("disarmed");
+  }
+
+  @Test
+  void aStartIsAwaitedAlthoughTheGuestIsStillPublishedAsRunning() throws Exception {
+    manage("100");
+    masterLists("started");
+    published.put("node1 quorate-guests", "{\"100\":{\"status\":\"running\"}}");
+    AtomicInteger observations = new AtomicInteger();
+    commands.awaitStart(
+        ServiceId.parse("vm:100"), () -> observations.incrementAndGet() < 3, Progress.SILENT);
+    assertThat(observations).hasValue(3);
   }
 }
