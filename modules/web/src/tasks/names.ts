@@ -59,6 +59,7 @@ const NAMES: [types: string, name: () => string][] = [
   ['clusterjoin', () => t('Join cluster')],
   ['clusterlink', () => t('Change the cluster links')],
   ['clustershutdown', () => t('Cluster shutdown')],
+  ['finalsync', () => t('Replication')],
   ['qdevicesetup', () => t('Set up QDevice')],
   ['cephinstall', () => t('Install Ceph')],
   ['cephpurge', () => t('Purge Ceph')],

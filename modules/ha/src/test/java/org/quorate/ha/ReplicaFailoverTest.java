@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.config.Sites;
+import org.quorate.model.replication.ReplicaCatalog;
 
 /** The manager, why and forecast agree on the replica that a guest fails over to. */
 class ReplicaFailoverTest {
@@ -169,6 +170,21 @@ class ReplicaFailoverTest {
     cluster.stage.powerOn("node3");
     cluster.settle();
     assertThat(cluster.runsOn(100)).isEqualTo("node3");
+  }
+
+  @Test
+  void aCurrentReplicaHasNoAgeLimitAndIsNoDataLoss() throws IOException {
+    cluster.guest(100, "node3", DISK, "max-replica-age 5");
+    cluster.catalog(100, ReplicaCatalog::atRest);
+    cluster.replica(100, 0, "node2", 30);
+    cluster.settle();
+    cluster.fail("node3");
+    assertThat(cluster.runsOn(100)).isEqualTo("node2");
+    assertThat(cluster.stage.told)
+        .filteredOn(line -> line.contains("replica_chosen"))
+        .singleElement()
+        .asString()
+        .contains("current_replica_chosen");
   }
 
   @Test

@@ -371,6 +371,7 @@ final class Stage {
       case LrmCommand.FeedWatchdog() -> {}
       case LrmCommand.CloseWatchdog() -> node.watchdogs.remove("lrm");
       case LrmCommand.Report(HaEvent event) -> tell(self, event);
+      case LrmCommand.SyncReplicas() -> throw new IllegalStateException("no sync is pending");
       case LrmCommand.Exit() -> node.lrmRuns = false;
     }
   }

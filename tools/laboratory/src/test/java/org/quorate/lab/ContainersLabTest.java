@@ -145,4 +145,23 @@ class ContainersLabTest {
     bash(NODE2, "pvesh create /nodes/node2/stopall --timeout 10");
     assertThat(bash(NODE2, "pct status 240")).isEqualTo("status: stopped\n");
   }
+
+  @Test
+  @DiscardsLab("a node is off")
+  void aPowerOffHandsOverTheLastWritesOfAReplicatedContainer() {
+    bash(NODE1, "pct create 250 %s --rootfs local:0.1".formatted(template("busybox")));
+    bash(NODE1, "ha-manager add ct:250");
+    awaitSuccess(NODE1, "pct exec 250 -- test -e /run/ready");
+    bash(NODE1, "pvesr create-local-job 250-0 node2 --schedule 'sun 03:17'");
+    awaitSuccess(NODE1, "pvesr status | grep -E '250-0 +Yes +local/node2 +[0-9]'");
+    bash(NODE1, "pct exec 250 -- sh -c 'echo last >/root/a'");
+
+    var cutOff =
+        LAB.shell.command(NODE1, "systemctl", "poweroff").within(Duration.ofMinutes(4)).run();
+
+    awaitSuccess(NODE2, "pct exec 250 -- test -e /run/ready");
+    assertThat(bash(NODE2, "pct exec 250 -- cat /root/a")).isEqualTo("last\n");
+    assertThat(bash(NODE2, "pvesh get /cluster/log --output-format json"))
+        .doesNotContain("are lost");
+  }
 }

@@ -32,6 +32,7 @@ class DisksOnThreeNodesTest {
 
   private static final LabNode NODE1 = LAB.node("node1");
   private static final LabNode NODE2 = LAB.node("node2");
+  private static final LabNode NODE3 = LAB.node("node3");
   private static final HeartbeatGuest GUEST = LAB.guest();
 
   private static String type(LabNode node, String line) {
@@ -120,5 +121,35 @@ class DisksOnThreeNodesTest {
     assertThat(List.of(type(NODE2, "qm list").split("\\s+"))).doesNotContain("200");
     LabNode host = LAB.node(type(NODE1, "ls /etc/pve/nodes/*/qemu-server/200.conf").split("/")[4]);
     type(host, "ha-manager remove vm:200 && qm stop 200 && qm destroy 200");
+  }
+
+  @Test
+  @DiscardsLab("a node is off")
+  void aPowerOffHandsOverTheLastWritesOfAReplicatedVm() {
+    type(NODE3, "qm create 300 --memory 16 --scsi0 own:0.01,format=raw --startup down=1");
+    type(NODE3, "ha-manager add vm:300 --state started");
+    LAB.waitFor("the VM", NODE3, () -> type(NODE3, "qm status 300").contains("running"));
+    type(NODE3, "pvesr create-local-job 300-0 node1 --schedule 'sun 03:17'");
+    LAB.waitFor(
+        "the replica",
+        NODE3,
+        () -> type(NODE3, "pvesr status").matches("(?s).*300-0 +Yes +local/node1 +[0-9].*"));
+    type(
+        NODE3,
+        """
+        pvesh create /nodes/node3/qemu/300/monitor \
+          --command 'qemu-io -d /machine/peripheral/scsi0 "write -P 66 1M 64k"'
+        """);
+    String read =
+        "qemu-io -r -U -f raw -c 'read -P 66 1M 64k' /var/lib/own/images/300/vm-300-disk-0.raw";
+    assertThat(type(NODE3, read)).doesNotContain("failed");
+
+    var cutOff = LAB.shell.command(NODE3, "systemctl", "poweroff").within(LIMIT).run();
+
+    awaitHa("the failover", "vm:300 \\(node1, started\\)");
+    LAB.waitFor("the VM", NODE1, () -> type(NODE1, "qm status 300").contains("running"));
+    assertThat(type(NODE1, read)).doesNotContain("failed");
+    assertThat(type(NODE1, "pvesh get /cluster/log --output-format json"))
+        .doesNotContain("are lost");
   }
 }

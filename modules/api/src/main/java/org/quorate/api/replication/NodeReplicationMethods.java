@@ -17,6 +17,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.replication.job.JobStatus;
 import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 
 /** {@code /nodes/{node}/replication}: the status of the jobs of a node's guests. */
@@ -69,7 +70,14 @@ public final class NodeReplicationMethods implements MethodSet {
             "Run a replication job as soon as possible.",
             Parameters.builder(),
             ReplicationRights.CHANGE,
-            this::scheduleNow));
+            this::scheduleNow),
+        method(
+            Verb.POST,
+            "/nodes/{node}/quorate/final-sync",
+            "Sync the replicas of a stopped guest without a rate limit; part of a node shutdown.",
+            Parameters.builder().required("guest", Type.VMID, "ID of the guest"),
+            Permission.rootOnly(),
+            this::finalSync));
   }
 
   private static Method method(
@@ -128,5 +136,12 @@ public final class NodeReplicationMethods implements MethodSet {
 
     jobs.scheduleNow(job(call));
     return null;
+  }
+
+  private Object finalSync(Call call) {
+    VmId guest = VmId.parse(call.optional("guest").orElseThrow());
+    return call.tasks()
+        .start("finalsync", guest.toString(), call.user(), log -> jobs.finalSync().run(guest, log))
+        .toString();
   }
 }

@@ -100,6 +100,14 @@ public final class ReplicaCatalogs {
     }
   }
 
+  /** Records that no replica of one of this node's guests is current any more. */
+  public void markInUse(VmId vmid) throws IOException {
+    if (Files.exists(etcPve.resolve(ReplicaCatalog.path(vmid)))
+        && read(vmid).filter(catalog -> catalog.currentFrom() > 0).isPresent()) {
+      var unused = change(vmid, ReplicaCatalog::inUse);
+    }
+  }
+
   /** A new catalog with the replicas that nodes of 0.2.0 published. */
   private ReplicaCatalog first(VmId vmid, ReplicaLookup lookup, LocalDisks disks)
       throws IOException {

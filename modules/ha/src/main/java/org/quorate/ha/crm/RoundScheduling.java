@@ -170,6 +170,10 @@ final class RoundScheduling {
     if (replicas.replica(sid, chosen).isEmpty()) {
       return;
     }
+    if (replicas.replica(sid, chosen).filter(ReplicaState::current).isPresent()) {
+      round.report(HaEvent.of("current_replica_chosen", "service", sid, "at", chosen));
+      return;
+    }
     String age = ReplicatedGuest.ageText(replicas.minutes(sid, chosen));
     round.report(HaEvent.of("replica_chosen", "service", sid, "at", chosen, "age", age));
     List<NodeName> newer =

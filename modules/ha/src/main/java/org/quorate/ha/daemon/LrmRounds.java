@@ -96,6 +96,9 @@ final class LrmRounds implements Rounds.Round {
   /** Set once, by the machine's last command. */
   private volatile boolean ended;
 
+  /** Set once, when the HA guests of a node that goes down have stopped. */
+  private volatile boolean syncRequested;
+
   LrmRounds(
       Node node,
       HaSettings settings,
@@ -155,6 +158,11 @@ final class LrmRounds implements Rounds.Round {
   void shutDown(ShutdownRequest request) {
     shutdown = request;
     burst.inputChanged();
+  }
+
+  /** Whether the LRM has asked for the final sync. */
+  boolean syncRequested() {
+    return syncRequested;
   }
 
   /** Whether the LRM has exited; no more rounds run. */
@@ -365,6 +373,7 @@ final class LrmRounds implements Rounds.Round {
       case LrmCommand.FeedWatchdog ignored -> lock.renewed();
       case LrmCommand.CloseWatchdog ignored -> lock.releaseWatchdog();
       case LrmCommand.Report(HaEvent event) -> report(event);
+      case LrmCommand.SyncReplicas ignored -> syncRequested = true;
       case LrmCommand.Exit ignored -> ended = true;
     }
   }

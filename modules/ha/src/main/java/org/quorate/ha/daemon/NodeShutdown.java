@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.ha.LockName;
 import org.quorate.ha.files.ClusterShutdownMark;
@@ -34,9 +35,11 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The LRM stops or migrates the HA guests, with no time limit while it makes progress and its
- *       lease is refreshed. If no node can take them over, it stops them.
+ *       lease is refreshed. If no node can take them over, it stops them. It keeps its lock until
+ *       their replicas are synced.
  *   <li>HA guests that the LRM was not in charge of, as when HA is disarmed, are shut down.
- *   <li>The node waits for its other guests, and then for the nodes that need its vote.
+ *   <li>The node waits for its other guests, and syncs the remaining replicas.
+ *   <li>It waits for the nodes that need its vote or replicate to it.
  * </ol>
  *
  * <p>The lease stays in force throughout: a node that loses quorum kills its HA guests as usual.
@@ -74,6 +77,7 @@ final class NodeShutdown {
   private final GuestGuard guard;
   private final ShutdownPeers peers;
   private final ServiceManager host;
+  private final FinalSyncs syncs;
 
   /** The phase published to the other nodes. */
   private Phase phase = Phase.STOPPING;
@@ -99,6 +103,7 @@ final class NodeShutdown {
     this.guard = guard;
     this.peers = peers;
     this.host = host;
+    this.syncs = new FinalSyncs(node, guests);
     this.quorateMs = nowMs();
   }
 
@@ -120,6 +125,10 @@ final class NodeShutdown {
     }
     shutDownRemaining();
     boolean closed = closeWatchdog();
+    syncs.begin(_ -> true);
+    while (syncs.areRunning()) {
+      pause();
+    }
     keepVote();
     return closed;
   }
@@ -134,7 +143,15 @@ final class NodeShutdown {
     }
     ShutdownRequest request = asked;
     JobProgress progress = new JobProgress(nowMs());
+    boolean syncDue = !syncs.replicated().isEmpty();
     do {
+      if (syncDue && managers.lrm().syncRequested()) {
+        syncs.begin(haGuests()::contains);
+        syncDue = false;
+      }
+      if (syncs.areRunning()) {
+        progress = new JobProgress(nowMs()); // they have their own limits
+      }
       Collection<Job> jobs = protectedJobs();
       boolean stalled = progress.stalledMs(jobs, nowMs()) > settings.shutdownMax().toMillis();
       if (request.noTakeover()) {
@@ -155,7 +172,7 @@ final class NodeShutdown {
           progress = new JobProgress(nowMs());
         }
       }
-      managers.lrm().shutDown(request);
+      managers.lrm().shutDown(request.withSyncPending(syncDue || syncs.areRunning()));
       managers.wake().run();
       pause();
     } while (!managers.ended());
@@ -217,7 +234,7 @@ final class NodeShutdown {
     }
   }
 
-  private Set<ServiceId> runningHaGuests() {
+  private Set<ServiceId> haGuests() {
     Set<ServiceId> services = new HashSet<>();
     try {
       node.files()
@@ -232,6 +249,11 @@ final class NodeShutdown {
     } catch (IOException | InvalidInput unreadable) {
       GuestGuard.read(settings.run().resolve(Protection.GUESTS)).ifPresent(services::addAll);
     }
+    return services;
+  }
+
+  private Set<ServiceId> runningHaGuests() {
+    Set<ServiceId> services = haGuests();
     try {
       Set<ServiceId> active = new HashSet<>(guests.running(services));
       active.addAll(guests.attached(services));
@@ -276,12 +298,14 @@ final class NodeShutdown {
     long beganMs = nowMs();
     long changedMs = beganMs;
     Set<NodeName> logged = Set.of();
+    List<NodeName> sources = syncs.sources();
     for (var view = peers.view(); view.isPresent(); view = peers.view()) {
       long waitedMs = nowMs() - beganMs;
-      Phase next = view.get().next(phase, waitedMs);
+      Set<NodeName> needy = new TreeSet<>(view.get().stillSyncing(sources));
+      Phase next = needy.isEmpty() ? view.get().next(phase, waitedMs) : Phase.WAITING;
       changedMs = next == phase ? changedMs : nowMs();
       phase = next;
-      Set<NodeName> needy = view.get().waitsFor(waitedMs);
+      needy.addAll(view.get().waitsFor(waitedMs));
       if (needy.isEmpty() && nowMs() - changedMs >= SETTLE_MS) {
         return;
       }

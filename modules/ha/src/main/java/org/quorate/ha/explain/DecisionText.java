@@ -87,6 +87,8 @@ public final class DecisionText {
               + f.get("imbalance_after")
               + " after)";
       case "recovery" -> RECOVERED + f.get("from") + " to " + f.get("to");
+      case "current_replica_chosen" ->
+          "failed over without data loss to its replica on " + f.get("at");
       case "replica_chosen" -> FROM_REPLICA + f.get("at") + ", " + f.get("age");
       case NodeReasons.REPLICA_PASSED_OVER ->
           shortened(

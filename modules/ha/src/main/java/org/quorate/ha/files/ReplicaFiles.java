@@ -2,6 +2,7 @@ package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -86,6 +87,29 @@ public final class ReplicaFiles {
   /** The next reading does not rely on earlier answers about the guests of this node. */
   public void reread(NodeName owner) {
     changed(ReplicaTimes.path(owner));
+  }
+
+  /** A guest with replication jobs, under HA or not. */
+  public record Route(ServiceId guest, NodeName source, Set<NodeName> targets) {}
+
+  /** Where each guest is replicated from and to. */
+  public static List<Route> routes(HaFiles files) throws IOException {
+    if (files.isBesideProxmoxVe() || files.tree().read(ReplicationJob.FILE).orElse("").isBlank()) {
+      return List.of();
+    }
+    ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
+    List<Route> routes = new ArrayList<>();
+    files
+        .homes()
+        .forEach(
+            (sid, home) -> {
+              if (VmId.isValid(sid.name())) {
+                routes.add(
+                    new Route(sid, home, jobs(lookup.jobs(VmId.parse(sid.name())), home).keySet()));
+              }
+            });
+    routes.removeIf(route -> route.targets().isEmpty());
+    return routes;
   }
 
   /** Reads only {@code replication.cfg} if there are no jobs. From one thread at a time. */

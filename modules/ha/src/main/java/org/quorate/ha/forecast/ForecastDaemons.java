@@ -213,6 +213,7 @@ final class ForecastDaemons {
       case LrmCommand.FeedWatchdog ignored -> {}
       case LrmCommand.CloseWatchdog ignored -> {}
       case LrmCommand.Report ignored -> {}
+      case LrmCommand.SyncReplicas ignored -> {}
       case LrmCommand.Exit ignored -> {}
     }
   }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,9 @@ public final class ApiGuests implements Guests {
 
   private static final Duration MOVE_MAX = Duration.ofHours(12);
 
+  /** For a final sync that makes progress; quorate-api ends one that does not. */
+  private static final Duration SYNC_MAX = Duration.ofHours(2);
+
   /** A daemon that takes over a migration finishes it within this time. */
   private static final Duration SETTLING_MAX = Duration.ofSeconds(120);
 
@@ -67,6 +71,7 @@ public final class ApiGuests implements Guests {
   private static final String STOP = "/status/stop";
   private static final String SHUTDOWN = "/status/shutdown";
   private static final String MIGRATE = "/migrate";
+  private static final String FINAL_SYNC = "/quorate/final-sync";
 
   private final LocalApi api;
   private final ApiCondition condition;
@@ -382,6 +387,26 @@ public final class ApiGuests implements Guests {
     return acceptsMove(sid)
         && (!runs(sid) || stop(sid, null))
         && task(sid, MIGRATE, there, MOVE_MAX);
+  }
+
+  @Override
+  public boolean syncReplicas(ServiceId sid) {
+    AtomicReference<String> upid = new AtomicReference<>("");
+    Callable<String> begin =
+        () -> {
+          String started =
+              whenPresent("POST", node + FINAL_SYNC, Map.of("guest", sid.name())).asString("");
+          upid.set(started);
+          return started;
+        };
+    return awaitWrites(sid, FINAL_SYNC)
+        && (attempt(sid, FINAL_SYNC, SYNC_MAX, begin)
+            || (endedWithItsDaemon(String.valueOf(upid.get()))
+                && attempt(sid, FINAL_SYNC, SYNC_MAX, begin)));
+  }
+
+  private static boolean endedWithItsDaemon(String upid) {
+    return !upid.isEmpty() && ProcessHandle.of(Upid.parse(upid).pid()).isEmpty();
   }
 
   /** A daemon that hangs would execute the request later, when the master expects no move. */

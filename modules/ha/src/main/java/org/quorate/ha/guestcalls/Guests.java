@@ -75,6 +75,11 @@ public interface Guests {
    */
   boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds);
 
+  /** Runs the replication jobs of a stopped guest; false = one of them failed. */
+  default boolean syncReplicas(ServiceId sid) {
+    return true;
+  }
+
   /** Migrates the guest and its configuration; true = it is on the target. */
   boolean move(ServiceId sid, NodeName target, boolean live);
 

@@ -473,7 +473,7 @@ public final class Lrm {
         releaseLock();
         exit();
       }
-    } else if (done) {
+    } else if (done && !awaitsFinalSync()) {
       if (jobs.shutdownErrors == 0) {
         releaseLock();
         switchedOff =
@@ -486,11 +486,24 @@ public final class Lrm {
     }
   }
 
+  /**
+   * Requests the sync if it is pending. A free lock would let the master recover active services
+   * meanwhile.
+   */
+  private boolean awaitsFinalSync() {
+    ShutdownRequest request = reading.shutdown();
+    boolean waits = request != null && request.syncPending() && active() > 0;
+    if (waits) {
+      commands.add(new LrmCommand.SyncReplicas());
+    }
+    return waits;
+  }
+
   /** Without its lock, or after a failed stop, the LRM leaves the watchdog armed. */
   private void stopGuestsAndExit() {
     boolean locked = state != LrmState.LOST_AGENT_LOCK;
     jobs.queueStopsOfRunning();
-    if (noWorkLeft() && (reading.fresh() || !locked)) {
+    if (noWorkLeft() && (!locked || (reading.fresh() && !awaitsFinalSync()))) {
       if (locked && jobs.shutdownErrors == 0) {
         releaseLock();
       }

@@ -45,4 +45,7 @@ public sealed interface LrmCommand {
 
   /** The daemon may exit now. */
   record Exit() implements LrmCommand {}
+
+  /** Begins the final sync of the stopped guests; repeated while that is pending. */
+  record SyncReplicas() implements LrmCommand {}
 }

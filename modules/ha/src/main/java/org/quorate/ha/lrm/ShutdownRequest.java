@@ -7,16 +7,22 @@ import java.util.Locale;
  *
  * @param noTakeover the node is going down and no other node will take over its guests: the LRM
  *     stops the running ones and does not wait for a master
+ * @param syncPending the final sync of replicated HA guests has not ended: the LRM keeps its lock
  */
-public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover) {
+public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover, boolean syncPending) {
   /** A request that follows the policy. */
   public ShutdownRequest(Kind kind, Policy policy) {
-    this(kind, policy, false);
+    this(kind, policy, false, false);
   }
 
   /** The request that replaces this one when no other node will take the guests. */
   public ShutdownRequest withoutTakeover() {
-    return new ShutdownRequest(kind, policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy, true);
+    return new ShutdownRequest(
+        kind, policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy, true, syncPending);
+  }
+
+  public ShutdownRequest withSyncPending(boolean pending) {
+    return new ShutdownRequest(kind, policy, noTakeover, pending);
   }
 
   /** Whether the node shuts down, and not only the daemon. */

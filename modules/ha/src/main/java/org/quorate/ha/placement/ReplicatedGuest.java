@@ -71,7 +71,7 @@ public record ReplicatedGuest(
     Optional<Long> minutes = minutes(replica, nowSeconds);
     boolean recent =
         minutes.isPresent() && nowSeconds - replica.seconds() <= (long) maxMinutes * MINUTE;
-    if (maxMinutes == 0 || recent) {
+    if (maxMinutes == 0 || recent || replica.current()) {
       return Optional.empty();
     }
     return Optional.of(

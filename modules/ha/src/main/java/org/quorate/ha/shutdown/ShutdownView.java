@@ -1,5 +1,6 @@
 package org.quorate.ha.shutdown;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -93,6 +94,15 @@ public record ShutdownView(
           .forEach(needy::add);
     }
     return needy;
+  }
+
+  /**
+   * Those of the nodes that replicate to this one whose final sync has not ended. It needs quorum.
+   */
+  public SortedSet<NodeName> stillSyncing(List<NodeName> sources) {
+    SortedSet<NodeName> syncing = others(phase -> phase == Phase.STOPPING);
+    syncing.retainAll(quorate || isQuorate(members(), witnessVotes) ? sources : List.of());
+    return syncing;
   }
 
   private boolean isQuorate(Set<NodeName> left, boolean withWitness) {

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -223,6 +224,9 @@ final class FakeCluster implements AutoCloseable {
   /** Runs when a guest is asked to shut down; the guest ends when it returns. */
   volatile Runnable beforeStop = () -> {};
 
+  /** A guest's final sync. */
+  volatile Predicate<ServiceId> finalSync = _ -> true;
+
   /** The cluster log. */
   final ConcurrentLinkedQueue<String> log = new ConcurrentLinkedQueue<>();
 
@@ -414,6 +418,11 @@ final class FakeCluster implements AutoCloseable {
       public boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds) {
         beforeStop.run();
         return running.remove(sid, id);
+      }
+
+      @Override
+      public boolean syncReplicas(ServiceId sid) {
+        return finalSync.test(sid);
       }
 
       @Override

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -262,6 +264,54 @@ class NodeShutdownTest {
       assertThat(armed).as("the other guests are safe from a reset").isCompletedWithValue(false);
     } finally {
       qemu.destroyForcibly();
+    }
+  }
+
+  /** Both guests replicate to node3, and only the first is under HA. Returns the begun syncs. */
+  private List<String> replicate(CompletableFuture<Boolean> result) throws IOException {
+    files.tree().write("nodes/node2/qemu-server/101.conf", "memory: 96\n");
+    files
+        .tree()
+        .write("replication.cfg", "local: 100-0\n\ttarget node3\n\nlocal: 101-0\n\ttarget node3\n");
+    List<String> begun = new CopyOnWriteArrayList<>();
+    cluster.finalSync =
+        sid -> {
+          begun.add(sid + (cluster.running.containsKey(sid) ? " while running" : ""));
+          return result.join();
+        };
+    guestIsDown.complete(null);
+    return begun;
+  }
+
+  @ParameterizedTest
+  @Execution(CONCURRENT)
+  @EnumSource(Policy.class)
+  void stoppedGuestsAreSyncedBeforeAnotherNodeMayTakeThem(Policy policy) throws Exception {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    List<String> begun = replicate(result);
+    PowerOff two = new PowerOff(2, policy);
+    until("a sync begins", () -> !begun.isEmpty() || two.end.isDone());
+    two.assertItKeepsWaiting(20); // longer than the limit without progress
+    assertThat(cluster.watchdogs.contains(2)).as("the lease").isEqualTo(policy != Policy.FREEZE);
+    assertThat(cluster.running).isEmpty();
+    result.complete(true);
+    two.assertItEnds();
+    assertThat(begun).containsExactlyInAnyOrder("vm:100", "vm:101");
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void aTargetWaitsForTheFinalSyncWhichMayFail() throws Exception {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    List<String> begun = replicate(result);
+    PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
+    until("a sync begins", () -> !begun.isEmpty() || two.end.isDone());
+    PowerOff three = new PowerOff(3, Policy.CONDITIONAL);
+    three.assertItKeepsWaiting(PAUSES_OF_A_WAITING_NODE);
+    PowerOff one = new PowerOff(1, Policy.CONDITIONAL);
+    result.complete(false);
+    for (PowerOff node : List.of(one, two, three)) {
+      node.assertItEnds();
     }
   }
 

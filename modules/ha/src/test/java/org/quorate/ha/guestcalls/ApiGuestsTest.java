@@ -502,4 +502,19 @@ class ApiGuestsTest {
     assertThat(host.recordFile()).doesNotExist();
     assertThat(directory.resolve("nodes/node2/lxc/200.conf")).exists();
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailedFinalSyncIsRepeatedOnlyIfItsDaemonHasDied(boolean died) {
+    String upid =
+        "UPID:node1:%08X:00000001:00000001:finalsync:100:root@pam:"
+            .formatted(died ? Integer.MAX_VALUE : ProcessHandle.current().pid());
+    answers =
+        call ->
+            call.contains("/final-sync")
+                ? "{\"status\":200,\"data\":\"" + upid + "\"}"
+                : TASK_OK.replace("OK", "failed");
+    assertThat(guests().syncReplicas(VM)).isFalse();
+    assertThat(calls).filteredOn(call -> call.contains("/final-sync")).hasSize(died ? 2 : 1);
+  }
 }

@@ -117,7 +117,7 @@ public final class IncidentLoop {
     for (QuorumOutage outage : reported) {
       outages.remove(outage);
     }
-    reportRemedies(observed.decisions(), now);
+    reportDecisions(observed.decisions(), step.state(), now);
     return step.state().incidents().stream().anyMatch(incident -> !incident.notified());
   }
 
@@ -207,26 +207,38 @@ public final class IncidentLoop {
                     cluster.members().contains(from) && DecisionText.isRecoveryFrom(past, from));
   }
 
-  private void reportRemedies(List<PastDecision> decisions, Instant now) throws IOException {
+  private void reportDecisions(List<PastDecision> decisions, Incidents incidents, Instant now)
+      throws IOException {
     Predicate<PastDecision> recent =
         past -> now.getEpochSecond() - past.wallSeconds() < RECENT.toSeconds();
     queued.removeIf(recent.negate());
     for (PastDecision past : decisions) {
-      if (recent.test(past)
-          && !queued.contains(past)
-          && (DecisionText.isRemedy(past) || isRecoveryFromAMember(past))) {
-        queue.postShared(
-            Notification.of(
-                    past.toString(),
-                    now,
-                    Severity.WARNING,
-                    EventType.FAILOVER,
-                    node,
-                    "HA: " + past.service() + " " + past.sentence(),
-                    "Run 'ha-manager why %s' for the guest's history.\n".formatted(past.service()))
-                .withField(Finding.VMID, past.service().name()));
+      if (!recent.test(past) || queued.contains(past)) {
+        continue;
+      }
+      if (DecisionText.isFromReplica(past)) {
+        // A node that was shut down causes no incident, and a stopped guest is part of none.
+        if (!incidents.reportsDataLoss(past.service().name(), past.sentence())) {
+          postDecision(past, Severity.ERROR, ", with data loss", now);
+        }
+        queued.add(past);
+      } else if (DecisionText.isRemedy(past) || isRecoveryFromAMember(past)) {
+        postDecision(past, Severity.WARNING, "", now);
         queued.add(past);
       }
     }
+  }
+
+  private void postDecision(PastDecision past, Severity severity, String suffix, Instant now) {
+    queue.postShared(
+        Notification.of(
+                past.toString(),
+                now,
+                severity,
+                EventType.FAILOVER,
+                node,
+                "HA: " + past.service() + " " + past.sentence() + suffix,
+                "Run 'ha-manager why %s' for the guest's history.\n".formatted(past.service()))
+            .withField(Finding.VMID, past.service().name()));
   }
 }

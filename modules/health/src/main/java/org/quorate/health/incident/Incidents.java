@@ -118,6 +118,16 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     return new Step(new Incidents(pruned(followed), stillPlanned), events);
   }
 
+  /** Whether an open incident lists this data loss of the guest. */
+  public boolean reportsDataLoss(String vmid, String dataLoss) {
+    return incidents.stream()
+        .filter(incident -> !incident.closed())
+        .flatMap(incident -> incident.guests().stream())
+        .anyMatch(
+            guest ->
+                Integer.toString(guest.vmid()).equals(vmid) && guest.dataLoss().equals(dataLoss));
+  }
+
   private static boolean isRecordedAsLost(List<Incident> incidents, String node) {
     return incidents.stream()
         .filter(incident -> !incident.closed())

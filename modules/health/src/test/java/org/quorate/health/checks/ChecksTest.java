@@ -38,6 +38,8 @@ import org.quorate.corosync.conf.Votes;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.guest.backup.job.BackupRecipients;
 import org.quorate.guest.backup.job.BackupReport;
+import org.quorate.ha.HaEvent;
+import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.FenceCheckFiles;
@@ -698,6 +700,36 @@ class ChecksTest {
       cluster.module.incidents().run();
     }
     return cluster.module.incidents().incidents();
+  }
+
+  @Test
+  void dataLossWithoutAnIncidentIsNotified() throws Exception {
+    List<PastDecision> decisions =
+        List.of(
+                HaEvent.of(
+                    "replica_chosen",
+                    "service",
+                    ServiceId.parse("vm:100"),
+                    "at",
+                    "node2",
+                    "age",
+                    "4 min old"),
+                HaEvent.of(
+                    "current_replica_chosen", "service", ServiceId.parse("vm:101"), "at", "node2"))
+            .stream()
+            .map(event -> DecisionText.of(event, cluster.now.getEpochSecond()).orElseThrow())
+            .toList();
+    cluster.publish(
+        1,
+        DecisionLogJson.KEY,
+        new String(DecisionLogJson.bytes(decisions), StandardCharsets.UTF_8));
+
+    cluster.module.incidents().run();
+
+    assertThat(cluster.module.queue().pending())
+        .extracting(delivery -> delivery.notification().title())
+        .containsExactly(
+            "HA: vm:100 failed over to its replica on node2, 4 min old, with data loss");
   }
 
   @Test

@@ -33,7 +33,8 @@ public record GuestReplicas(
           .or(() -> outdated(current, point, disk))
           .ifPresent(reason -> gaps.add(new Gap(disk.key(), reason)));
     }
-    return new ReplicaState(point.node(), point.seconds(), point.sequence(), gaps);
+    return new ReplicaState(
+        point.node(), point.seconds(), point.sequence(), gaps, catalog.isCurrent(point));
   }
 
   /** A replica without a catalog: only its time is known. */

@@ -27,6 +27,8 @@ import org.quorate.model.VmId;
  * @param owner the node that last wrote it, which had the guest's disks then
  * @param disks the identity of each volume that was ever sent and is still the same disk
  * @param points for each node at most one complete point, and one that may have arrived since
+ * @param currentFrom the disks have not changed since before the point with this sequence; 0 if
+ *     they may be changing
  */
 public record ReplicaCatalog(
     String guest,
@@ -34,7 +36,8 @@ public record ReplicaCatalog(
     long sequence,
     Optional<NodeName> owner,
     SortedMap<String, String> disks,
-    List<RecoveryPoint> points) {
+    List<RecoveryPoint> points,
+    long currentFrom) {
   /** Stands in for the id of an adopted point. */
   private static final String ADOPTED = "0".repeat(16);
 
@@ -55,7 +58,7 @@ public record ReplicaCatalog(
   /** Of a guest that has no replicas yet. */
   public static ReplicaCatalog empty(String guest, LocalDisks config) {
     return new ReplicaCatalog(
-        guest, config.generation(), 0, Optional.empty(), new TreeMap<>(), List.of());
+        guest, config.generation(), 0, Optional.empty(), new TreeMap<>(), List.of(), 0);
   }
 
   /** Changes when the guest is destroyed, restored or rolled back. */
@@ -71,14 +74,15 @@ public record ReplicaCatalog(
     SortedMap<String, String> same = new TreeMap<>(disks);
     boolean continuous = generation.equals(config.generation()) && !config.rewriting();
     same.keySet().removeIf(volume -> !continuous || config.disk(volume).isEmpty());
-    return new ReplicaCatalog(guest, config.generation(), sequence, owner, same, points);
+    return new ReplicaCatalog(
+        guest, config.generation(), sequence, owner, same, points, currentFrom);
   }
 
   /** Gives an identity to each of these volumes that has none. */
   public ReplicaCatalog identifying(Collection<String> volumes, Supplier<String> random) {
     SortedMap<String, String> all = new TreeMap<>(disks);
     volumes.forEach(volume -> all.computeIfAbsent(volume, unknown -> random.get()));
-    return new ReplicaCatalog(guest, generation, sequence, owner, all, points);
+    return new ReplicaCatalog(guest, generation, sequence, owner, all, points, currentFrom);
   }
 
   public Optional<RecoveryPoint> point(NodeName node, String id) {
@@ -107,7 +111,7 @@ public record ReplicaCatalog(
     // A replica that a deleted job left elsewhere is not one of the job that reuses its number.
     all.replaceAll(p -> p.job() == job && !p.node().equals(node) ? p.withoutJob() : p);
     all.add(new RecoveryPoint(node, job, id, seconds, sequence + 1, false, false, copies(bytes)));
-    return new ReplicaCatalog(guest, generation, sequence + 1, owner, disks, all);
+    return new ReplicaCatalog(guest, generation, sequence + 1, owner, disks, all, currentFrom);
   }
 
   /**
@@ -172,7 +176,25 @@ public record ReplicaCatalog(
 
   /** The guest's disks are on that node now. */
   public ReplicaCatalog ownedBy(NodeName node) {
-    return new ReplicaCatalog(guest, generation, sequence, Optional.of(node), disks, points);
+    return new ReplicaCatalog(
+        guest, generation, sequence, Optional.of(node), disks, points, currentFrom);
+  }
+
+  /** Nothing writes to the guest's disks, so the points from the next one on are current. */
+  public ReplicaCatalog atRest() {
+    return currentFrom > 0
+        ? this
+        : new ReplicaCatalog(guest, generation, sequence, owner, disks, points, sequence + 1);
+  }
+
+  /** The guest's disks may be written to, so no point is current. */
+  public ReplicaCatalog inUse() {
+    return new ReplicaCatalog(guest, generation, sequence, owner, disks, points, 0);
+  }
+
+  /** Whether the point is known to hold the guest's last write. */
+  public boolean isCurrent(RecoveryPoint point) {
+    return currentFrom > 0 && point.sequence() >= currentFrom;
   }
 
   /** The node has no replica. */
@@ -193,6 +215,6 @@ public record ReplicaCatalog(
   }
 
   private ReplicaCatalog with(List<RecoveryPoint> all) {
-    return new ReplicaCatalog(guest, generation, sequence, owner, disks, all);
+    return new ReplicaCatalog(guest, generation, sequence, owner, disks, all, currentFrom);
   }
 }

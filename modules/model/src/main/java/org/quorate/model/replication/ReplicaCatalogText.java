@@ -14,14 +14,18 @@ import org.quorate.model.NodeName;
  *
  * <pre>
  * guest IDENTITY GENERATION SEQUENCE OWNER
+ * at-rest SEQUENCE
  * disk VOLUME IDENTITY
  * point NODE JOB ID SECONDS SEQUENCE complete|sending current|diverged VOLUME=IDENTITY=BYTES ...
  * </pre>
+ *
+ * <p>Release 0.3.0 ignores the line {@code at-rest}, and drops it when it writes the file.
  */
 public final class ReplicaCatalogText {
   private static final String ID = "([0-9a-f]{16})";
   private static final String NUMBER = "([0-9]{1,18})";
   private static final Pattern GUEST = words("guest", ID, ID, NUMBER, "(\\S+)");
+  private static final Pattern AT_REST = words("at-rest", NUMBER);
   private static final Pattern DISK = words("disk", "(\\S+)", ID);
   private static final Pattern POINT =
       words(
@@ -51,15 +55,19 @@ public final class ReplicaCatalogText {
     String guest = UNKNOWN;
     String generation = UNKNOWN;
     long sequence = 0;
+    long currentFrom = 0;
     Optional<NodeName> owner = Optional.empty();
     for (String line : text.lines().map(String::strip).toList()) {
       Matcher head = GUEST.matcher(line);
+      Matcher atRest = AT_REST.matcher(line);
       Matcher disk = DISK.matcher(line);
       if (head.matches()) {
         guest = head.group(1);
         generation = head.group(2);
         sequence = Long.parseLong(head.group(3));
         owner = NodeName.of(head.group(4));
+      } else if (atRest.matches()) {
+        currentFrom = Long.parseLong(atRest.group(1));
       } else if (disk.matches()) {
         disks.put(disk.group(1), disk.group(2));
       } else {
@@ -69,7 +77,7 @@ public final class ReplicaCatalogText {
     for (RecoveryPoint point : points) {
       sequence = Math.max(sequence, point.sequence());
     }
-    return new ReplicaCatalog(guest, generation, sequence, owner, disks, points);
+    return new ReplicaCatalog(guest, generation, sequence, owner, disks, points, currentFrom);
   }
 
   private static Optional<RecoveryPoint> point(String line) {
@@ -109,6 +117,9 @@ public final class ReplicaCatalogText {
             catalog.generation(),
             catalog.sequence(),
             catalog.owner().map(NodeName::value).orElse("-")));
+    if (catalog.currentFrom() > 0) {
+      line(text, List.of("at-rest", catalog.currentFrom()));
+    }
     catalog.disks().forEach((volume, identity) -> line(text, List.of("disk", volume, identity)));
     for (RecoveryPoint point : catalog.points()) {
       List<Object> words =

@@ -11,8 +11,10 @@ import org.quorate.model.NodeName;
  * @param seconds of its recovery point, since 1970
  * @param sequence as {@link RecoveryPoint#sequence()}
  * @param gaps the required disks that it does not provide
+ * @param current whether it is known to hold the guest's last write
  */
-public record ReplicaState(NodeName node, long seconds, long sequence, List<Gap> gaps) {
+public record ReplicaState(
+    NodeName node, long seconds, long sequence, List<Gap> gaps, boolean current) {
   /** Equal for replicas of the same point. */
   public static final Comparator<ReplicaState> NEWEST_FIRST =
       Comparator.comparingLong(ReplicaState::sequence)
@@ -56,6 +58,11 @@ public record ReplicaState(NodeName node, long seconds, long sequence, List<Gap>
 
   public ReplicaState {
     gaps = List.copyOf(gaps);
+  }
+
+  /** A replica that is not known to be current. */
+  public ReplicaState(NodeName node, long seconds, long sequence, List<Gap> gaps) {
+    this(node, seconds, sequence, gaps, false);
   }
 
   public boolean canStart() {

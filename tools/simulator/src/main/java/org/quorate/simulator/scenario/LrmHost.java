@@ -103,6 +103,7 @@ final class LrmHost {
       case LrmCommand.FeedWatchdog() -> store.watchdogs.feed(node, Actor.LRM, world.now());
       case LrmCommand.CloseWatchdog() -> store.watchdogs.close(node, Actor.LRM);
       case LrmCommand.Report(HaEvent event) -> tell(event);
+      case LrmCommand.SyncReplicas() -> throw new IllegalStateException("no sync is pending");
       case LrmCommand.Exit() -> exit = true;
     }
   }

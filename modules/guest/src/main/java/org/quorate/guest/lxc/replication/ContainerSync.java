@@ -29,6 +29,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
+import org.quorate.model.VmId;
 import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.DiskFormat;
@@ -222,6 +223,11 @@ public final class ContainerSync implements SourceDisks {
     @Override
     public SourceDisks create(Replication.Request request, Progress progress) {
       return new ContainerSync(this, request, progress);
+    }
+
+    @Override
+    public boolean isInUse(VmId vmid) throws IOException, InterruptedException {
+      return views.isNeeded(vmid);
     }
 
     @Override

@@ -2,8 +2,6 @@ package org.quorate.guest.lxc.replication;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,24 +9,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.lxc.files.ContainerPaths;
-import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
+import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.guest.lxc.volume.ContainerMounts;
-import org.quorate.guest.replication.source.ReplicatedDisks;
-import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
-import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.container.ContainerCgroup;
-import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ReadLimit;
-import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
-import org.quorate.model.replication.LocalDisks;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -63,12 +53,6 @@ public record SyncViews(
 
   /** The container does not respond for at most this long; its clients may time out meanwhile. */
   public static final Duration FREEZE_LIMIT = Duration.ofSeconds(30);
-
-  /** The file systems on which a copy can share its blocks with the original. */
-  private static final Set<String> WITH_REFLINKS = Set.of("btrfs", "xfs");
-
-  private static final String REMEDY =
-      "Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it";
 
   /** No snapshot of a user begins with an underscore. */
   private static final String SNAPSHOT = "_sync";
@@ -116,38 +100,21 @@ public record SyncViews(
    */
   Open take(VmId vmid, List<VolumeId> volumes, String snapshot, Progress progress)
       throws IOException, InterruptedException {
-    ContainerCgroup cgroup = ContainerCgroup.of(vmid);
-    boolean freezes = cgroup.isRunning() && !cgroup.isFrozen();
-    if (freezes) {
-      requireNoOverrun(vmid, volumes);
-      warning(vmid, volumes).ifPresent(progress::warn);
-    }
     Open views =
-        new Open(
-            journal.begin(
-                KIND.of(vmid.toString()).withAllocated(volumes).with("thaw", freezes ? 1 : 0)));
+        new Open(journal.begin(KIND.of(vmid.toString()).withAllocated(volumes).with("thaw", 0)));
     boolean taken = false;
     try {
-      long start = System.nanoTime();
-      if (freezes) {
-        cgroup.freeze(freezeLimit);
-      }
-      // Freezing empties a file system's journal, so it is at rest while the processes are frozen.
-      // It is thawed at once, because a frozen file system cannot be released.
-      mounts.freeze(vmid);
-      mounts.thaw(vmid);
-      for (VolumeId volume : volumes) {
-        if (!take(volume, snapshot, freezeLimit.minusNanos(System.nanoTime() - start), views)) {
-          if (freezes) {
-            DurableFile.writeUnsynced(overrun(vmid), names(volumes));
-          }
-          throw tooSlow(vmid, volumes);
-        }
-      }
-      if (freezes) {
-        cgroup.thaw();
-        progress.line(
-            "CT %s was frozen for %d ms".formatted(vmid, (System.nanoTime() - start) / 1_000_000));
+      admission().requireRoom(volumes);
+      ContainerCgroup cgroup = ContainerCgroup.of(vmid);
+      if (cgroup.isRunning() && !cgroup.isFrozen()) {
+        admission()
+            .attempt(
+                vmid,
+                volumes,
+                progress,
+                () -> captureFrozen(vmid, volumes, snapshot, views, progress));
+      } else {
+        capture(vmid, volumes, snapshot, views, () -> {});
       }
       views.operation.advance(VIEWING);
       for (VolumeId volume : volumes) {
@@ -171,129 +138,43 @@ public record SyncViews(
     return !volume.isSubvolume() && !storages.definition(volume.storage()).isDirectory();
   }
 
-  /** Returns false if a copy has exceeded the limit. */
-  private boolean take(VolumeId volume, String snapshot, Duration limit, Open views)
+  private void captureFrozen(
+      VmId vmid, List<VolumeId> volumes, String snapshot, Open views, Progress progress)
       throws IOException, InterruptedException {
-    Optional<ZfsStreams> dataset = storages.streams(volume);
-    if (dataset.isPresent()) {
-      dataset.get().take(snapshot);
-      return true;
-    }
-    if (hasSnapshot(volume)) {
-      storages.snapshots(volume).orElseThrow().take(SNAPSHOT);
-      return true;
-    }
-    views.paths.put(volume, copyOf(volume));
-    return copy(volume, limit);
-  }
-
-  private Path copyOf(VolumeId volume) throws IOException {
-    Path path = storages.path(volume);
-    return path.resolveSibling("." + path.getFileName() + ".sync");
-  }
-
-  private boolean copy(VolumeId volume, Duration limit) throws IOException, InterruptedException {
-    List<String> argv =
-        List.of(
-            "cp",
-            "--archive",
-            "--reflink=auto",
-            "--no-target-directory",
-            "--",
-            storages.path(volume).toString(),
-            copyOf(volume).toString());
-    try {
-      run(argv, limit);
-      return true;
-    } catch (Program.TimedOut slow) {
-      return false;
-    }
-  }
-
-  /** Lists the volumes of a sync that has met the limit. The container's stop removes it. */
-  private Path overrun(VmId vmid) {
-    return new LaunchFiles(paths, vmid).run("sync-overrun");
-  }
-
-  private void requireNoOverrun(VmId vmid, List<VolumeId> volumes) throws IOException {
-    try {
-      if (names(volumes).containsAll(ReadLimit.DEFAULT.readLines(overrun(vmid)))) {
-        throw tooSlow(vmid, volumes);
-      }
-    } catch (NoSuchFileException none) {
-      // No sync has met the limit since the container's start.
-    }
-  }
-
-  /** Lets the next sync freeze the container, even if an earlier one has met the limit. */
-  public void allowRetry(VmId vmid) throws IOException {
-    Files.deleteIfExists(overrun(vmid));
-  }
-
-  private IOException tooSlow(VmId vmid, List<VolumeId> volumes) throws IOException {
-    return new IOException(
-        ("cannot replicate '%s': its storage has no snapshots, and a copy would freeze CT %s for more than %d s."
-                + " %s. To try the copy again, run 'pvesr schedule-now'")
-            .formatted(
-                String.join("', '", names(copied(volumes))),
-                vmid,
-                freezeLimit.toSeconds(),
-                REMEDY));
-  }
-
-  private static List<String> names(List<VolumeId> volumes) {
-    return volumes.stream().map(VolumeId::toString).toList();
-  }
-
-  /** The volumes whose view is a copy. */
-  private List<VolumeId> copied(List<VolumeId> volumes) throws IOException {
-    List<VolumeId> copied = new ArrayList<>();
-    for (VolumeId volume : volumes) {
-      if (storages.definition(volume.storage()).isDirectory()) {
-        copied.add(volume);
-      }
-    }
-    return copied;
-  }
-
-  /** A warning if the freeze for a sync to that node grows with the container's data. */
-  public Optional<String> warning(VmId vmid, GuestConfig config, NodeName target)
-      throws IOException {
-    return warning(
+    ContainerFreeze freeze =
+        new ContainerFreeze(new ContainerProcesses(paths, ContainerCgroup.ROOT), mounts, journal);
+    long start = System.nanoTime();
+    freeze.whileProcessesFrozen(
         vmid,
-        ReplicatedDisks.of(storages, vmid, config, target).disks().stream()
-            .filter(disk -> disk.use() == LocalDisks.Use.DRIVE)
-            .map(disk -> VolumeId.parse(disk.volume()))
-            .toList());
+        freezeLimit,
+        () -> capture(vmid, volumes, snapshot, views, () -> freeze.requireFrozen(vmid)));
+    progress.line(
+        "CT %s was frozen for %d ms".formatted(vmid, (System.nanoTime() - start) / 1_000_000));
   }
 
-  private Optional<String> warning(VmId vmid, List<VolumeId> volumes) throws IOException {
-    for (VolumeId volume : copied(volumes)) {
-      if (lacksReflinks(volume)) {
-        return Optional.of(
-            ("each sync freezes CT %s while it copies '%s', and fails after %d s:"
-                    + " the storage has neither snapshots nor reflinks. %s")
-                .formatted(vmid, volume, freezeLimit.toSeconds(), REMEDY));
+  private void capture(
+      VmId vmid, List<VolumeId> volumes, String snapshot, Open views, Uninterruptible.Action check)
+      throws IOException, InterruptedException {
+    // Freezing empties a file system's journal, so it is at rest while the processes are frozen.
+    // It is thawed at once, because a frozen file system cannot be released.
+    mounts.freeze(vmid);
+    mounts.thaw(vmid);
+    for (VolumeId volume : volumes) {
+      check.run();
+      Optional<ZfsStreams> dataset = storages.streams(volume);
+      if (dataset.isPresent()) {
+        dataset.get().take(snapshot);
+      } else if (hasSnapshot(volume)) {
+        storages.snapshots(volume).orElseThrow().take(SNAPSHOT);
+      } else {
+        views.paths.put(volume, new ViewCopy(storages.path(volume)).make(freezeLimit));
       }
     }
-    return Optional.empty();
   }
 
-  private boolean lacksReflinks(VolumeId volume) {
-    try {
-      return !WITH_REFLINKS.contains(
-          Files.getFileStore(storages.definition(volume.storage()).directory()).type());
-    } catch (IOException unknown) {
-      return false; // the copy reports a storage that is unavailable
-    }
-  }
-
-  private static void run(List<String> argv, Duration limit)
-      throws IOException, InterruptedException {
-    Program.Result result = Program.of(argv).endWithDaemon().run(limit);
-    if (result.exitCode() != 0) {
-      throw new IOException(argv.getFirst() + " failed: " + Quoted.of(result.errors()));
-    }
+  /** Decides whether a container is frozen for a copy. */
+  public CopyAdmission admission() {
+    return new CopyAdmission(storages, paths, freezeLimit);
   }
 
   /** Recovers {@link #KIND}. The thaw needs no lock: whoever holds it may be waiting for it. */
@@ -322,7 +203,7 @@ public record SyncViews(
     try {
       mounts.thaw(vmid);
     } finally {
-      if (Flag.isOn(operation.detail("thaw"))) {
+      if (Flag.isOn(operation.detail("thaw"))) { // only in records of 0.3.0
         ContainerCgroup.of(vmid).thaw();
       }
     }
@@ -332,9 +213,7 @@ public record SyncViews(
     for (String name : operation.allocated()) {
       VolumeId volume = VolumeId.parse(name);
       if (storages.definition(volume.storage()).isDirectory()) {
-        run(
-            List.of("rm", "-rf", "--one-file-system", "--", copyOf(volume).toString()),
-            Program.NO_LIMIT);
+        new ViewCopy(storages.path(volume)).remove();
       } else if (hasSnapshot(volume) && storages.find(volume).isPresent()) {
         VolumeSnapshots snapshots = storages.snapshots(volume).orElseThrow();
         if (snapshots.has(SNAPSHOT)) {

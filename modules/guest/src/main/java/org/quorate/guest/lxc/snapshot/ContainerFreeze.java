@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.Progress;
@@ -93,19 +94,26 @@ public record ContainerFreeze(
     try {
       action.run();
     } catch (IOException failed) {
-      throw expired.get() ? new IOException(exceeded(record, limit), failed) : failed;
+      throw expired.get() ? new LimitExceeded(record, limit, failed) : failed;
     } finally {
       ended.countDown();
       Uninterruptible.run(timer::join);
     }
     if (expired.get()) {
-      throw new IOException(exceeded(record, limit));
+      throw new LimitExceeded(record, limit, null);
     }
   }
 
-  private static String exceeded(Operation record, Duration limit) {
-    return "CT %s was thawed at the freeze limit of %d s, before its copy was complete. Check the storage; for a backup in mode suspend, exclude large files that change, or use another mode"
-        .formatted(record.subject(), limit.toSeconds());
+  /** The container was thawed before the action had ended. */
+  public static final class LimitExceeded extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private LimitExceeded(Operation record, Duration limit, @Nullable IOException cause) {
+      super(
+          "CT %s was thawed at the freeze limit of %d s, before its copy was complete. Check the storage; for a backup in mode suspend, exclude large files that change, or use another mode"
+              .formatted(record.subject(), limit.toSeconds()),
+          cause);
+    }
   }
 
   /**

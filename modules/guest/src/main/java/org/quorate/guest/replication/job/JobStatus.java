@@ -26,7 +26,7 @@ public record JobStatus(Section job, JobState state, Optional<GuestReplicas> rep
     return replicas.flatMap(all -> job.get("target").flatMap(NodeName::of).flatMap(all::on));
   }
 
-  private boolean needsReplica() {
+  boolean needsReplica() {
     return replicas.filter(GuestReplicas::needsReplica).isPresent();
   }
 

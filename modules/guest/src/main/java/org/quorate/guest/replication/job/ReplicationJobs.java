@@ -1,5 +1,6 @@
 package org.quorate.guest.replication.job;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.model.replication.ReplicaLookup;
@@ -42,6 +44,7 @@ import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.storage.process.BoundedQueries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +52,10 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationJobs {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationJobs.class);
   private static final Duration EVERY = Duration.ofSeconds(5);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** How long a status call waits for a storage. */
+  private static final Duration STORAGE_LIMIT = Duration.ofSeconds(5);
 
   /** Concurrent jobs share the node's disks and network. */
   private static final int AT_ONCE = 3;
@@ -66,6 +73,7 @@ public final class ReplicationJobs {
   private final InstantSource clock;
   private final Path logs;
   private final JobStates states;
+  private final BoundedQueries<String, Optional<String>> freezeWarnings = new BoundedQueries<>();
 
   /** Set when the jobs were brought up to date; reset by the cleanup that follows. */
   private final AtomicBoolean cleanupDue = new AtomicBoolean();
@@ -243,19 +251,31 @@ public final class ReplicationJobs {
 
   public void scheduleNow(Section section) throws IOException {
     Section job = follow(section);
-    guests.containers().syncViews().allowRetry(ReplicationJob.guest(job.id()));
+    guests.containers().syncViews().admission().allowRetry(ReplicationJob.guest(job.id()));
     change(job, identify(job), JobState::now);
   }
 
-  /** A warning if the job freezes a container for a whole copy. It accesses the storages. */
+  /** A warning if the job freezes a container for a whole copy. Empty if a storage hangs. */
   public Optional<String> freezeWarning(Section section) throws IOException {
+    return Uninterruptible.get(
+            freezeWarnings.start(
+                    section.id(), section.id(), STORAGE_LIMIT, () -> readFreezeWarning(section))
+                ::get)
+        .flatMap(warning -> warning);
+  }
+
+  private Optional<String> readFreezeWarning(Section section) {
     try {
       ReplicationJob job = ReplicationJob.of(section);
       var config = guests.containers().configs().read(job.guest());
       return config.isEmpty()
           ? Optional.empty()
-          : guests.containers().syncViews().warning(job.guest(), config.get(), job.target());
-    } catch (InvalidInput unreadable) {
+          : guests
+              .containers()
+              .syncViews()
+              .admission()
+              .warning(job.guest(), config.get(), job.target());
+    } catch (IOException | InvalidInput | Refused unreadable) {
       return Optional.empty(); // the job's error reports it
     }
   }
@@ -271,35 +291,69 @@ public final class ReplicationJobs {
 
   /** Runs one job and records the outcome in its state. */
   public void run(Section section) {
+    var recorded = run(section, UnaryOperator.identity(), Progress.SILENT);
+  }
+
+  /** The last sync of a stopped guest before this node shuts down. */
+  public FinalSync finalSync() {
+    return new FinalSync(this, guests.replication(), FinalSync.STALL_LIMIT, FinalSync.PAUSE);
+  }
+
+  /** Runs a job without its rate limit, in place of a running sync of its guest. */
+  Optional<Exception> runAtOnce(Section job, Progress progress)
+      throws IOException, InterruptedException {
+    VmId guest = ReplicationJob.guest(job.id());
+    try (Closeable preempted = guests.replication().preempt(guest)) {
+      while (running.putIfAbsent(guest, job.id()) != null) {
+        Thread.sleep(POLL);
+      }
+    }
+    try {
+      return run(job, stored -> stored.without("rate"), progress);
+    } finally {
+      running.remove(guest);
+    }
+  }
+
+  /**
+   * @param options changes the job's options for this run
+   * @param observer gets a copy of the job's log
+   * @return why it failed
+   */
+  private Optional<Exception> run(
+      Section section, UnaryOperator<Section> options, Progress observer) {
     String id = section.id();
     long began = clock.millis();
     Section job = section;
     String subject = subject(section, Optional.empty());
     try {
       boolean setBack = statuses(List.of(job)).getFirst().ranInTheFuture(began / 1000);
-      job = follow(job);
+      job = options.apply(follow(job));
       subject = identify(job);
       change(job, subject, state -> state.begun(began / 1000));
       Files.createDirectories(logs);
       try (PrintWriter log =
           new PrintWriter(Files.newBufferedWriter(logs.resolve(id), StandardCharsets.UTF_8))) {
-        Progress progress = new Lines(log, clock);
+        Progress progress = new Lines(log, clock, observer);
         progress.line(id + ": start replication job");
         if (setBack) {
           progress.warn("the last run is dated in the future: the system clock was set back");
         }
         try {
-          run(job, subject, progress, began);
+          execute(job, subject, progress, began);
           progress.line(id + ": end replication job");
         } catch (IOException | InvalidInput | Refused failed) {
           progress.line(id + ": end replication job with error: " + failed.getMessage());
           throw failed;
         }
       }
+      return Optional.empty();
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
+      return Optional.of(ending);
     } catch (IOException | RuntimeException failed) {
       fail(job, subject, failed);
+      return Optional.of(failed);
     }
   }
 
@@ -325,7 +379,7 @@ public final class ReplicationJobs {
     return JobReversal.on(node, stored, catalog);
   }
 
-  private void run(Section section, String subject, Progress progress, long began)
+  private void execute(Section section, String subject, Progress progress, long began)
       throws IOException, InterruptedException {
     ReplicationJob job = ReplicationJob.of(section);
     boolean hasTarget = !job.target().equals(node);
@@ -380,15 +434,18 @@ public final class ReplicationJobs {
   private static final class Lines implements Progress {
     private final PrintWriter log;
     private final InstantSource clock;
+    private final Progress observer;
     private int bytes;
 
-    Lines(PrintWriter log, InstantSource clock) {
+    Lines(PrintWriter log, InstantSource clock, Progress observer) {
+      this.observer = observer;
       this.log = log;
       this.clock = clock;
     }
 
     @Override
     public synchronized void line(String text) {
+      observer.line(text);
       bytes += text.length();
       if (bytes < MAX_LOG_BYTES) {
         LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());

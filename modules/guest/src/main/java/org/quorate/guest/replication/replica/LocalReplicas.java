@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.blocks.Mirrors;
@@ -66,6 +67,10 @@ public final class LocalReplicas {
   private final StoppedDiskTracker still;
   private final Storages storages;
   private final ReplicaTakeover takeover;
+
+  /** Replaced once, when the daemon is wired. */
+  private volatile Consumer<String> dataLoss = _ -> {};
+
   private final ReplicaIntegrity integrity;
   private final IncomingSyncs syncs;
   private final ReplicaPromotion promotion;
@@ -369,6 +374,12 @@ public final class LocalReplicas {
    * replica becomes its disks, as they were at the last complete recovery point.
    */
   public void takeOver(VmId guest) throws IOException, InterruptedException {
+    takeOverToRead(guest);
+    store.catalogs().markInUse(guest);
+  }
+
+  /** As {@link #takeOver}, but the guest's replicas on other nodes stay current. */
+  public void takeOverToRead(VmId guest) throws IOException, InterruptedException {
     if (!replicaRecords.has(guest)
         && !replicaRecords.isPromoted(guest)
         && !notes.exist(settings.node(), guest)) {
@@ -397,7 +408,7 @@ public final class LocalReplicas {
       if (whole.isEmpty()) {
         replicaRecords.remove(guest);
       } else {
-        takeover.takeOver(guest, config.get(), kept, whole.get());
+        takeover.takeOver(guest, config.get(), kept, whole.get(), dataLoss);
       }
     } finally {
       turn.unlock();
@@ -418,6 +429,11 @@ public final class LocalReplicas {
     } finally {
       turn.unlock();
     }
+  }
+
+  /** Sets the receiver of a message for each failover to a replica that may lack writes. */
+  public void onDataLoss(Consumer<String> receiver) {
+    dataLoss = receiver;
   }
 
   /** The recorded state of stopped guests' raw disks. */

@@ -2,6 +2,7 @@ package org.quorate.guest.replication.replica;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
@@ -65,7 +67,12 @@ record ReplicaTakeover(
    * repeated until it has removed the replica's record. If the guest cannot start here for lack of
    * a disk, the replica stays one, and the disks on the failed node keep their names.
    */
-  void takeOver(VmId guest, GuestConfig config, ReplicaInventory kept, SyncPoint whole)
+  void takeOver(
+      VmId guest,
+      GuestConfig config,
+      ReplicaInventory kept,
+      SyncPoint whole,
+      Consumer<String> dataLoss)
       throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();
     LocalDisks disks = catalogs.lookup().disks(config.text());
@@ -111,6 +118,15 @@ record ReplicaTakeover(
     if (!migrated) {
       noteAbandoned(guest, config, catalog, disks);
       if (failedNode(catalog).isPresent()) {
+        if (listed.filter(catalog::isCurrent).isEmpty()) {
+          dataLoss.accept(
+              "%s continues on node %s from its replica of %s: later writes on node %s are lost"
+                  .formatted(
+                      store.label(guest),
+                      node,
+                      Instant.ofEpochSecond(whole.seconds()),
+                      failedNode(catalog).get()));
+        }
         catalogs.unpublish(failedNode(catalog).get(), guest);
       }
       if (config instanceof VmConfig vm) {

@@ -1,9 +1,11 @@
 package org.quorate.guest.replication.source;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
@@ -122,9 +124,13 @@ public final class Replication {
     }
     boolean begun = false;
     try {
-      localReplicas.takeOver(vmid);
+      localReplicas.takeOverToRead(vmid);
       GuestConfig config = store.require(vmid);
-      begun = config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty();
+      if (config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty()) {
+        var unused =
+            catalogs().change(vmid, isInUse(vmid) ? ReplicaCatalog::inUse : ReplicaCatalog::atRest);
+        begun = true;
+      }
     } finally {
       if (!begun) {
         held.close();
@@ -162,6 +168,22 @@ public final class Replication {
       return Optional.empty();
     }
     throw new IOException(end.reason());
+  }
+
+  /** Whether this node may be writing to the guest's disks. */
+  public boolean isInUse(VmId vmid) throws IOException, InterruptedException {
+    return replicaSourceFactory.disks(store.type(vmid)).isInUse(vmid);
+  }
+
+  /** Makes the guest's syncs yield, as they do to another operation, until the result is closed. */
+  public Closeable preempt(VmId vmid) {
+    replicaSourceFactory.lockWaiters().ask(vmid);
+    return () -> replicaSourceFactory.lockWaiters().got(vmid);
+  }
+
+  /** As {@link LocalReplicas#onDataLoss}. */
+  public void onDataLoss(Consumer<String> receiver) {
+    localReplicas.onDataLoss(receiver);
   }
 
   private String passed(VmId vmid) {

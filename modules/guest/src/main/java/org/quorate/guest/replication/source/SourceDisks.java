@@ -10,6 +10,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.VmId;
 import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.storage.VolumeId;
 
@@ -18,6 +19,9 @@ public interface SourceDisks extends AutoCloseable {
   /** Opens the disks of one type of guest. */
   interface Factory {
     SourceDisks create(Replication.Request request, Progress progress);
+
+    /** Whether this node may be writing to the guest's disks. */
+    boolean isInUse(VmId vmid) throws IOException, InterruptedException;
 
     /** Removes what this node keeps for a job that no longer has a replica. */
     default void forget(int job, List<VolumeId> volumes) throws IOException {}

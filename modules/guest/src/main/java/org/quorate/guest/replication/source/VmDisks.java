@@ -220,5 +220,10 @@ public final class VmDisks implements SourceDisks {
     public SourceDisks create(Replication.Request request, Progress progress) {
       return new VmDisks(this, request, progress);
     }
+
+    @Override
+    public boolean isInUse(VmId vmid) throws IOException, InterruptedException {
+      return processes.findUnlessEnded(vmid).isPresent();
+    }
   }
 }

@@ -2,20 +2,33 @@ package org.quorate.guest.lxc.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.quorate.guest.RealJobs;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.recovery.Restarts;
+import org.quorate.guest.replication.SyncBase;
+import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.job.FinalSync;
+import org.quorate.guest.replication.nodes.ReplicaDisk;
+import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.replication.ReplicaState;
+import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.VolumeId;
 
 /** Replicas of a stopped container's images and directories. */
 class ContainerReplicationTest extends ContainerNodes {
@@ -216,5 +229,99 @@ class ContainerReplicationTest extends ContainerNodes {
 
     assertThat(files(NODE2, "own")).isEmpty();
     assertHas(NODE1, content, "first");
+  }
+
+  @Test
+  void aCleanupThatFailsDoesNotHideWhyASyncWasRefused() throws Exception {
+    Path leftover = path(NODE2, "own", CT + "/.vm-900320-disk-5.qcow2.arriving");
+    Files.createDirectories(leftover.resolve("not-empty"));
+    ReplicaDisk disk =
+        new ReplicaDisk(
+            VolumeId.parse("own:900320/vm-900320-disk-5.qcow2"),
+            DiskFormat.QCOW2,
+            1 << 20,
+            SyncBase.NOTHING);
+    SyncRequest request = new SyncRequest(CT, NODE1, 0, SyncPoint.of(1, 1), List.of(disk));
+    assertThatThrownBy(() -> guests(NODE2).replication().openStream(request, Optional.empty()))
+        .hasMessageContaining("is not a transfer of a container's volume")
+        .satisfies(failed -> assertThat(failed.getSuppressed()).hasSize(1));
+  }
+
+  private FinalSync finalSync(String optionsOfNode2, Duration stallLimit) throws IOException {
+    Files.writeString(
+        etcPve().resolve("replication.cfg"),
+        "local: %1$s-0\n\ttarget node2\n\t%2$s\n\nlocal: %1$s-1\n\ttarget node3\n"
+            .formatted(CT, optionsOfNode2));
+    return new FinalSync(
+        RealJobs.of(dir, NODE1, guests(NODE1)),
+        guests(NODE1).replication(),
+        stallLimit,
+        Duration.ofMillis(5));
+  }
+
+  private void use(String text) throws Exception {
+    try (var held = wiring(NODE1).run.locker.lock(CT)) {
+      write(NODE1, text);
+    }
+  }
+
+  private List<String> lossesOfAFailoverTo(NodeName node) throws Exception {
+    List<String> losses = new ArrayList<>();
+    guests(node).replication().onDataLoss(losses::add);
+    failOver(NODE1, node);
+    return losses;
+  }
+
+  @Test
+  void aFinalSyncMakesEveryReplicaCurrentWithoutItsRateLimit() throws Exception {
+    use("last");
+    finalSync("rate 0.00001", Duration.ofMinutes(1)).run(CT, this);
+    assertThat(
+            guests(NODE1)
+                .replication()
+                .catalogs()
+                .lookup()
+                .of(CT, NODE1)
+                .orElseThrow()
+                .replicas()
+                .values())
+        .hasSize(2)
+        .allMatch(ReplicaState::current);
+    assertThat(lossesOfAFailoverTo(NODE2)).isEmpty();
+    assertHas(NODE2, content, "last");
+    awaitApplied(NODE3);
+  }
+
+  @Test
+  void aDisabledJobGetsNoFinalSyncAndItsLossIsAnnounced() throws Exception {
+    use("last");
+    finalSync("disable 1", Duration.ofMinutes(1)).run(CT, this);
+    assertThat(log).anyMatch(line -> line.matches("WARN: .*disabled.*loses the writes since 2.*"));
+    assertThat(lossesOfAFailoverTo(NODE2))
+        .singleElement()
+        .asString()
+        .contains("from its replica of 2", "on node node1 are lost");
+    awaitApplied(NODE3);
+  }
+
+  private void awaitApplied(NodeName node) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> guests(node).replication().holding(CT).replica().whole().isPresent());
+  }
+
+  @Test
+  void aFinalSyncThatStallsIsGivenUp() throws Exception {
+    use("last");
+    hook = step -> new CountDownLatch(1).await();
+    FinalSync sync = finalSync("rate 1", Duration.ofMillis(50));
+    assertThatThrownBy(() -> sync.run(CT, this))
+        .hasMessageContainingAll("-0: no progress", "node2 loses the writes", "-1: no progress");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().startsWith("replication-" + CT)));
   }
 }

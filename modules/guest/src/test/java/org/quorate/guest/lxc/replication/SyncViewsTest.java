@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,34 +13,48 @@ import org.quorate.guest.lxc.backup.CopyNode;
 import org.quorate.guest.lxc.backup.WithCopyNode;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
 
 @Tag(Suite.CONTAINERS)
 class SyncViewsTest extends WithCopyNode {
   @Test
-  void aCopyThatMetTheLimitIsNotRepeatedUntilSomethingChanges() throws Exception {
+  void aCopyThatMetTheLimitIsNotRepeatedUntilATrialFits() throws Exception {
     node.container("store", "32M", "");
     node.start();
     SyncViews views = node.containers.syncViews();
     List<VolumeId> volumes = List.copyOf(node.config(CT).volumes());
 
-    overrun(views, volumes);
-    assertThatThrownBy(() -> views.take(CT, volumes, "", node).close())
-        .hasMessageContaining("pvesr schedule-now");
-    views.take(CT, List.of(volumes.getLast()), "", node).close();
-    views.allowRetry(CT);
-    views.take(CT, volumes, "", node).close();
+    assertThat(overrun(views, volumes)).as("a trial").isFalse();
+    assertThat(overrun(views, volumes)).isTrue();
+    views.admission().allowRetry(CT);
+    assertThat(overrun(views, volumes)).isFalse();
 
-    overrun(views, volumes);
+    views.take(CT, volumes, "", node).close();
+    assertThat(overrun(views, volumes)).isFalse();
     node.containers.driver().stop(CT, true, node);
     node.start();
-    views.take(CT, volumes, "", node).close();
-    node.assertClean();
+    assertThat(overrun(views, volumes)).isFalse();
   }
 
-  /** The copy blocks on a FIFO, which the failed sync removes. */
-  private void overrun(SyncViews views, List<VolumeId> volumes) throws Exception {
+  @Test
+  void aCopyThatDoesNotFitIsNotBegun() throws Exception {
+    List<VolumeId> volumes = List.of(VolumeId.parse("store:900500/vm-900500-disk-1.raw"));
+    CopyNode.sh(directory, "mount -t tmpfs -o size=8M none store");
+    try {
+      CopyNode.sh(
+          directory,
+          "mkdir -p store/images/900500; head -c 5M /dev/urandom >store/images/900500/vm-900500-disk-1.raw");
+      assertThatThrownBy(() -> node.containers.syncViews().take(CT, volumes, "", node))
+          .hasMessageContaining("the temporary copy needs 5");
+    } finally {
+      CopyNode.sh(directory, "umount store");
+    }
+  }
+
+  /** The copy blocks on a FIFO, which the failed sync removes. Returns whether it was a trial. */
+  private boolean overrun(SyncViews views, List<VolumeId> volumes) throws Exception {
     Path image = node.storages.path(volumes.getFirst());
     CopyNode.sh(image.getParent(), "mkfifo ." + image.getFileName() + ".sync");
     SyncViews brief =
@@ -50,9 +65,23 @@ class SyncViewsTest extends WithCopyNode {
             views.mounts(),
             views.paths(),
             Duration.ofSeconds(3));
-    assertThatThrownBy(() -> brief.take(CT, volumes, "", node))
+    List<String> lines = new ArrayList<>();
+    Progress log =
+        new Progress() {
+          @Override
+          public void line(String text) {
+            lines.add(text);
+          }
+
+          @Override
+          public void warn(String text) {
+            lines.add(text);
+          }
+        };
+    assertThatThrownBy(() -> brief.take(CT, volumes, "", log))
         .hasMessageContaining("for more than 3 s");
     node.assertClean();
+    return lines.stream().anyMatch(line -> line.contains("without a freeze"));
   }
 
   @Test
@@ -63,8 +92,9 @@ class SyncViewsTest extends WithCopyNode {
     String data = "store:900500/vm-900500-disk-1.raw,mp=/data";
     CopyNode.sh(directory, "mount -t tmpfs none store");
     try {
-      assertThat(views.warning(CT, config.with("mp0", data + ",replicate=0"), target)).isEmpty();
-      assertThat(views.warning(CT, config.with("mp0", data), target).orElseThrow())
+      assertThat(views.admission().warning(CT, config.with("mp0", data + ",replicate=0"), target))
+          .isEmpty();
+      assertThat(views.admission().warning(CT, config.with("mp0", data), target).orElseThrow())
           .contains("while it copies 'store:");
     } finally {
       CopyNode.sh(directory, "umount store");

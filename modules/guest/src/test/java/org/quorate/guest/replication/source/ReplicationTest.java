@@ -1,25 +1,31 @@
 package org.quorate.guest.replication.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.RealJobs;
 import org.quorate.guest.ReplicatedGuest;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
+import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.operations.schedule.Scheduler;
 import org.quorate.testing.Suite;
 
 /** Real disks of running and stopped guests are replicated to another node. */
@@ -27,7 +33,11 @@ import org.quorate.testing.Suite;
 class ReplicationTest extends ReplicatedGuest {
   private static final int SLOW = 1 << 20;
 
+  private final List<String> losses = new CopyOnWriteArrayList<>();
+
   private void withOwnDisks() throws Exception {
+    source.replication().onDataLoss(losses::add);
+    destination.replication().onDataLoss(losses::add);
     source.driver().stop(VM, false, Progress.SILENT);
     source
         .changes()
@@ -78,6 +88,7 @@ class ReplicationTest extends ReplicatedGuest {
     giveToNode2();
     destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     reads(NODE2, "-P 5 1M 1M", "-P 7 4M 1M");
+    assertThat(losses).hasSize(1);
     write(destination, "-P 9 5M 1M");
     copy(destination, NODE1);
     reads(NODE1, "-P 7 4M 1M", "-P 9 5M 1M");
@@ -126,6 +137,7 @@ class ReplicationTest extends ReplicatedGuest {
     source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     reads(NODE1, "-P 5 0 1M", "-P 6 1M 1M", "-P 7 2M 1M");
     copy(source, NODE2);
+    assertThat(losses).isEmpty();
     assertThat(bases(destination)).startsWith(SyncBase.REPLICA);
     try (var files = Files.list(dir.resolve("own-node2/images/100"))) {
       assertThat(files).hasSize(2);
@@ -141,8 +153,39 @@ class ReplicationTest extends ReplicatedGuest {
     assertThat(dir.resolve("own-node1/images")).isEmptyDirectory();
     reads(NODE2, "-P 5 1M 1M", "-P 0 2M 18M");
     destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    assertThat(losses).isEmpty();
     write(destination, "-P 6 2M 1M");
     reads(NODE2, "-P 5 1M 1M", "-P 6 2M 1M");
+  }
+
+  @Test
+  void aFinalSyncReplacesASlowOneAndHandsOverTheLastWrites() throws Exception {
+    withOwnDisks();
+    Files.copy(dir.resolve("pve/node1.cfg"), dir.resolve("pve/storage.cfg"));
+    Files.writeString(
+        dir.resolve("pve/replication.cfg"), "local: 100-0\n\ttarget node2\n\trate 0.05\n");
+    ReplicationJobs jobs = RealJobs.of(dir, NODE1, source);
+    copy(source, NODE2);
+    assertThat(source.replication().catalogs().read(VM).orElseThrow().currentFrom()).isZero();
+    assertThatThrownBy(() -> jobs.finalSync().run(VM, progress))
+        .hasMessageContaining("still running");
+    write(source, "-P 6 0 20M");
+    source.driver().stop(VM, false, Progress.SILENT);
+    try (Scheduler scheduler = new Scheduler(InstantSource.system())) {
+      jobs.schedule(scheduler);
+      await()
+          .atMost(LIMIT)
+          .until(
+              () ->
+                  destination.replication().holding(VM).replica().phase() == Replica.Phase.WRITING);
+      jobs.finalSync().run(VM, progress);
+    }
+
+    giveToNode2();
+    destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    reads(NODE2, "-P 6 0 20M");
+    assertThat(losses).isEmpty();
+    assertThat(source.replication().catalogs().read(VM).orElseThrow().currentFrom()).isZero();
   }
 
   private Optional<SyncPoint> slowly() {

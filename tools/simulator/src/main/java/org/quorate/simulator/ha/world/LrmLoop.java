@@ -298,6 +298,7 @@ final class LrmLoop {
         world.trace(() -> self.name + " lrm " + event);
         carryOut(commands, index + 1);
       }
+      case LrmCommand.SyncReplicas() -> throw new IllegalStateException("no sync is pending");
       case LrmCommand.Exit() -> {
         ended = true;
         later(true, next);

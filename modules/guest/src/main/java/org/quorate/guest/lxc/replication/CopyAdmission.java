@@ -1,0 +1,164 @@
+package org.quorate.guest.lxc.replication;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.GuestConfig;
+import org.quorate.guest.blocks.FleecingSpace;
+import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.guest.lxc.snapshot.ContainerFreeze;
+import org.quorate.guest.replication.source.ReplicatedDisks;
+import org.quorate.model.ByteSize;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.replication.LocalDisks;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * Keeps replication from freezing a container for a copy that would fail, and warns of copies that
+ * are slow.
+ */
+public record CopyAdmission(Storages storages, ContainerPaths paths, Duration freezeLimit) {
+  /** The file systems on which a copy can share its blocks with the original. */
+  private static final Set<String> WITH_REFLINKS = Set.of("btrfs", "xfs");
+
+  private static final String REMEDY =
+      "Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it";
+
+  /** Throws unless each file system keeps its reserve with the copies on it. */
+  void requireRoom(List<VolumeId> volumes) throws IOException, InterruptedException {
+    Map<FileStore, Long> needed = new HashMap<>();
+    for (VolumeId volume : copied(volumes)) {
+      if (lacksReflinks(volume)) {
+        Path path = storages.path(volume);
+        FileStore store = Files.getFileStore(path);
+        long bytes = needed.merge(store, new ViewCopy(path).bytes(freezeLimit), Long::sum);
+        long reserve = FleecingSpace.reserveBytes(store.getTotalSpace());
+        long free = store.getUsableSpace();
+        if (bytes > free - reserve) {
+          throw new IOException(
+              "cannot replicate '%s': the temporary copy needs %s, but its storage has %s free and keeps a reserve of %s. %s"
+                  .formatted(
+                      volume,
+                      ByteSize.text(bytes),
+                      ByteSize.text(free),
+                      ByteSize.text(reserve),
+                      REMEDY));
+        }
+      }
+    }
+  }
+
+  /**
+   * Runs a capture that freezes the container. After a failed one, a trial copy must succeed first.
+   */
+  void attempt(VmId vmid, List<VolumeId> volumes, Progress progress, Uninterruptible.Action capture)
+      throws IOException, InterruptedException {
+    List<VolumeId> copied = copied(volumes);
+    if (copied.isEmpty()) {
+      capture.run();
+      return;
+    }
+    warning(vmid, copied).ifPresent(progress::warn);
+    try {
+      if (Files.exists(overrun(vmid))) {
+        progress.line("the last copy failed: trying one without a freeze first");
+        trial(copied);
+      }
+      DurableFile.writeUnsynced(overrun(vmid), List.of());
+      capture.run();
+      allowRetry(vmid);
+    } catch (ContainerFreeze.LimitExceeded | Program.TimedOut slow) {
+      throw new IOException(
+          ("cannot replicate '%s': its storage has no snapshots, and a copy would freeze CT %s for more than %d s."
+                  + " %s. To try the copy again, run 'pvesr schedule-now'")
+              .formatted(
+                  String.join("', '", copied.stream().map(VolumeId::toString).toList()),
+                  vmid,
+                  freezeLimit.toSeconds(),
+                  REMEDY),
+          slow);
+    }
+  }
+
+  /**
+   * It gets two thirds of the limit, so that a copy near the limit does not keep causing outages.
+   */
+  private void trial(List<VolumeId> volumes) throws IOException, InterruptedException {
+    long end = System.nanoTime() + freezeLimit.toNanos() * 2 / 3;
+    for (VolumeId volume : volumes) {
+      var unused =
+          new ViewCopy(storages.path(volume)).make(Duration.ofNanos(end - System.nanoTime()));
+    }
+    for (VolumeId volume : volumes) {
+      new ViewCopy(storages.path(volume)).remove();
+    }
+  }
+
+  /** Exists from the start of a frozen copy until one succeeds, or the container stops. */
+  private Path overrun(VmId vmid) {
+    return new LaunchFiles(paths, vmid).run("sync-overrun");
+  }
+
+  /** Lets the next sync freeze the container without a trial copy. */
+  public void allowRetry(VmId vmid) throws IOException {
+    Files.deleteIfExists(overrun(vmid));
+  }
+
+  /** The volumes whose view is a copy. */
+  private List<VolumeId> copied(List<VolumeId> volumes) throws IOException {
+    List<VolumeId> copied = new ArrayList<>();
+    for (VolumeId volume : volumes) {
+      if (storages.definition(volume.storage()).isDirectory()) {
+        copied.add(volume);
+      }
+    }
+    return copied;
+  }
+
+  /** A warning if the freeze for a sync to that node grows with the container's data. */
+  public Optional<String> warning(VmId vmid, GuestConfig config, NodeName target)
+      throws IOException {
+    return warning(
+        vmid,
+        ReplicatedDisks.of(storages, vmid, config, target).disks().stream()
+            .filter(disk -> disk.use() == LocalDisks.Use.DRIVE)
+            .map(disk -> VolumeId.parse(disk.volume()))
+            .toList());
+  }
+
+  private Optional<String> warning(VmId vmid, List<VolumeId> volumes) throws IOException {
+    for (VolumeId volume : copied(volumes)) {
+      if (lacksReflinks(volume)) {
+        return Optional.of(
+            ("each sync freezes CT %s while it copies '%s', and fails after %d s:"
+                    + " the storage has neither snapshots nor reflinks. %s")
+                .formatted(vmid, volume, freezeLimit.toSeconds(), REMEDY));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean lacksReflinks(VolumeId volume) {
+    try {
+      return !WITH_REFLINKS.contains(
+          Files.getFileStore(storages.definition(volume.storage()).directory()).type());
+    } catch (IOException unknown) {
+      return false; // the copy reports a storage that is unavailable
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package org.quorate.guest;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import org.quorate.guest.replication.job.GuestReplicator;
+import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.guest.vm.Guests;
+import org.quorate.model.NodeName;
+import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.SectionFile;
+import org.quorate.model.tree.Tree;
+
+/** A node's replication jobs, which copy real volumes. */
+public final class RealJobs {
+  private RealJobs() {}
+
+  public static ReplicationJobs of(Path dir, NodeName node, Guests guests) {
+    Tree tree = new Tree(dir.resolve("pve"), Tree.LIMIT);
+    return new ReplicationJobs(
+        tree,
+        new SectionFile(tree, (path, edit) -> edit.call(), ReplicationJob.FILE),
+        node,
+        guests,
+        new GuestReplicator(guests.replication(), () -> ""),
+        dir.resolve("jobs-" + node),
+        InstantSource.system());
+  }
+}
