@@ -29,6 +29,7 @@ final class ReplicationWiring {
   ReplicationWiring(NodeContext node, Guests guests, GuestConfigs configs) {
     this.node = node;
     this.guests = guests;
+    guests.replication().onDataLoss(node.clusterLog()::error);
     file = node.sectionFile(ReplicationJob.FILE);
     jobs =
         new ReplicationJobs(

@@ -94,7 +94,11 @@ public final class RuntimeWiring {
     ownership = new Ownership(GuestType.VM, quorum);
     pci = new VfioDevices(Path.of("/sys/bus/pci"));
     postStops = new PostStopHooks(store, storages);
-    exitWatcher = new ExitWatcher(postStops, locker, processes, cleanup, migrationRecords);
+    // An exit may be noticed after the next sync, whose replica must stay current.
+    GuestLocker readLocker =
+        new GuestLocker(
+            GuestType.VM, settings.lockWait(), locks, lockWaiters, replicas::takeOverToRead);
+    exitWatcher = new ExitWatcher(postStops, readLocker, processes, cleanup, migrationRecords);
 
     misplacedGuests = new MisplacedGuests(store, processes, migrationRecords, ownership);
   }
