@@ -6,22 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.UnaryOperator;
-import org.quorate.guest.GuestConfig;
+import org.quorate.guest.config.EditableConfig;
 import org.quorate.model.GuestType;
 
 /** A guest's snapshots in the shape that clients of Proxmox VE read. */
-public final class SnapshotRows {
+final class SnapshotRows {
   private SnapshotRows() {}
 
   /** One row for each snapshot, then the row {@code current} for the present state. */
-  public static List<Map<String, Object>> of(
-      GuestConfig config, UnaryOperator<String> descriptions, boolean running) {
+  static List<Map<String, Object>> of(EditableConfig<?> config, boolean running) {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (String name : config.snapshots()) {
       SortedMap<String, String> values = config.snapshot(name).orElseThrow();
       Map<String, Object> row =
-          row(name, descriptions.apply(name), Optional.ofNullable(values.get("parent")));
+          row(
+              name,
+              config.file().snapshotDescription(name),
+              Optional.ofNullable(values.get("parent")));
       if (config.type() == GuestType.VM) {
         row.put("vmstate", values.containsKey("vmstate") ? 1 : 0);
       }

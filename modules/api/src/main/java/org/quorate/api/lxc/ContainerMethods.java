@@ -20,9 +20,12 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.CloneMethods;
 import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.RemovalMethods;
+import org.quorate.api.guests.SnapshotMethods;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -71,10 +74,22 @@ public final class ContainerMethods implements MethodSet {
             new CreationMethods(containers, haRules, registrations, speed),
             new PowerMethods(containers, haRules),
             new VolumeMethods(containers, speed),
-            new SnapshotMethods(containers, haRules, guests.replication()),
-            new CloneMethods(
-                containers,
-                node -> guests.migrationConditions().others().contains(node),
+            new SnapshotMethods<>(
+                containers.driver(),
+                containers.configs(),
+                containers.snapshots(),
+                GuestStarter.of(containers, haRules),
+                haRules,
+                guests.replication(),
+                new RollbackRights(containers).rollback(),
+                ContainerParameters::snapshot),
+            new CloneMethods<>(
+                containers.configs(),
+                containers.clones(),
+                containers.templates(),
+                containers.snapshots(),
+                guests.migrationConditions(),
+                new CreationRights(containers, registrations).copy(),
                 registrations,
                 speed),
             new MigrateMethods(containers, ha, datacenter),

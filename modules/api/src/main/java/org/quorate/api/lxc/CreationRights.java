@@ -38,10 +38,7 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
             }));
   }
 
-  /**
-   * @param source the whole configuration, or the part that is copied
-   */
-  static void requireClone(Call call, ContainerConfig source) {
+  private static void requireClone(Call call, ContainerConfig source) {
     ContainerConfig copied =
         call.optional("snapname").flatMap(source::atSnapshot).orElse(source.current());
     OptionRights.of(call).requireCopy(copied);

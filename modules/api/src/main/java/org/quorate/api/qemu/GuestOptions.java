@@ -13,6 +13,7 @@ import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.ObjectKind;
 
 /** A guest's options as parameters of methods, and as JSON in answers. */
 final class GuestOptions {
@@ -91,5 +92,13 @@ final class GuestOptions {
   static Object json(String key, String stored) {
     return ConfigParameters.json(
         key, VmOption.of(key).map(VmOption::kind).orElse(null), GuestView.value(key, stored));
+  }
+
+  /** A snapshot's configuration, with the digest of the whole file. */
+  static Object snapshot(VmConfig config, String name) {
+    return json(
+        config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)),
+        config.snapshotDescription(name),
+        config);
   }
 }

@@ -21,6 +21,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.BandwidthLimit;
+import org.quorate.api.guests.CloneMethods;
 import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
@@ -28,6 +29,7 @@ import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.api.guests.RemovalMethods;
+import org.quorate.api.guests.SnapshotMethods;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
@@ -87,9 +89,28 @@ public final class QemuMethods implements MethodSet {
     methods.addAll(changing());
     methods.addAll(new PowerMethods(guests, haRules).methods());
     methods.addAll(new DiskMethods(guests, speed()).methods());
-    methods.addAll(new SnapshotMethods(guests, haRules).methods());
-    methods.addAll(new FeatureMethods(guests).methods());
-    methods.addAll(new CloneMethods(guests, registrations, speed()).methods());
+    methods.addAll(
+        new SnapshotMethods<>(
+                guests.driver(),
+                guests.configs(),
+                guests.snapshots(),
+                GuestStarter.of(guests, haRules),
+                haRules,
+                guests.replication(),
+                new GuestRights(guests).rollback(),
+                GuestOptions::snapshot)
+            .methods());
+    methods.addAll(
+        new CloneMethods<>(
+                guests.configs(),
+                guests.clones(),
+                guests.clones().templates(),
+                guests.snapshots(),
+                guests.migrationConditions(),
+                new CreationRights(guests, registrations).copy(),
+                registrations,
+                speed())
+            .methods());
     methods.addAll(new AgentMethods(guests).methods());
     methods.addAll(new AgentCommands(guests).methods());
     methods.addAll(new MachineMethods(guests, haRules).methods());

@@ -40,9 +40,13 @@ import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.tasks.TaskBody;
+import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.VmaSample;
 
@@ -345,6 +349,31 @@ class TenantRightsTest {
     denied(ANNA, "POST /qemu/110/snapshot/then/rollback", "vmbr0/99, SDN.Use");
     denied(ANNA, "POST /qemu/110/clone newid=111 pool=anna snapname=then", "vmbr0/99, SDN.Use");
     denied(ANNA, "POST /qemu vmid=110 force=1 archive=" + backup, "vmbr0/99, SDN.Use");
+  }
+
+  @Test
+  void aRollbackAndACloneCheckTheConfigurationThatTheirTaskFinds() {
+    call(ROOT, "PUT /qemu/110/config scsi1=local:0.01,format=qcow2 delete=scsi0 force=1");
+    call(ANNA, "POST /qemu/110/snapshot snapname=then");
+    List<TaskBody> waiting = new ArrayList<>();
+    Tasks later =
+        (type, id, user, body) -> {
+          waiting.add(body);
+          return new Upid(NODE, 1, 1, 1, type, id, user.toString());
+        };
+    Caller anna = new Caller(UserId.parse(ANNA), "192.0.2.9", null, null, false);
+    String guest = "/nodes/node1/qemu/110";
+    table.answer(table.find(Verb.POST, guest + "/snapshot/then/rollback"), anna, Map.of(), later);
+    table.answer(
+        table.find(Verb.POST, guest + "/clone"),
+        anna,
+        Map.of("newid", "111", "pool", "anna"),
+        later);
+    call(ROOT, "PUT /qemu/110/config affinity=0");
+    assertThat(waiting).hasSize(2);
+    for (TaskBody task : waiting) {
+      assertThatThrownBy(() -> task.run(Progress.SILENT)).hasMessageContaining("only root@pam");
+    }
   }
 
   @Test

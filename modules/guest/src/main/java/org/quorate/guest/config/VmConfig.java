@@ -3,7 +3,7 @@ package org.quorate.guest.config;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.quorate.guest.GuestConfig;
+import java.util.function.UnaryOperator;
 import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.FileText;
@@ -17,7 +17,7 @@ import org.quorate.storage.VolumeId;
  * back byte for byte, unknown options, unknown sections and unreadable lines included; unreadable
  * lines are named in {@link #problems()}. Immutable.
  */
-public final class VmConfig implements GuestConfig {
+public final class VmConfig implements EditableConfig<VmConfig> {
   private final ConfigFile file;
 
   private VmConfig(ConfigFile file) {
@@ -39,6 +39,7 @@ public final class VmConfig implements GuestConfig {
   }
 
   /** Whether the guest is a template. */
+  @Override
   public boolean isTemplate() {
     return Flag.guards(get("template"));
   }
@@ -66,6 +67,16 @@ public final class VmConfig implements GuestConfig {
   /** Whether a boolean option is set and true, in any spelling that {@link Flag} reads. */
   public boolean isOn(String key) {
     return Flag.isOn(get(key).orElse(""));
+  }
+
+  @Override
+  public ConfigFile file() {
+    return file;
+  }
+
+  @Override
+  public VmConfig edited(UnaryOperator<ConfigFile> change) {
+    return new VmConfig(change.apply(file));
   }
 
   @Override
@@ -99,10 +110,12 @@ public final class VmConfig implements GuestConfig {
     return file.values();
   }
 
+  @Override
   public VmConfig with(String key, String value) {
     return new VmConfig(file.with(key, value));
   }
 
+  @Override
   public VmConfig without(String key) {
     return new VmConfig(file.without(key));
   }

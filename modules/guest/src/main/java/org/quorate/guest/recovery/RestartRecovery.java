@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
@@ -86,7 +87,10 @@ public record RestartRecovery(
     }
     if (journal.find(Reattach.KIND, vmid.toString()).isPresent()
         || !journal.list(StorageDaemon.KIND).isEmpty()
-        || driver.option(vmid, "lock").filter(ConfigLock.BACKUP::equals).isPresent()) {
+        || driver
+            .option(vmid, "lock")
+            .filter(Set.of(ConfigLock.BACKUP, ConfigLock.ROLLBACK)::contains)
+            .isPresent()) {
       return Outcome.RETRY;
     }
     String guest = driver.type().label(vmid);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
@@ -40,8 +41,8 @@ public final class GuestFreeze {
 
   /**
    * @param status for a query; short, because many guests have the option set but no agent
-   * @param command for a freeze, which flushes the guest's page cache, and for a thaw * @param
-   *     retry the extra time that a caller waits for a retried thaw
+   * @param command for a freeze, which flushes the guest's page cache, and for a thaw
+   * @param retry the extra time that a caller waits for a retried thaw
    */
   record Timeouts(Duration status, Duration command, Duration retry) {
     static final Timeouts DEFAULT =
@@ -96,13 +97,34 @@ public final class GuestFreeze {
    */
   public void during(VmId vmid, VmConfig config, Progress progress, Uninterruptible.Action work)
       throws IOException, InterruptedException {
+    whileFrozen(vmid, config, progress, progress::warn, work);
+  }
+
+  /**
+   * As {@link #during}, but a failed freeze is a plain log line: clients treat a task that ends
+   * with warnings as failed, and the snapshot is still crash-consistent. A failed thaw remains a
+   * warning.
+   */
+  public void duringSnapshot(
+      VmId vmid, VmConfig config, Progress progress, Uninterruptible.Action work)
+      throws IOException, InterruptedException {
+    whileFrozen(vmid, config, progress, text -> progress.line("WARN: " + text), work);
+  }
+
+  private void whileFrozen(
+      VmId vmid,
+      VmConfig config,
+      Progress progress,
+      Consumer<String> freezeWarning,
+      Uninterruptible.Action work)
+      throws IOException, InterruptedException {
     if (!isEnabled(config) || processes.find(vmid).isEmpty()) {
       work.run();
       return;
     }
     try (GuestLocks.Held held = locks.take(vmid, timeouts.command().plus(timeouts.status()))) {
       if (held == null) {
-        progress.warn(
+        freezeWarning.accept(
             notFrozen(
                 vmid, "the guest's file systems have not been thawed since an earlier freeze"));
         work.run();
@@ -110,7 +132,7 @@ public final class GuestFreeze {
       }
 
       try {
-        freeze(vmid, progress);
+        freeze(vmid, progress, freezeWarning);
         work.run();
       } finally {
         Uninterruptible.run(() -> thawOrWarn(vmid, progress));
@@ -118,11 +140,12 @@ public final class GuestFreeze {
     }
   }
 
-  private void freeze(VmId vmid, Progress progress) throws InterruptedException {
+  private void freeze(VmId vmid, Progress progress, Consumer<String> freezeWarning)
+      throws InterruptedException {
     try {
       if (isFrozen(vmid)) {
         if (!mayBeFrozen(vmid)) {
-          progress.warn(
+          freezeWarning.accept(
               "the file systems of VM "
                   + vmid
                   + " were already frozen by someone else and stay frozen. To thaw them, run 'qm"
@@ -139,7 +162,7 @@ public final class GuestFreeze {
       if (Thread.interrupted()) {
         throw new InterruptedException("cancelled while freezing VM " + vmid);
       }
-      progress.warn(notFrozen(vmid, String.valueOf(failed.getMessage())));
+      freezeWarning.accept(notFrozen(vmid, String.valueOf(failed.getMessage())));
     }
   }
 

@@ -19,7 +19,7 @@ import org.quorate.storage.node.Storages;
  * snapshot neither keeps it from other guests nor overwrites it in a rollback. Any other is
  * included like the VM's own disks.
  */
-record BorrowedDisks(Storages storages, DiskSnapshots disks) {
+record BorrowedDisks(Storages storages) {
   /** The guest's options without its independent disks. */
   static SortedMap<String, String> without(VmId vmid, VmConfig config) {
     SortedMap<String, String> values = new TreeMap<>(config.values());
@@ -28,15 +28,9 @@ record BorrowedDisks(Storages storages, DiskSnapshots disks) {
   }
 
   /** Refuses a snapshot that could damage a borrowed volume, and logs the disks it leaves out. */
-  void prepare(VmId vmid, VmConfig config, String name, boolean memory, Progress progress)
-      throws IOException, InterruptedException {
+  void prepare(VmId vmid, VmConfig config, boolean memory, Progress progress) throws IOException {
     for (VolumeId volume : BorrowedVolumes.in(vmid, without(vmid, config))) {
       storages.requireExclusive("take a snapshot of", volume, vmid);
-      if (disks.of(volume).has(name)) {
-        throw new Refused(
-            "'%s' already has a snapshot '%s' of another guest: choose another name"
-                .formatted(volume, name));
-      }
     }
     for (Drive drive : BorrowedVolumes.independent(vmid, config.values())) {
       String why = drive.key() + " belongs to another VMID and has backup=0";

@@ -8,7 +8,6 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.VolumeSnapshots;
 
 /**
  * One attempt to roll all disks of a stopped guest back. Each disk that can keep one gets a safety
@@ -25,16 +24,7 @@ public final class DiskRollback {
   /** Its name in development builds before 0.2.0, in qcow2 files only. */
   private static final String FORMER_SAFETY = "before rollback";
 
-  /** The snapshots of volumes that nothing uses. A change is durable when it returns. */
-  public interface Volumes {
-    VolumeSnapshots of(VolumeId volume) throws IOException;
-
-    void take(VolumeId volume, String name) throws IOException, InterruptedException;
-
-    void rollback(VolumeId volume, String name) throws IOException, InterruptedException;
-  }
-
-  private final Volumes snapshots;
+  private final StorageSnapshots snapshots;
   private final String name;
   private final boolean resumed;
 
@@ -53,7 +43,8 @@ public final class DiskRollback {
   /**
    * @param resumed whether an earlier attempt did not end
    */
-  public DiskRollback(Volumes snapshots, Collection<VolumeId> disks, String name, boolean resumed)
+  public DiskRollback(
+      StorageSnapshots snapshots, Collection<VolumeId> disks, String name, boolean resumed)
       throws IOException {
     this.snapshots = snapshots;
     this.name = name;

@@ -1,11 +1,7 @@
 package org.quorate.guest.snapshot;
 
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import org.quorate.guest.ConfigLock;
-import org.quorate.guest.config.VmConfig;
-import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.config.EditableConfig;
 import org.quorate.model.replication.LocalDisks;
 
 /** Snapshots whose disks stayed on a failed node. They are listed as lost and block nothing. */
@@ -14,55 +10,24 @@ public final class LostSnapshots {
 
   private LostSnapshots() {}
 
-  public static VmConfig mark(VmConfig config, List<String> snapshots) {
-    VmConfig marked = config;
+  public static <C extends EditableConfig<C>> C mark(C config, List<String> snapshots) {
+    C marked = config;
     for (String name : config.snapshots()) {
-      SortedMap<String, String> values = new TreeMap<>(config.snapshot(name).orElseThrow());
-      String description = config.snapshotDescription(name);
       if (snapshots.contains(name)) {
-        values.put(ConfigLock.SNAPSHOT_STATE, LocalDisks.LOST);
-        description = NOTICE + description;
-      }
-      if (!snapshots.isEmpty()) { // all are written again, so that they keep their order
-        marked = marked.withSnapshot(name, values, description);
+        String description = NOTICE + config.file().snapshotDescription(name);
+        marked = marked.edited(file -> file.withSnapshotDescription(name, description));
+        marked = SnapshotTree.withState(marked, name, LocalDisks.LOST);
       }
     }
     return marked;
   }
 
   /** The configuration as a migration has to consider it. */
-  public static VmConfig without(VmConfig config) {
-    VmConfig rest = config;
+  public static <C extends EditableConfig<C>> C without(C config) {
+    C rest = config;
     for (String name : config.snapshots()) {
-      if (LocalDisks.LOST.equals(
-          config.snapshot(name).orElseThrow().get(ConfigLock.SNAPSHOT_STATE))) {
-        rest = rest.withoutSnapshot(name);
-      }
-    }
-    return rest;
-  }
-
-  /** As {@link #mark(VmConfig, List)}. */
-  public static ContainerConfig mark(ContainerConfig config, List<String> snapshots) {
-    ContainerConfig marked = config;
-    for (String name : config.snapshots()) {
-      if (snapshots.contains(name)) {
-        marked =
-            marked
-                .withSnapshotOption(name, ConfigLock.SNAPSHOT_STATE, LocalDisks.LOST)
-                .withSnapshotDescription(name, NOTICE + config.snapshotDescription(name));
-      }
-    }
-    return marked;
-  }
-
-  /** As {@link #without(VmConfig)}. */
-  public static ContainerConfig without(ContainerConfig config) {
-    ContainerConfig rest = config;
-    for (String name : config.snapshots()) {
-      if (LocalDisks.LOST.equals(
-          config.snapshot(name).orElseThrow().get(ConfigLock.SNAPSHOT_STATE))) {
-        rest = rest.withoutSnapshot(name);
+      if (SnapshotTree.state(config, name).equals(LocalDisks.LOST)) {
+        rest = rest.edited(file -> file.withoutSnapshot(name));
       }
     }
     return rest;

@@ -73,8 +73,7 @@ public final class VolumeWiring {
             runtime.processes);
     reassignment = new Reassignment(vms);
     disks = new Disks(vms, reassignment, runtime.activeVolumes, diskCopy, diskMoveFactory);
-    diskSnapshots =
-        new DiskSnapshots(runtime.store, runtime.storages, runtime.processes, guestDisks);
+    diskSnapshots = new DiskSnapshots(runtime.store, runtime.storages, runtime.processes);
     diskImport =
         new DiskImport(
             runtime.store,

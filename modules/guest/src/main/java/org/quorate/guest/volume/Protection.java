@@ -64,13 +64,6 @@ public final class Protection {
         .flatMap(drive -> drive.volume().map(id -> id.own().toString()).or(drive::device));
   }
 
-  /** The options of a snapshot that a guest is rolled back to: a rollback lifts no protection. */
-  public static void keepInRollback(VmConfig config, Map<String, String> snapshot) {
-    if (config.isProtected()) {
-      snapshot.put("protection", Flag.text(true));
-    }
-  }
-
   /** Refuses when the guest is protected and one of the volumes is a disk. */
   public static void requireRemovable(VmId vmid, VmConfig config, Collection<VolumeId> volumes) {
     for (VolumeId volume : volumes) {

@@ -26,7 +26,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.StorageDaemon;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.runtime.GuestFreeze;
@@ -134,9 +134,10 @@ class BackupsTest {
     io(disk(VM, "virtio1"), "qcow2", "read -P 8 2M 64k");
   }
 
-  private static Clones.Request wish(VmId vmid, boolean full) {
+  private static GuestClones.Request wish(VmId vmid, boolean full) {
     Optional<String> same = Optional.empty();
-    return new Clones.Request(vmid, same, same, same, Optional.empty(), Optional.empty(), full);
+    return new GuestClones.Request(
+        vmid, same, same, same, Optional.empty(), Optional.empty(), full);
   }
 
   @ParameterizedTest

@@ -36,7 +36,7 @@ import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.PointInTimeView;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.Restarts;
@@ -252,7 +252,7 @@ class RunningBackupTest {
     node.guests.clones().template(VM, Progress.SILENT);
     Optional<String> same = Optional.empty();
     var linked =
-        new Clones.Request(COPY, same, same, same, Optional.empty(), Optional.empty(), false);
+        new GuestClones.Request(COPY, same, same, same, Optional.empty(), Optional.empty(), false);
     node.guests.clones().clone(VM, linked, Progress.SILENT);
     node.guests.driver().start(COPY, StartOptions.DEFAULT, Progress.SILENT);
     assertThat(node.backUp(VM)).exists();

@@ -58,8 +58,8 @@ class ClonesTest {
     return dir.resolve(storage).resolve("images").resolve(name);
   }
 
-  private static Clones.Request wish(Optional<String> storage, Optional<DiskFormat> format) {
-    return new Clones.Request(
+  private static GuestClones.Request wish(Optional<String> storage, Optional<DiskFormat> format) {
+    return new GuestClones.Request(
         COPY,
         Optional.empty(),
         Optional.empty(),
@@ -69,16 +69,16 @@ class ClonesTest {
         false);
   }
 
-  private static final Clones.Request SAME = wish(Optional.empty(), Optional.empty());
+  private static final GuestClones.Request SAME = wish(Optional.empty(), Optional.empty());
 
-  private void copy(Clones.Request request) throws Exception {
+  private void copy(GuestClones.Request request) throws Exception {
     node.guests.clones().clone(VM, request, Progress.SILENT);
   }
 
   @Test
   void aCopyForAnotherNodeNeedsDisksThatItSees() {
-    Clones.Request there =
-        new Clones.Request(
+    GuestClones.Request there =
+        new GuestClones.Request(
             COPY,
             Optional.empty(),
             Optional.empty(),

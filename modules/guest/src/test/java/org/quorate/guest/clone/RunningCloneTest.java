@@ -115,7 +115,8 @@ class RunningCloneTest {
   private void copy(Optional<String> snapshot, Progress progress) throws Exception {
     Optional<String> same = Optional.empty();
     Optional<StorageId> other = Optional.of(new StorageId("other"));
-    var request = new Clones.Request(CLONE, same, same, snapshot, other, Optional.empty(), true);
+    var request =
+        new GuestClones.Request(CLONE, same, same, snapshot, other, Optional.empty(), true);
     node.guests.clones().clone(VM, request, progress);
   }
 
@@ -239,11 +240,11 @@ class RunningCloneTest {
   void aCancelledCopyLeavesNothing() throws Exception {
     Optional<String> same = Optional.empty();
     var request =
-        new Clones.Request(CLONE, same, same, same, Optional.empty(), Optional.empty(), true);
+        new GuestClones.Request(CLONE, same, same, same, Optional.empty(), Optional.empty(), true);
     FutureTask<Boolean> task =
         new FutureTask<>(
             () -> {
-              node.guests.clones().limited(1024).clone(VM, request, Progress.SILENT);
+              node.guests.clones().clone(VM, request, 1024, () -> {}, Progress.SILENT);
               return true;
             });
     Thread worker = Thread.ofPlatform().start(task);

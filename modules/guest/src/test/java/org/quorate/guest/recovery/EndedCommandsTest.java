@@ -25,7 +25,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.backup.Restores;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Progress;
@@ -180,7 +180,7 @@ class EndedCommandsTest {
         .clones()
         .clone(
             VM,
-            new Clones.Request(OTHER, ANY, ANY, ANY, storage, Optional.empty(), true),
+            new GuestClones.Request(OTHER, ANY, ANY, ANY, storage, Optional.empty(), true),
             progress);
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.volume.GuestDisks;
@@ -204,6 +204,29 @@ class UnfinishedRollbackTest {
   }
 
   @Test
+  void anotherIncompleteSnapshotDoesNotHideAnInterruptedOne() throws Exception {
+    guest(QCOW2);
+    mark("first", "delete");
+    node.guests.snapshots().take(VM, "half", "", Progress.SILENT);
+    mark("half", "prepare");
+    node.wiring().runtime.store.write(VM, config().with("lock", "snapshot"));
+    nextDaemon();
+    assertThat(config().snapshots()).containsExactly("first");
+    assertThat(snapshots(0).has("half")).isFalse();
+  }
+
+  @Test
+  void aSnapshotThatFailsOnTheSecondDiskIsDeletedFromTheFirst() throws Exception {
+    guest(QCOW2);
+    String before = config().text();
+    Files.delete(file(1));
+    assertThatThrownBy(() -> node.guests.snapshots().take(VM, "half", "", Progress.SILENT))
+        .hasStackTraceContaining("ReflinkSnapshots.take");
+    assertThat(snapshots(0).has("half")).isFalse();
+    assertThat(config().text()).isEqualTo(before);
+  }
+
+  @Test
   void safetySnapshotsThatWereBeingDeletedAreNoWayBack() throws Exception {
     guest(QCOW2);
     killedHalfWay();
@@ -229,8 +252,8 @@ class UnfinishedRollbackTest {
 
   private VmId cloneFirst() throws Exception {
     VmId clone = new VmId(900_141);
-    Clones.Request request =
-        new Clones.Request(
+    GuestClones.Request request =
+        new GuestClones.Request(
             clone,
             Optional.empty(),
             Optional.empty(),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.model.Progress;
@@ -65,8 +65,9 @@ class VolumeChainsTest {
 
   private void cloneAt(Optional<String> snapshot) throws Exception {
     Optional<String> none = Optional.empty();
-    Clones.Request request =
-        new Clones.Request(OTHER, none, none, snapshot, Optional.empty(), Optional.empty(), true);
+    GuestClones.Request request =
+        new GuestClones.Request(
+            OTHER, none, none, snapshot, Optional.empty(), Optional.empty(), true);
     node.guests.clones().clone(VM, request, Progress.SILENT);
   }
 

@@ -20,7 +20,7 @@ import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.backup.Restores;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Reassignment.DriveSlot;
 import org.quorate.guest.edit.GuestEdit;
@@ -196,7 +196,7 @@ class BorrowedVolumesTest {
     VmId clone = new VmId(102);
     Optional<String> same = Optional.empty();
     var linked =
-        new Clones.Request(clone, same, same, same, Optional.empty(), Optional.empty(), false);
+        new GuestClones.Request(clone, same, same, same, Optional.empty(), Optional.empty(), false);
     node.guests.clones().clone(VM, linked, QUIET);
     assertThat(GuestDisks.volume(config(), "scsi1")).hasToString(CLAIM);
     assertThat(node.guests.config(clone).get("scsi1").orElseThrow()).startsWith("store:102/vm-102");

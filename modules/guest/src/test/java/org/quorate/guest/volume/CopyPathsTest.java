@@ -30,7 +30,7 @@ import org.quorate.guest.TestedQemu;
 import org.quorate.guest.TwoNodes;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.FailingTargets;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.disk.DiskOperations;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.TargetStorages;
@@ -301,8 +301,8 @@ class CopyPathsTest extends TwoNodes {
     write(disk, 9, MUCH);
     failing("other-node1");
     Optional<String> none = Optional.empty();
-    Clones.Request request =
-        new Clones.Request(
+    GuestClones.Request request =
+        new GuestClones.Request(
             new VmId(101), none, none, none, Optional.of(OTHER), Optional.empty(), true);
     assertThatThrownBy(() -> source.clones().clone(VM, request, progress))
         .isInstanceOf(IOException.class);

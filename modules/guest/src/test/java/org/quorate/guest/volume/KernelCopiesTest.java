@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.snapshot.DiskRollback;
@@ -162,7 +162,7 @@ class KernelCopiesTest extends TwoNodes {
         .clones()
         .clone(
             VM,
-            new Clones.Request(
+            new GuestClones.Request(
                 clone, none, none, Optional.of("first"), own, Optional.empty(), true),
             progress);
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.guest.StartOptions;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.replication.Replica;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -151,8 +151,8 @@ public final class StorageBench {
 
   private boolean copy() throws Exception {
     Path copy = dir.resolve("bare-clone.raw");
-    Clones.Request wish =
-        new Clones.Request(
+    GuestClones.Request wish =
+        new GuestClones.Request(
             CLONE,
             Optional.empty(),
             Optional.empty(),

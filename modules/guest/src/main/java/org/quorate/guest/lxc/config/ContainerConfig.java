@@ -11,10 +11,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.ConfigFile;
+import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.RawLine;
@@ -35,7 +36,7 @@ import org.quorate.storage.VolumeId;
  * write into other files. Those of structured options throw {@link InvalidInput}. {@link
  * #invalidOptions()} names both.
  */
-public final class ContainerConfig implements GuestConfig {
+public final class ContainerConfig implements EditableConfig<ContainerConfig> {
   private static final String MAIN = "";
   private static final String UNUSED = "unused";
   private static final String DEFAULT_MIB = "512";
@@ -69,6 +70,16 @@ public final class ContainerConfig implements GuestConfig {
   }
 
   @Override
+  public ConfigFile file() {
+    return file;
+  }
+
+  @Override
+  public ContainerConfig edited(UnaryOperator<ConfigFile> change) {
+    return new ContainerConfig(change.apply(file));
+  }
+
+  @Override
   public byte[] bytes() {
     return file.bytes();
   }
@@ -99,10 +110,12 @@ public final class ContainerConfig implements GuestConfig {
     return file.values();
   }
 
+  @Override
   public ContainerConfig with(String key, String value) {
     return new ContainerConfig(file.with(key, value));
   }
 
+  @Override
   public ContainerConfig without(String key) {
     return new ContainerConfig(file.without(key));
   }
@@ -148,10 +161,6 @@ public final class ContainerConfig implements GuestConfig {
   /** This configuration with exactly these pending changes. */
   public ContainerConfig withPending(PendingChanges pending) {
     return new ContainerConfig(file.withPending(pending));
-  }
-
-  public ContainerConfig withSnapshotDescription(String name, String text) {
-    return new ContainerConfig(file.withSnapshotDescription(name, text));
   }
 
   /** The raw {@code lxc.*} lines, in the order of the file. */
@@ -247,6 +256,7 @@ public final class ContainerConfig implements GuestConfig {
     return new ContainerConfig(file.withSnapshotOption(name, key, Optional.empty()));
   }
 
+  @Override
   public boolean isTemplate() {
     return Flag.guards(get("template"));
   }

@@ -40,7 +40,7 @@ public final class CopyWiring {
     SnapshotVolumes snapshotVolumes = new SnapshotVolumes(storages, freeze);
     snapshots =
         new ContainerSnapshots(
-            store, run.locker, journal, snapshotVolumes, run.stop, mounts, volumes);
+            store, run.locker, journal, snapshotVolumes, run.stop, mounts, volumes, newVolumes);
     clones =
         new ContainerClones(
             node.settings(),

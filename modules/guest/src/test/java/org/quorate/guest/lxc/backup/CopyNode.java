@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupRequest;
-import org.quorate.guest.lxc.clone.ContainerClones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.ContainerWiring;
 import org.quorate.guest.lxc.driver.Containers;
@@ -191,16 +191,14 @@ public final class CopyNode implements Progress {
         .clones()
         .clone(
             CT,
-            new ContainerClones.Request(
+            new GuestClones.Request(
                 OTHER,
                 Optional.of("copy"),
                 Optional.empty(),
                 snapshot,
                 storage.map(StorageId::new),
-                false,
                 Optional.empty(),
-                0),
-            _ -> {},
+                false),
             this);
   }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.lxc.backup.CopyNode;
 import org.quorate.guest.lxc.backup.WithCopyNode;
 import org.quorate.guest.lxc.config.RootOnly;
@@ -18,16 +19,16 @@ import org.quorate.testing.Suite;
 
 @Tag(Suite.CONTAINERS)
 class ContainerClonesTest extends WithCopyNode {
-  private static ContainerClones.Request to(Optional<NodeName> target) {
-    return new ContainerClones.Request(
+  private static GuestClones.Request to(Optional<NodeName> target) {
+    return new GuestClones.Request(
         OTHER,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         true,
-        target,
-        0);
+        target);
   }
 
   @Test
@@ -78,7 +79,7 @@ class ContainerClonesTest extends WithCopyNode {
   }
 
   @Test
-  void rightsAreCheckedOnTheConfigurationThatIsCopied() throws Exception {
+  void aCloneThatTheRightsRefuseLeavesNothing() throws Exception {
     node.container("store", "0T", "");
     ContainerClones clones = node.containers.clones();
     assertThat(RootOnly.inConfig(clones.check(CT, to(Optional.empty())))).isEmpty();
@@ -88,8 +89,9 @@ class ContainerClonesTest extends WithCopyNode {
                 clones.clone(
                     CT,
                     to(Optional.empty()),
-                    source -> {
-                      throw new Refused(RootOnly.inConfig(source).toString());
+                    0,
+                    () -> {
+                      throw new Refused(RootOnly.inConfig(node.config(CT)).toString());
                     },
                     node))
         .hasMessage("[mp1 (a bind mount)]");
@@ -104,7 +106,7 @@ class ContainerClonesTest extends WithCopyNode {
     assertThatThrownBy(() -> clones.check(CT, to(Optional.of(peer))))
         .hasMessageContaining("local storage 'store'");
     CopyNode.sh(directory, "sed -i '1a\\\\tshared 1' pve/storage.cfg");
-    clones.clone(CT, to(Optional.of(peer)), _ -> {}, node);
+    clones.clone(CT, to(Optional.of(peer)), node);
     assertThat(node.containers.configs().everywhere()).containsEntry(OTHER, peer);
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.snapshot.GuestSnapshots;
+import org.quorate.guest.snapshot.SnapshotTree;
 import org.quorate.model.VmId;
 
 class SnapshotSectionsTest {
@@ -57,9 +59,10 @@ class SnapshotSectionsTest {
   @Test
   void theRemainsOfABackupAreNotTakenForAnInterruptedSnapshot() {
     ContainerConfig remains = SnapshotSections.prepared(CONFIG, "vzdump", "");
-    assertThat(ContainerSnapshots.detect(CT, remains)).isEmpty();
-    assertThat(ContainerSnapshots.detect(CT, remains.with("lock", "backup"))).isEmpty();
-    assertThatThrownBy(() -> SnapshotSections.requireComplete(CT, remains, "vzdump"))
+    assertThat(GuestSnapshots.detect(ContainerSnapshots.KIND, CT, remains)).isEmpty();
+    assertThat(GuestSnapshots.detect(ContainerSnapshots.KIND, CT, remains.with("lock", "backup")))
+        .isEmpty();
+    assertThatThrownBy(() -> SnapshotTree.requireComplete(CT, remains, "vzdump"))
         .hasMessageContaining("pct delsnapshot 100 vzdump");
   }
 }

@@ -21,7 +21,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.DiskWriter;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TwoNodes;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
@@ -236,8 +236,8 @@ class LocalDisksTest extends TwoNodes {
     assertThat(Program.run(written, LIMIT).output()).contains("ops");
     source.clones().template(template, Progress.SILENT);
     Optional<String> same = Optional.empty();
-    Clones.Request linked =
-        new Clones.Request(VM, same, same, same, Optional.empty(), Optional.empty(), false);
+    GuestClones.Request linked =
+        new GuestClones.Request(VM, same, same, same, Optional.empty(), Optional.empty(), false);
     source.clones().clone(template, linked, Progress.SILENT);
     assertThat(source.config(VM).get("scsi0").orElseThrow()).startsWith("own:101/base-101-disk-0");
     source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);

@@ -10,7 +10,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ReplicatedGuest;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -55,7 +55,7 @@ class ReadOnlyReplicationTest extends ReplicatedGuest {
     VmId clone = new VmId(900_138);
     Optional<String> same = Optional.empty();
     var linked =
-        new Clones.Request(clone, same, same, same, Optional.empty(), Optional.empty(), false);
+        new GuestClones.Request(clone, same, same, same, Optional.empty(), Optional.empty(), false);
     source.clones().clone(VM, linked, Progress.SILENT);
     source.driver().start(clone, StartOptions.DEFAULT, Progress.SILENT);
     try {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
-import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.model.Progress;
@@ -272,7 +272,8 @@ class ReplicaMigrationTest extends ReplicaScenario {
         .clones()
         .clone(
             VM,
-            new Clones.Request(clone, none, none, none, Optional.empty(), Optional.empty(), false),
+            new GuestClones.Request(
+                clone, none, none, none, Optional.empty(), Optional.empty(), false),
             progress);
     source.driver().start(clone, StartOptions.DEFAULT, Progress.SILENT);
     try {
@@ -304,7 +305,8 @@ class ReplicaMigrationTest extends ReplicaScenario {
         .clones()
         .clone(
             template,
-            new Clones.Request(VM, none, none, none, Optional.empty(), Optional.empty(), false),
+            new GuestClones.Request(
+                VM, none, none, none, Optional.empty(), Optional.empty(), false),
             progress);
     copy(source, NODE2);
     assertThat(replicaOn(NODE2)).isEqualTo("OK");

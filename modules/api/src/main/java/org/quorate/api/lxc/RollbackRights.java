@@ -1,0 +1,25 @@
+package org.quorate.api.lxc;
+
+import org.quorate.api.Call;
+import org.quorate.api.Permission;
+import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.driver.Containers;
+
+/** The permission rule of a container's rollback. */
+record RollbackRights(Containers containers) {
+  Permission rollback() {
+    return Permission.anyOn(ContainerMethods.PATH, "VM.Snapshot", "VM.Snapshot.Rollback")
+        .and(
+            Permission.on(ContainerMethods.PATH, "VM.PowerMgmt").ifGiven("start"),
+            Permission.guarded(
+                OptionRights.TEXT
+                    + ", for the network interfaces and host resources that the rollback changes",
+                call -> requireRollback(call, containers.config(call.vmid()))));
+  }
+
+  private static void requireRollback(Call call, ContainerConfig config) {
+    config
+        .atSnapshot(call.path("snapname"))
+        .ifPresent(saved -> OptionRights.of(call).requireReturn(config, saved));
+  }
+}

@@ -1,0 +1,240 @@
+package org.quorate.guest.clone;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.EditableConfig;
+import org.quorate.guest.config.MacAddress;
+import org.quorate.guest.snapshot.SnapshotTree;
+import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.RecordedVolumes;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.StorageId;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+
+/**
+ * Creates full and linked clones. A clone is created on its source's node, and handed over to
+ * another one only when it is complete.
+ *
+ * @param <C> the configuration of the type of guest
+ */
+public abstract class GuestClones<C extends EditableConfig<C>> {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  protected final GuestSettings settings;
+  protected final Storages storages;
+  private final ConfigStore<C> store;
+  private final GuestLocker locker;
+
+  protected GuestClones(
+      GuestSettings settings, ConfigStore<C> store, Storages storages, GuestLocker locker) {
+    this.settings = settings;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+  }
+
+  /**
+   * The options of a clone.
+   *
+   * @param name a VM's name or a container's host name; empty to derive it from the source's
+   * @param description empty for the source's
+   * @param snapshot the snapshot to clone; empty for the current state
+   * @param storage for all disks; empty for the source's storages
+   * @param format for all disks of a VM; empty for the source's formats
+   * @param full whether to copy disks even where a linked clone is possible
+   * @param target the node of the clone; empty for this one
+   */
+  public record Request(
+      VmId vmid,
+      Optional<String> name,
+      Optional<String> description,
+      Optional<String> snapshot,
+      Optional<StorageId> storage,
+      Optional<DiskFormat> format,
+      boolean full,
+      Optional<NodeName> target) {
+    /** A clone on the source's node. */
+    public Request(
+        VmId vmid,
+        Optional<String> name,
+        Optional<String> description,
+        Optional<String> snapshot,
+        Optional<StorageId> storage,
+        Optional<DiskFormat> format,
+        boolean full) {
+      this(vmid, name, description, snapshot, storage, format, full, Optional.empty());
+    }
+
+    /** Whether a disk may be linked; it then has its base's format and storage. */
+    public boolean links(VolumeId volume) {
+      return !full
+          && storage.isEmpty()
+          && format.isEmpty()
+          && snapshot.isEmpty()
+          && volume.isBase();
+    }
+  }
+
+  /** The guest's options, now or at a snapshot, as a configuration of their own. */
+  protected abstract C source(C config, Optional<String> snapshot);
+
+  /** The volumes of which the clone gets its own, by option. */
+  protected abstract SortedMap<String, VolumeId> volumes(C source);
+
+  /** Whether a full clone is possible: a device of the host cannot be copied. */
+  public abstract boolean canCopy(C config);
+
+  /** Makes the checks that depend on the type of guest. */
+  protected abstract void requireClonable(VmId vmid, C source, Request request) throws IOException;
+
+  /** Reserves the clone's ID. */
+  protected abstract RecordedVolumes<C> reserve(VmId clone, VmId original)
+      throws IOException, InterruptedException;
+
+  /** Creates the clone's volumes and identity, and returns its configuration. */
+  protected abstract C copy(C source, CloneJob job) throws IOException, InterruptedException;
+
+  /**
+   * A clone in progress. The original's lock is held.
+   *
+   * @param allocated receives each new volume
+   */
+  protected record CloneJob(
+      VmId original,
+      Request request,
+      long bytesPerSecond,
+      RecordedVolumes<?> allocated,
+      Progress progress) {}
+
+  /**
+   * Refuses what a clone would refuse, without doing anything.
+   *
+   * @return the part of the source's configuration that is copied
+   */
+  public C check(VmId vmid, Request request) throws IOException {
+    C config = store.require(vmid);
+    ConfigLock.requireUnlocked(vmid, config, false);
+    if (store.everywhere().containsKey(request.vmid())) {
+      throw taken(request.vmid());
+    }
+    request.snapshot().ifPresent(name -> SnapshotTree.requireComplete(vmid, config, name));
+    C source = source(config, request.snapshot());
+    requireClonable(vmid, source, request);
+    for (Map.Entry<String, VolumeId> volume : volumes(source).entrySet()) {
+      requireReachable(
+          volume.getKey(), request.storage().orElse(volume.getValue().storage()), request);
+    }
+    String description = request.description().orElse(config.file().description());
+    return source.edited(file -> file.without("template").withDescription(description));
+  }
+
+  /** Refuses a storage that the clone could not use on its target node. */
+  protected void requireReachable(String key, StorageId storage, Request request)
+      throws IOException {
+    if (request.target().isEmpty()) {
+      return;
+    }
+    StorageDefinition definition = storages.definition(storage);
+    if (!definition.shared()) {
+      throw new Refused(
+          "%s would be on local storage '%s': choose a shared storage with --storage, or clone without --target and migrate the clone with '%s'"
+              .formatted(key, storage, store.type().command("migrate", request.vmid())));
+    }
+    Optional<String> refusal = definition.refusal(request.target().get());
+    if (refusal.isPresent()) {
+      throw new Refused(key + ": " + refusal.get());
+    }
+  }
+
+  private Refused taken(VmId vmid) {
+    return new Refused(
+        store.type() == GuestType.VM
+            ? "VM " + vmid + " already exists: choose another VMID"
+            : "a guest with ID " + vmid + " already exists: choose another ID");
+  }
+
+  /** Clones without a bandwidth limit, for a caller who has all rights. */
+  public void clone(VmId vmid, Request request, Progress progress)
+      throws IOException, InterruptedException {
+    clone(vmid, request, 0, () -> {}, progress);
+  }
+
+  /**
+   * Clones a guest with its volumes; the clone gets new MAC addresses and identifiers.
+   *
+   * @param bytesPerSecond the bandwidth limit; 0 for none
+   * @param rights runs under the guest's lock, and throws to refuse
+   */
+  public void clone(
+      VmId vmid,
+      Request request,
+      long bytesPerSecond,
+      Uninterruptible.Action rights,
+      Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      C source = check(vmid, request);
+      rights.run();
+      RecordedVolumes<C> allocated;
+      try {
+        allocated = reserve(request.vmid(), vmid);
+      } catch (FileAlreadyExistsException meanwhile) {
+        throw taken(request.vmid());
+      }
+      boolean done = false;
+      try {
+        allocated.name(
+            copy(source, new CloneJob(vmid, request, bytesPerSecond, allocated, progress)));
+        done = true;
+        allocated.keep();
+      } finally {
+        if (!done) {
+          allocated.undoEvenIfCancelled();
+        }
+      }
+      progress.line(
+          store.type().label(request.vmid()) + " is a clone of " + store.type().label(vmid));
+      if (request.target().isPresent()) {
+        store.handOver(request.vmid(), request.target().get());
+        progress.line("the clone is on node '" + request.target().get() + "'");
+      }
+    }
+  }
+
+  /** A new address with the cluster's prefix. */
+  public static MacAddress randomMac(GuestSettings settings) {
+    return MacAddress.of(settings.macPrefix(), RANDOM.nextInt(1 << 24));
+  }
+
+  /** Whether a linked clone is possible: it is based on a template, never on a snapshot. */
+  public boolean canLink(C config, Optional<String> snapshot) {
+    return config.isTemplate() && snapshot.isEmpty();
+  }
+
+  /** The storages that a clone reads from and writes to, from the result of {@link #check}. */
+  public Set<StorageId> involvedStorages(C source, Request request) {
+    return volumes(source).values().stream()
+        .map(VolumeId::storage)
+        .flatMap(from -> Stream.of(from, request.storage().orElse(from)))
+        .collect(Collectors.toSet());
+  }
+}

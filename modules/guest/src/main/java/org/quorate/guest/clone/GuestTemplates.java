@@ -1,0 +1,157 @@
+package org.quorate.guest.clone;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.quorate.guest.ConfigLock;
+import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.EditableConfig;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.TrackedOperation;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
+import org.quorate.storage.node.VolumeChains;
+
+/**
+ * Converts guests to templates, which can be cloned but not started.
+ *
+ * @param <C> the configuration of the type of guest
+ */
+public abstract class GuestTemplates<C extends EditableConfig<C>> {
+  private static final String LOCK = "lock";
+  private static final String CREATE = "create";
+
+  private final OperationKind kind;
+  private final ConfigStore<C> store;
+  private final Storages storages;
+  private final GuestLocker locker;
+  private final Journal journal;
+
+  protected GuestTemplates(
+      OperationKind kind,
+      ConfigStore<C> store,
+      Storages storages,
+      GuestLocker locker,
+      Journal journal) {
+    this.kind = kind;
+    this.store = store;
+    this.storages = storages;
+    this.locker = locker;
+    this.journal = journal;
+  }
+
+  /** Refuses a running guest. */
+  protected abstract void requireStopped(VmId vmid) throws IOException, InterruptedException;
+
+  /** Refuses if the host still uses a volume. The guest's lock is held. */
+  protected void requireReleased(VmId vmid) throws IOException, InterruptedException {}
+
+  /** The volumes that a linked clone can share. */
+  protected abstract Stream<VolumeId> linkable(C config);
+
+  /** The configuration with a volume replaced in all current and pending options. */
+  protected abstract C renamed(C config, VolumeId old, Volume base);
+
+  /** The subject is the guest's ID. The state is in the configuration: see {@link #begun}. */
+  protected static OperationKind kind(String name) {
+    return OperationKind.persistent(name, "converting").retriedEvery(Duration.ofSeconds(10));
+  }
+
+  /** Refuses what {@link #convert} would refuse, without doing anything. */
+  public void check(VmId vmid) throws IOException, InterruptedException {
+    C config = store.require(vmid);
+    ConfigLock.requireUnlocked(vmid, config, false);
+    requireStopped(vmid);
+    if (!config.snapshots().isEmpty()) {
+      throw new Refused(
+          "%s has snapshots: delete them first, see '%s'"
+              .formatted(store.type().label(vmid), store.type().command("listsnapshot", vmid)));
+    }
+    for (VolumeId volume : unconverted(vmid, config)) {
+      new VolumeChains(storages).require(VolumeChains.Operation.TEMPLATE, volume);
+    }
+  }
+
+  /** Converts a stopped guest. For an existing template, converts the volumes added since. */
+  public void convert(VmId vmid, Progress progress) throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      check(vmid);
+      try (TrackedOperation tracked = journal.track(kind.of(vmid.toString()))) {
+        complete(vmid, store.require(vmid), progress);
+      }
+    }
+  }
+
+  /** The configuration during a conversion, by which a starting daemon detects one. */
+  public static <C extends EditableConfig<C>> C begun(C config) {
+    return config.with("template", Flag.text(true)).with(LOCK, CREATE);
+  }
+
+  /** The conversion that has left this configuration locked, if there is one. */
+  public static Optional<Operation> detect(
+      OperationKind kind, VmId vmid, EditableConfig<?> config) {
+    boolean begun = config.isTemplate() && config.get(LOCK).filter(CREATE::equals).isPresent();
+    return begun ? Optional.of(kind.of(vmid.toString())) : Optional.empty();
+  }
+
+  /** Completes an interrupted conversion. Call with quorum and the guest's lock. */
+  public void recover(VmId vmid, C config, Progress progress)
+      throws IOException, InterruptedException {
+    if (detect(kind, vmid, config).isPresent()) {
+      complete(vmid, config.without(LOCK), progress);
+    }
+  }
+
+  void complete(VmId vmid, C config, Progress progress) throws IOException, InterruptedException {
+    requireReleased(vmid);
+    List<VolumeId> volumes = new ArrayList<>();
+    for (VolumeId volume : unconverted(vmid, config)) {
+      if (storages.links(volume.storage())) {
+        volumes.add(volume);
+      }
+    }
+    C template = begun(config);
+    store.write(vmid, template);
+    boolean done = false;
+    try {
+      for (VolumeId volume : volumes) {
+        template = renamed(template, volume, storages.toBase(volume));
+      }
+      done = true;
+    } finally {
+      if (!done) {
+        Uninterruptible.run(() -> revert(volumes));
+      }
+      store.writeWithRetry(vmid, done ? template.without(LOCK) : config);
+    }
+    progress.line(store.type().label(vmid) + " is a template");
+  }
+
+  /** Looks at all volumes, because an interrupted attempt may have got further than this one. */
+  private void revert(List<VolumeId> volumes) throws IOException {
+    for (VolumeId volume : volumes) {
+      if (storages.find(volume.asBase()).isPresent() && storages.find(volume).isEmpty()) {
+        storages.toDisk(volume.asBase());
+      }
+    }
+  }
+
+  private List<VolumeId> unconverted(VmId vmid, C config) {
+    return linkable(config)
+        .filter(volume -> !volume.isBase() && volume.owner().filter(vmid::equals).isPresent())
+        .toList();
+  }
+}

@@ -1,0 +1,87 @@
+package org.quorate.guest.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.PendingRestart;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.recovery.Restarts;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.storage.VolumeSnapshots;
+import org.quorate.testing.Suite;
+
+/** Snapshots of a VM that has a QEMU keep its power state and its data. */
+@Tag(Suite.STORAGE)
+class RunningSnapshotsTest {
+  private static final VmId VM = new VmId(900_143);
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private StoppedGuests node;
+  private VolumeSnapshots disk;
+
+  @BeforeEach
+  void aRunningGuest() throws Exception {
+    node = new StoppedGuests(dir);
+    node.create(VM, Map.of("memory", "16", "scsi0", "store:0.01,format=qcow2"));
+    disk =
+        node.wiring().volumes.diskSnapshots.of(GuestDisks.volume(node.guests.config(VM), "scsi0"));
+    disk.take("foreign");
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    node.guests.driver().stop(VM, true, Progress.SILENT);
+  }
+
+  private String state() throws Exception {
+    return node.runtime()
+        .processes
+        .blocks(VM)
+        .execute("query-status", Map.of())
+        .path("status")
+        .asString();
+  }
+
+  @Test
+  void anotherProgramsSnapshotOfTheSameNameIsKept() throws Exception {
+    assertThatThrownBy(() -> node.guests.snapshots().take(VM, "foreign", "", true, Progress.SILENT))
+        .hasMessageContaining("already");
+    assertThat(disk.has("foreign")).isTrue();
+  }
+
+  @Test
+  void aGuestThatWasNotYetStartedAfterItsRollbackIsStartedByTheRecovery() throws Exception {
+    Snapshots snapshots = node.guests.snapshots();
+    Journal journal = node.runtime().journal;
+    snapshots.take(VM, "first", "", true, Progress.SILENT);
+    List<Operation> beforeTheStart = new ArrayList<>();
+    snapshots.restarting(
+        VM,
+        () -> {
+          snapshots.rollback(VM, "first", Progress.SILENT);
+          beforeTheStart.addAll(journal.list(PendingRestart.KIND));
+        });
+    assertThat(journal.list(PendingRestart.KIND)).isEmpty();
+    journal.write(beforeTheStart.getFirst());
+    assertThat(new Restarts(node.guests).recover()).isTrue();
+    assertThat(state()).isEqualTo("running");
+  }
+}
