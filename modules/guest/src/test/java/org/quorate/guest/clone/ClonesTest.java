@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -28,6 +31,8 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 
 /** Tests clones of stopped guests, with real disks. */
 class ClonesTest {
@@ -73,6 +78,20 @@ class ClonesTest {
 
   private void copy(GuestClones.Request request) throws Exception {
     node.guests.clones().clone(VM, request, Progress.SILENT);
+  }
+
+  @Test
+  void aLinkedDiskThatADeadDaemonOnlyExpectedIsFreed() throws Exception {
+    node.guests.clones().template(VM, Progress.SILENT);
+    Storages storages = node.runtime().storages;
+    VolumeId base = GuestDisks.volume(node.guests.config(VM), "scsi0");
+    try (NewDisks disks = node.wiring().volumes.newDisksFactory.ofNew(COPY, "clone", VM)) {
+      disks.expect(storages.nextLink(base, COPY));
+      storages.link(base, COPY);
+    }
+    assertThat(node.guests.driver().volumes(COPY)).hasSize(1);
+    NextDaemon.recoverOnce(node.wiring().recovery, (vmid, what) -> {});
+    assertThat(node.guests.driver().volumes(COPY)).isEmpty();
   }
 
   @Test

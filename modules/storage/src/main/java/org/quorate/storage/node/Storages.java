@@ -123,6 +123,12 @@ public final class Storages {
     return missingDisk(id, vmid, "cloudinit", format);
   }
 
+  /** The id that {@link #link} would create now, without its base; empty if that is not known. */
+  public Optional<VolumeId> nextLink(VolumeId base, VmId vmid) throws IOException {
+    boolean raw = linksContainerVolume(base);
+    return nextDisk(base.storage(), vmid, raw ? DiskFormat.RAW : DiskFormat.QCOW2);
+  }
+
   private Optional<VolumeId> missingDisk(StorageId id, VmId vmid, String suffix, DiskFormat format)
       throws IOException {
     StorageDefinition definition = definition(id);
