@@ -7,6 +7,7 @@ const NAMES: [types: string, name: () => string][] = [
   ['qmstop vzstop srvstop', () => t('Stop {whom}')],
   ['qmshutdown vzshutdown', () => t('Shut down {whom}')],
   ['qmreboot vzreboot', () => t('Reboot {whom}')],
+  ['qmcrash', () => t('Crash of {whom}')],
   ['qmreset', () => t('Reset {whom}')],
   ['qmsuspend vzsuspend', () => t('Suspend {whom}')],
   ['qmpause', () => t('Pause {whom}')],

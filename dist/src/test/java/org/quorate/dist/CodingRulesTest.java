@@ -110,12 +110,6 @@ class CodingRulesTest {
           Map.entry("QemuTool", "progress is parsed while qemu-img runs"),
           Map.entry("ZfsChanges", "a pipeline whose output grows with the disk"));
 
-  /** The classes with a pattern for several kinds of drive keys, and what it matches. */
-  private static final Map<String, String> LIST_DRIVE_KEYS =
-      Map.ofEntries(
-          Map.entry("DriveKeys", "the definition"),
-          Map.entry("HotplugPlanner", "the buses that support hotplug"));
-
   /** The classes outside the module {@code storage} with a storage type's name as a string. */
   private static final Map<String, String> NAME_STORAGE_TYPES =
       Map.ofEntries(
@@ -209,8 +203,7 @@ class CodingRulesTest {
   @Test
   void driveKeysAreDefinedOnce() {
     String key = "\\b(ide|sata|scsi|virtio|efidisk|tpmstate|rootfs|mp)0?(?![\\w-])";
-    assertThat(sourcesWith("[^/]+", key + "[^\"\\s]*\\|[(?:]*" + key))
-        .containsExactlyInAnyOrderElementsOf(LIST_DRIVE_KEYS.keySet());
+    assertThat(sourcesWith("[^/]+", key + "[^\"\\s]*\\|[(?:]*" + key)).containsExactly("DriveKeys");
   }
 
   /**

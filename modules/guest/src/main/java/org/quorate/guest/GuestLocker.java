@@ -31,6 +31,9 @@ public final class GuestLocker {
   private final LockWaiters waiters;
   private final Takeover takeover;
 
+  /** Set once while the daemon is wired, by {@link #beforeOperations}. */
+  private volatile Takeover preparation = vmid -> {};
+
   public GuestLocker(
       GuestType type, Duration lockWait, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
     this.type = type;
@@ -40,9 +43,24 @@ public final class GuestLocker {
     this.takeover = takeover;
   }
 
+  /** Sets what {@link #lock(VmId)} runs after the takeover. A stop does not wait for it. */
+  public void beforeOperations(Takeover preparation) {
+    this.preparation = preparation;
+  }
+
   /** Acquires the guest's lock; close the result to release it. */
   public GuestLocks.Held lock(VmId vmid) throws IOException, InterruptedException {
-    return lock(vmid, takeover);
+    return lock(
+        vmid,
+        guest -> {
+          takeover.takeOver(guest);
+          prepare(guest);
+        });
+  }
+
+  /** For an operation that has taken the lock and the replica itself. */
+  public void prepare(VmId vmid) throws IOException, InterruptedException {
+    preparation.takeOver(vmid);
   }
 
   /**

@@ -19,6 +19,7 @@ import org.quorate.guest.GuestDriver;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.watch.AutoBallooning;
+import org.quorate.guest.watch.CrashReporter;
 import org.quorate.guest.watch.MisplacedGuestAlarm;
 import org.quorate.guest.watch.NicWatch;
 import org.quorate.guest.watch.PauseReporter;
@@ -54,6 +55,7 @@ final class GuestWiring {
             new MigrationCluster(node.cluster(), node.https(), quorum, node.https().streams()),
             quorum,
             node.journal());
+    guests.crashes().reportTo(new CrashReporter(node.tasks(), node.clusterLog()::error));
   }
 
   Guests guests() {
@@ -110,6 +112,7 @@ final class GuestWiring {
     new MisplacedGuestAlarm(GuestType.CONTAINER, node.name(), log::error)
         .watch(scheduler, guests.containers().misplaced()::find);
     AutoBallooning.watch(scheduler, guests.machines(), nodeConfig());
+    guests.devices().start(scheduler, log::error);
     new NicWatch(log::error).watch(scheduler, guests.nics());
     new PauseReporter(log::error, log::info).watch(scheduler, guests.pauses(), statusChanged);
   }

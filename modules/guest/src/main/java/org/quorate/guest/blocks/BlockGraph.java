@@ -1,6 +1,7 @@
 package org.quorate.guest.blocks;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.quorate.guest.qmp.QmpClient;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -18,6 +20,8 @@ import tools.jackson.databind.JsonNode;
 public final class BlockGraph {
   /** A volume's node: {@code drive-KEY}, with a suffix after a disk move or a change of medium. */
   private static final Pattern VOLUME_NODE = Pattern.compile("drive-([a-z]+[0-9]+)(?:-.+)?");
+
+  private static final String QUERY = "x-debug-query-block-graph";
 
   private final Set<String> nodes = new TreeSet<>();
   private final Set<String> used = new HashSet<>();
@@ -46,7 +50,13 @@ public final class BlockGraph {
 
   /** Queries the graph. QEMU 7.2 and 10.0 have no stable command that lists a node's children. */
   public static BlockGraph of(BlockLayer blocks) throws IOException, InterruptedException {
-    return new BlockGraph(blocks.execute("x-debug-query-block-graph", Map.of()));
+    return new BlockGraph(blocks.execute(QUERY, Map.of()));
+  }
+
+  /** As {@link #of(BlockLayer)}, for a caller that holds QEMU's monitor. */
+  public static BlockGraph of(QmpClient qmp, Duration limit)
+      throws IOException, InterruptedException {
+    return new BlockGraph(qmp.execute(QUERY, limit));
   }
 
   /**

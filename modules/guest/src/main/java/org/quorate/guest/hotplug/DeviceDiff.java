@@ -30,6 +30,10 @@ public record DeviceDiff(List<Part> gone, List<Part> fresh) {
       return id.matches() ? id.group(1) : "";
     }
 
+    public boolean isDevice() {
+      return kind.equals("device");
+    }
+
     /** This part without a fixed bus address. */
     Part anywhere(String bus) {
       return new Part(kind, text.replaceFirst(",bus=[^,]+(,addr=[^,]+)?", ",bus=" + bus));
@@ -55,6 +59,28 @@ public record DeviceDiff(List<Part> gone, List<Part> fresh) {
         gone.stream().allMatch(DeviceDiff::comesAndGoes)
             && fresh.stream().allMatch(DeviceDiff::comesAndGoes);
     return pluggable ? Optional.of(new DeviceDiff(gone, fresh)) : Optional.empty();
+  }
+
+  /** The parts that the second line lacks entirely, whatever else differs. */
+  public static List<Part> removed(List<String> now, List<String> then) {
+    List<Part> removed = parts(now);
+    removed.removeIf(part -> !comesAndGoes(part));
+    for (Part kept : parts(then)) {
+      removed.removeIf(part -> part.kind.equals(kept.kind) && part.id().equals(kept.id()));
+    }
+    return removed;
+  }
+
+  /** The IDs of the devices on a command line. */
+  public static List<String> devices(List<String> argv) {
+    return parts(argv).stream().filter(Part::isDevice).map(Part::id).toList();
+  }
+
+  /** Whether a device other than this one would be replaced: a controller, with all its disks. */
+  public boolean replacesOtherThan(String device) {
+    return gone.stream()
+        .filter(part -> part.isDevice() && !part.id().equals(device))
+        .anyMatch(part -> fresh.stream().anyMatch(other -> other.id().equals(part.id())));
   }
 
   /** The options with their values; the boot order is applied separately. */

@@ -18,6 +18,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Throttle;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -109,7 +110,9 @@ public final class HotplugPlanner {
       Optional<Drive> old = Drive.of(key, before);
       return old.isPresent() ? drive(old.get(), Drive.of(key, value.get()).orElseThrow()) : WAITS;
     }
-    return key.matches("(scsi|virtio)[0-9]+") ? plugged(now, Hotplug.DISK, exchange) : WAITS;
+    return DriveKeys.HOTPLUG_DRIVE.matcher(key).matches()
+        ? plugged(now, Hotplug.DISK, exchange)
+        : WAITS;
   }
 
   /** A change that requires hotplug to be enabled for its device class. */
@@ -120,7 +123,7 @@ public final class HotplugPlanner {
         : WAITS;
   }
 
-  private static int processors(SortedMap<String, String> values) {
+  static int processors(SortedMap<String, String> values) {
     return whole(values, "sockets", whole(values, "smp", 1)) * whole(values, "cores", 1);
   }
 
@@ -133,7 +136,7 @@ public final class HotplugPlanner {
         : WAITS;
   }
 
-  private static long mebibytes(SortedMap<String, String> values) {
+  static long mebibytes(SortedMap<String, String> values) {
     return Optional.ofNullable(values.get("memory"))
         .map(Memory::parse)
         .orElse(Memory.DEFAULT)
@@ -202,7 +205,7 @@ public final class HotplugPlanner {
     return whole(values, "balloon", 1) > 0;
   }
 
-  private static int whole(SortedMap<String, String> values, String key, int fallback) {
+  static int whole(SortedMap<String, String> values, String key, int fallback) {
     String text = values.getOrDefault(key, Integer.toString(fallback));
     if (!text.matches("[0-9]{1,8}")) {
       throw new InvalidInput("option '" + key + "' is not a number");

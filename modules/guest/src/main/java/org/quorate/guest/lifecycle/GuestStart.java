@@ -488,6 +488,7 @@ public final class GuestStart {
           processes
               .find(vmid)
               .orElseThrow(() -> new IOException("start failed: QEMU exited immediately"));
+      processes.crashes().keepOutput(vmid, process);
       HostResources.pin(process.pid(), launch.beside(), progress);
       beforeRun.run();
       if (launch.goes() || !asksForPause) {

@@ -162,6 +162,7 @@ public final class PauseTracker {
   private void poll(VmId vmid, QemuProcess process, Listener listener) {
     processes.refreshDisks(vmid, process);
     try {
+      processes.crashes().keepOutput(vmid, process);
       if (migrationRecords.has(vmid)) { // a migration owns the run state, and needs the monitor
         seen.remove(vmid);
         disks.forget(vmid);

@@ -28,6 +28,11 @@ public record RunFiles(String directory) {
     return file(vmid, "qmp");
   }
 
+  /** QEMU's standard error. */
+  public String output(VmId vmid) {
+    return file(vmid, "stderr");
+  }
+
   /** The guest agent's channel. */
   public String agent(VmId vmid) {
     return file(vmid, "qga");

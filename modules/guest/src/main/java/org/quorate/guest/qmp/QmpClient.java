@@ -134,6 +134,11 @@ public final class QmpClient implements AutoCloseable {
     return Optional.ofNullable(event);
   }
 
+  /** False after a timeout, and once QEMU has closed the connection. */
+  public boolean isOpen() {
+    return channel.isOpen();
+  }
+
   @Override
   public void close() throws IOException {
     channel.close();

@@ -2,7 +2,7 @@ package org.quorate.guest.reconfigure;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +24,7 @@ import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.edit.OptionWarnings;
 import org.quorate.guest.hotplug.HotplugPlanner;
 import org.quorate.guest.hotplug.HotplugStep;
+import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
@@ -47,7 +48,7 @@ public final class GuestChange {
   private final Storages storages;
   private final GuestLocker locker;
   private final QemuProcesses processes;
-  private final HotPlug hotPlug;
+  private final DeviceReconciler devices;
   private final Disks nodeDisks;
   private final ActiveVolumes activeVolumes;
   private final GuestDisks disks;
@@ -59,7 +60,7 @@ public final class GuestChange {
       Storages storages,
       GuestLocker locker,
       QemuProcesses processes,
-      HotPlug hotPlug,
+      DeviceReconciler devices,
       Disks nodeDisks,
       ActiveVolumes activeVolumes,
       GuestDisks disks,
@@ -69,7 +70,7 @@ public final class GuestChange {
     this.storages = storages;
     this.locker = locker;
     this.processes = processes;
-    this.hotPlug = hotPlug;
+    this.devices = devices;
     this.nodeDisks = nodeDisks;
     this.activeVolumes = activeVolumes;
     this.disks = disks;
@@ -85,6 +86,7 @@ public final class GuestChange {
   public void set(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
+      devices.finishInterrupted(vmid, progress); // QEMU may have a pending disk open
       apply(vmid, wanted, progress);
     }
   }
@@ -101,11 +103,12 @@ public final class GuestChange {
     boolean ofDisks =
         Stream.concat(wanted.delete().stream(), values.keySet().stream())
             .anyMatch(key -> isDrive(key) || key.startsWith("unused"));
-    boolean running =
-        (ofDisks ? processes.findUnlessEnded(vmid) : processes.find(vmid)).isPresent();
+    Optional<QemuProcess> process =
+        ofDisks ? processes.findUnlessEnded(vmid) : processes.find(vmid);
+    boolean running = process.isPresent();
     SortedSet<VolumeId> freed = new TreeSet<>();
     NewDisks fresh = newDisksFactory.of(vmid);
-    Map<String, List<HotplugStep>> steps = new LinkedHashMap<>();
+    Set<String> live = new LinkedHashSet<>();
     VmConfig before = config;
     VmConfig changed = reverted(config, wanted.revert());
     List<VolumeId> ordinary = new ArrayList<>();
@@ -117,7 +120,7 @@ public final class GuestChange {
       }
       for (String key : wanted.delete()) {
         changed =
-            running && waits(changed, key, Optional.empty(), steps)
+            running && waits(changed, key, Optional.empty(), live)
                 ? changed.withPending(changed.pending().deleting(key, wanted.force()))
                 : deleted(vmid, changed, key, wanted.force(), freed);
       }
@@ -125,7 +128,7 @@ public final class GuestChange {
           edit.withAllocations(vmid, values, fresh::add, progress).entrySet()) {
         String key = entry.getKey();
         changed =
-            running && waits(changed, key, Optional.of(entry.getValue()), steps)
+            running && waits(changed, key, Optional.of(entry.getValue()), live)
                 ? changed.withPending(changed.pending().with(key, entry.getValue()))
                 : settled(edit.with(vmid, changed, key, entry.getValue()), key);
       }
@@ -144,7 +147,10 @@ public final class GuestChange {
       }
     }
     fresh.keepAndFree(progress);
-    VmConfig now = carriedOut(vmid, steps, progress);
+    if (running) {
+      devices.apply(vmid, process.orElseThrow(), live, progress);
+    }
+    VmConfig now = store.require(vmid);
     if (Stream.concat(values.keySet().stream(), wanted.delete().stream())
         .anyMatch(GuestChange::isDrive)) {
       activeVolumes.release(vmid);
@@ -170,14 +176,14 @@ public final class GuestChange {
   /**
    * Whether the change needs more than a write of the file to take effect in a running guest.
    *
-   * @param steps receives the hotplug steps, by option
+   * @param live receives the option if it can be hot-plugged
    */
   private static boolean waits(
-      VmConfig config, String key, Optional<String> value, Map<String, List<HotplugStep>> steps) {
+      VmConfig config, String key, Optional<String> value, Set<String> live) {
     Optional<List<HotplugStep>> toTell = HotplugPlanner.of(config.values(), key, value);
-    steps.remove(key);
+    live.remove(key);
     if (toTell.isPresent() && !toTell.get().isEmpty()) {
-      steps.put(key, toTell.get());
+      live.add(key);
     }
     return toTell.isEmpty() || !toTell.get().isEmpty();
   }
@@ -215,31 +221,6 @@ public final class GuestChange {
       pending = pending.without(key);
     }
     return config.withPending(pending);
-  }
-
-  /** Applies the hotplug steps and returns the resulting configuration. */
-  private VmConfig carriedOut(VmId vmid, Map<String, List<HotplugStep>> steps, Progress progress)
-      throws IOException, InterruptedException {
-    VmConfig config = store.require(vmid);
-    VmConfig changed = config;
-    SortedSet<VolumeId> freed = new TreeSet<>();
-    for (Map.Entry<String, List<HotplugStep>> step : steps.entrySet()) {
-      String key = step.getKey();
-      Optional<String> obstacle = hotPlug.change(vmid, changed.values(), step.getValue());
-      if (obstacle.isPresent()) {
-        progress.line(key + ": cannot hot-plug this change: " + obstacle.get());
-        continue;
-      }
-      String value = changed.pending().values().get(key);
-      changed =
-          value == null
-              ? deleted(vmid, changed, key, changed.pending().forced().contains(key), freed)
-              : settled(edit.with(vmid, changed, key, value), key);
-    }
-    if (!changed.text().equals(config.text())) {
-      newDisksFactory.drop(vmid, changed, freed, progress);
-    }
-    return changed;
   }
 
   /** Reports the changes that are still pending. */

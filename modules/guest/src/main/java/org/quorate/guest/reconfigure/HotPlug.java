@@ -8,14 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.hotplug.DeviceDiff;
 import org.quorate.guest.hotplug.HotplugStep;
+import org.quorate.guest.hotplug.qmp.DeviceInventory;
 import org.quorate.guest.hotplug.qmp.DevicePlugger;
 import org.quorate.guest.hotplug.qmp.DeviceUpdater;
 import org.quorate.guest.launch.LaunchPlanner;
 import org.quorate.guest.network.Taps;
-import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qemu.Tap;
@@ -53,28 +54,37 @@ public final class HotPlug {
   }
 
   /**
-   * Executes the steps of one changed option. Call with the guest's lock held.
+   * Executes the steps of one changed option. A device that exists is only unplugged; {@link
+   * DeviceReconciler} does the rest when it is gone. Call with the guest's lock held.
    *
    * @param now the current options
+   * @param repeated whether an interrupted attempt may have had an effect
    * @return why the change could not be applied; empty on success
+   * @throws IOException if QEMU stopped answering, so that the outcome is unknown
    */
-  Optional<String> change(VmId vmid, SortedMap<String, String> now, List<HotplugStep> steps)
-      throws InterruptedException {
+  Optional<String> change(
+      VmId vmid, SortedMap<String, String> now, List<HotplugStep> steps, boolean repeated)
+      throws IOException, InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
-      for (HotplugStep step : steps) {
-        Optional<String> obstacle = change(vmid, now, qmp, step);
-        if (obstacle.isPresent()) {
-          return obstacle;
+      try {
+        for (HotplugStep step : steps) {
+          Optional<String> obstacle = change(vmid, now, qmp, step, repeated);
+          if (obstacle.isPresent()) {
+            return obstacle;
+          }
         }
+        return Optional.empty();
+      } catch (IOException | InvalidInput | Refused refused) {
+        if (!qmp.isOpen()) {
+          throw refused;
+        }
+        return Optional.of(String.valueOf(refused.getMessage()));
       }
-      return Optional.empty();
-    } catch (IOException | InvalidInput | Refused refused) {
-      return Optional.of(String.valueOf(refused.getMessage()));
     }
   }
 
   private Optional<String> change(
-      VmId vmid, SortedMap<String, String> now, QmpClient qmp, HotplugStep step)
+      VmId vmid, SortedMap<String, String> now, QmpClient qmp, HotplugStep step, boolean repeated)
       throws IOException, InterruptedException {
     DeviceUpdater qemu = new DeviceUpdater(qmp);
     switch (step) {
@@ -97,7 +107,11 @@ public final class HotPlug {
         SortedMap<String, String> then = new TreeMap<>(now);
         then.remove(key);
         value.ifPresent(text -> then.put(key, text));
-        return exchange(vmid, now, then, qmp);
+        if (now.containsKey(key)) {
+          unplug(plan(vmid, key, now, then), key, qmp);
+        } else {
+          plug(vmid, key, now, then, qmp, repeated);
+        }
       }
       case HotplugStep.Processors(int count) -> new DevicePlugger(qmp).processors(count);
       case HotplugStep.Memory(long mebibytes) -> new DevicePlugger(qmp).memory(mebibytes);
@@ -105,52 +119,111 @@ public final class HotPlug {
     return Optional.empty();
   }
 
-  /** Plugs and unplugs devices until the guest matches a start with the new options. */
-  private Optional<String> exchange(
-      VmId vmid, SortedMap<String, String> now, SortedMap<String, String> then, QmpClient qmp)
+  /**
+   * The difference between starts with the current and the new options.
+   *
+   * @param taps the interfaces to create
+   */
+  private record Plan(DeviceDiff parts, List<Tap> taps, Layout layout) {}
+
+  private RunningHardware hardware(VmId vmid) throws IOException {
+    return RunningHardware.of(
+        processes
+            .find(vmid)
+            .orElseThrow(() -> new Refused("VM " + vmid + " is not running"))
+            .argv());
+  }
+
+  private Plan plan(
+      VmId vmid, String device, SortedMap<String, String> now, SortedMap<String, String> then)
       throws IOException, InterruptedException {
-    QemuProcess process =
-        processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
-    RunningHardware running = RunningHardware.of(process.argv());
+    RunningHardware running = hardware(vmid);
     Set<String> missing = new HashSet<>(cdImages.missing(now).keySet());
     LaunchSpec before =
         launches.of(vmid, running.over(CdImages.ejected(now, missing)), Optional.empty(), true);
     missing.removeIf(key -> !Objects.equals(now.get(key), then.get(key)));
     LaunchSpec after =
         launches.of(vmid, running.over(CdImages.ejected(then, missing)), Optional.empty(), true);
-    Optional<DeviceDiff> parts = DeviceDiff.between(before.argv(), after.argv());
-    if (parts.isEmpty()) {
-      return Optional.of("it affects hardware that is not hot-pluggable");
-    }
+    DeviceDiff parts =
+        DeviceDiff.between(before.argv(), after.argv())
+            .filter(diff -> !diff.replacesOtherThan(device))
+            .orElseThrow(() -> new Refused("it affects hardware that is not hot-pluggable"));
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
     taps.requireBridges(cables);
-    DevicePlugger qemu = new DevicePlugger(qmp);
-    qemu.unplug(parts.get().gone());
-    for (Tap tap : before.taps()) {
-      if (!after.taps().contains(tap)) {
-        taps.detach(tap.name());
-      }
+    return new Plan(parts, cables, running.arrangement().layout());
+  }
+
+  private static void unplug(Plan plan, String key, QmpClient qmp)
+      throws IOException, InterruptedException {
+    if (!plan.parts().gone().isEmpty() || !plan.taps().isEmpty()) {
+      new DevicePlugger(qmp).unplug(key);
     }
-    boolean plugged = false;
-    try {
-      for (Tap tap : cables) {
-        taps.attach(tap);
-      }
-      qemu.plug(parts.get().fresh(), running.arrangement().layout());
-      plugged = true;
-      processes.tryRecordDisks(vmid);
-    } finally {
-      for (Tap tap : plugged ? List.<Tap>of() : cables) {
-        taps.detach(tap.name());
-      }
+  }
+
+  private void plug(
+      VmId vmid,
+      String key,
+      SortedMap<String, String> now,
+      SortedMap<String, String> then,
+      QmpClient qmp,
+      boolean repeated)
+      throws IOException, InterruptedException {
+    if (!new DeviceInventory(qmp).devices().contains(key)) {
+      release(vmid, then, key, false, qmp);
+      add(plan(vmid, key, now, then), qmp);
+    } else if (!repeated) {
+      throw new Refused("the running VM already has a device '" + key + "'");
     }
+    processes.tryRecordDisks(vmid);
     for (Net card : Net.in(then)) {
-      if (card.linkDown()) {
+      if (card.linkDown() && key.equals("net" + card.index())) {
         new DeviceUpdater(qmp).link(card.index(), false);
       }
     }
-    return Optional.empty();
+  }
+
+  private void add(Plan plan, QmpClient qmp) throws IOException, InterruptedException {
+    try {
+      for (Tap tap : plan.taps()) {
+        taps.attach(tap);
+      }
+      new DevicePlugger(qmp).plug(plan.parts().fresh(), plan.layout());
+    } catch (IOException | InvalidInput | Refused failed) {
+      // Without an answer, the device may exist and need its interface.
+      for (Tap tap : qmp.isOpen() ? plan.taps() : List.<Tap>of()) {
+        taps.detach(tap.name());
+      }
+      throw failed;
+    }
+  }
+
+  /**
+   * Removes what is left of a device that QEMU does not have. No storage is accessed.
+   *
+   * @param values options that include the device
+   * @param controller whether to unplug a controller that only this device needs
+   * @throws IOException if QEMU may still have its volume open
+   */
+  void release(
+      VmId vmid, SortedMap<String, String> values, String key, boolean controller, QmpClient qmp)
+      throws IOException, InterruptedException {
+    SortedMap<String, String> options =
+        new TreeMap<>(launches.names().resolved(vmid, hardware(vmid).over(values), unmapped -> {}));
+    LaunchSpec with = launches.withoutDisks(vmid, options);
+    options.remove(key);
+    LaunchSpec without = launches.withoutDisks(vmid, options);
+    List<DeviceDiff.Part> parts = DeviceDiff.removed(with.argv(), without.argv());
+    DevicePlugger qemu = new DevicePlugger(qmp);
+    qemu.dropBackends(parts);
+    for (Tap tap : with.taps()) {
+      if (!without.taps().contains(tap)) {
+        taps.detach(tap.name());
+      }
+    }
+    if (controller) {
+      qemu.dropControllers(parts);
+    }
   }
 
   private Image image(VolumeId volume) throws IOException {

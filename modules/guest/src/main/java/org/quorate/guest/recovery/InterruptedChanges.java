@@ -1,7 +1,6 @@
 package org.quorate.guest.recovery;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.clone.Clones;
@@ -23,9 +22,6 @@ import org.quorate.operations.journal.Recovery.Outcome;
  */
 public record InterruptedChanges(
     VmConfigStore store, GuestLocks locks, Cluster cluster, Snapshots snapshots, Clones clones) {
-  /** Any other operation on the guest has priority. */
-  private static final Duration NO_WAIT = Duration.ZERO;
-
   /** The operation that left this configuration locked, if it is one of these. */
   static Optional<Operation> detect(VmId vmid, VmConfig config) {
     if (Hibernation.isLocked(config)) {

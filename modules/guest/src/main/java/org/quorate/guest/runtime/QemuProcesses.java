@@ -43,6 +43,7 @@ public final class QemuProcesses {
   private final VmConfigStore store;
   private final WriteRecorder recorder;
   private final PendingWrites writes;
+  private final QemuCrashes crashes;
 
   /** For each guest, the content of the last pid file that was removed after its QEMU's end. */
   private final Map<VmId, String> removedPidFiles = new ConcurrentHashMap<>();
@@ -53,6 +54,11 @@ public final class QemuProcesses {
     this.store = store;
     this.recorder = new WriteRecorder(settings.run());
     this.writes = new PendingWrites(settings.run());
+    this.crashes = new QemuCrashes(files);
+  }
+
+  public QemuCrashes crashes() {
+    return crashes;
   }
 
   /** Guests that were started on this node and not yet cleaned up; they may have exited. */
@@ -216,14 +222,17 @@ public final class QemuProcesses {
     return Optional.empty();
   }
 
-  /** Removes the pid file of a QEMU that has ended; {@link #wasKilled} keeps its answer. */
+  /**
+   * Removes the pid file of a QEMU that has ended, and reports a crash; {@link #wasKilled} keeps
+   * its answer.
+   */
   public void removePidFile(VmId vmid) throws IOException {
     try {
       readPidFile(vmid).ifPresent(pid -> removedPidFiles.put(vmid, pid));
     } catch (IOException unreadable) {
       removedPidFiles.remove(vmid); // the file must go all the same
     }
-    Files.deleteIfExists(Path.of(files.pid(vmid)));
+    crashes.ended(vmid);
   }
 
   /**

@@ -5,6 +5,8 @@ import org.quorate.guest.edit.GuestCreation;
 import org.quorate.guest.edit.GuestEdit;
 import org.quorate.guest.launch.ClusterDefinitions;
 import org.quorate.guest.launch.LaunchPlanner;
+import org.quorate.guest.reconfigure.DeviceReconciler;
+import org.quorate.guest.reconfigure.DeviceWatch;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.reconfigure.HotPlug;
 
@@ -14,6 +16,7 @@ public final class ConfigurationWiring {
   public final GuestEdit guestEdit;
   public final LaunchPlanner launchPlanner;
   public final HotPlug hotPlug;
+  public final DeviceWatch deviceWatch;
   public final GuestChange guestChange;
   public final CloudInit cloudInit;
   public final GuestCreation guestCreation;
@@ -43,13 +46,24 @@ public final class ConfigurationWiring {
     hotPlug =
         new HotPlug(
             runtime.storages, runtime.taps, runtime.processes, volumes.cdImages, launchPlanner);
+    DeviceReconciler devices =
+        new DeviceReconciler(
+            runtime.store,
+            runtime.processes,
+            runtime.journal,
+            hotPlug,
+            guestEdit,
+            volumes.newDisksFactory,
+            runtime.activeVolumes);
+    deviceWatch = new DeviceWatch(devices, runtime.locks, runtime.locker, runtime.migrationRecords);
+    runtime.locker.beforeOperations(deviceWatch::settle);
     guestChange =
         new GuestChange(
             runtime.store,
             runtime.storages,
             runtime.locker,
             runtime.processes,
-            hotPlug,
+            devices,
             volumes.disks,
             runtime.activeVolumes,
             volumes.guestDisks,

@@ -3,6 +3,7 @@ package org.quorate.guest.vm;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.MisplacedGuests;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
@@ -25,12 +26,13 @@ import org.quorate.guest.monitor.MachineControl;
 import org.quorate.guest.monitor.PauseTracker;
 import org.quorate.guest.network.NicReconnect;
 import org.quorate.guest.ovf.OvfImport;
+import org.quorate.guest.reconfigure.DeviceWatch;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.ConsoleSockets;
 import org.quorate.guest.runtime.GuestAgents;
-import org.quorate.guest.runtime.MisplacedGuests;
+import org.quorate.guest.runtime.QemuCrashes;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -160,6 +162,16 @@ public final class Guests {
   /** Changes configurations, with hotplug where possible. */
   public GuestChange changes() {
     return wiring.configuration.guestChange;
+  }
+
+  /** Follows the devices that running VMs release. */
+  public DeviceWatch devices() {
+    return wiring.configuration.deviceWatch;
+  }
+
+  /** Reports the QEMU processes that crash. */
+  public QemuCrashes crashes() {
+    return wiring.runtime.processes.crashes();
   }
 
   /** Cloud-init drives. */

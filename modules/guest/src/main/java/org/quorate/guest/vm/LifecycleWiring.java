@@ -2,7 +2,6 @@ package org.quorate.guest.vm;
 
 import java.nio.file.Path;
 import org.quorate.guest.GuardedStart;
-import org.quorate.guest.lifecycle.GuardedStart;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;

@@ -64,6 +64,7 @@ public final class ReplicationWiring {
             guests,
             runtime.storages,
             runtime.locks,
+            runtime.locker,
             runtime.replicas,
             replicaCleanup,
             replicaSourceFactory,

@@ -6,6 +6,7 @@ import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
+import org.quorate.guest.MisplacedGuests;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.PostStopHooks;
@@ -19,7 +20,6 @@ import org.quorate.guest.process.VfioDevices;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
-import org.quorate.guest.runtime.MisplacedGuests;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -100,6 +100,11 @@ public final class RuntimeWiring {
             GuestType.VM, settings.lockWait(), locks, lockWaiters, replicas::takeOverToRead);
     exitWatcher = new ExitWatcher(postStops, readLocker, processes, cleanup, migrationRecords);
 
-    misplacedGuests = new MisplacedGuests(store, processes, migrationRecords, ownership);
+    misplacedGuests =
+        new MisplacedGuests(
+            store,
+            ownership,
+            processes::started,
+            vmid -> !migrationRecords.has(vmid) && processes.find(vmid).isPresent());
   }
 }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.guest.blocks.BlockLayer;
@@ -36,12 +38,22 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
     VolumeId volume = drive.volume().orElseThrow();
     String address = storages.address(volume);
     String file = blocks.file(node.get());
-    // On network storage, an EFI disk has nested options, and a LUN has an address for each portal.
-    boolean comparable = drive.bus().isVisibleToGuest() && !address.startsWith("iscsi://");
     boolean matches =
-        address.startsWith("/")
-            ? hasOpen(process.get(), Path.of(address))
-            : !comparable || Image.isShownAs(address, file);
+        ImageName.of(file)
+            .map(shown -> shown.equals(ImageName.of(address).orElse(shown)))
+            .orElse(true);
+    if (address.startsWith("/")) {
+      // An open device cannot be deleted, but udev may drop its link or point it to another path.
+      boolean relinked =
+          matches
+              && address.startsWith("/dev/")
+              && !address.startsWith("/dev/shm/")
+              && (address.startsWith("/dev/disk/") || Files.notExists(Path.of(address)));
+      matches =
+          relinked
+              || (hasOpen(process.get(), Path.of(address))
+                  && (matches || !isSwapped(process.get(), blocks, address, file)));
+    }
     if (matches) {
       return Optional.empty();
     }
@@ -51,6 +63,27 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
         ("%s does not use its configured volume '%s', but %s (block node '%s'). Its writes may be lost when the VM stops."
                 + " Do not migrate or back up the VM: see 'Check for interrupted disk moves' in the upgrade guide")
             .formatted(drive.key(), volume, actual, node.get()));
+  }
+
+  /**
+   * Whether another drive has the volume, and this one a file that still has the name it was opened
+   * by. A different name alone proves nothing, because open volumes are renamed.
+   */
+  private static boolean isSwapped(
+      QemuProcess process, BlockLayer blocks, String address, String file)
+      throws IOException, InterruptedException {
+    String own = ImageName.of(file).orElse("");
+    List<String> all =
+        blocks
+            .execute("query-block", Map.of())
+            .valueStream()
+            .flatMap(block -> ImageName.of(block.at("/inserted/file").asString("")).stream())
+            .toList();
+    return all.contains(address)
+        && Collections.frequency(all, own) == 1
+        && (!own.startsWith("/")
+            || (hasOpen(process, Path.of(own))
+                && !Files.isSameFile(Path.of(own), Path.of(address))));
   }
 
   /**

@@ -1,7 +1,11 @@
 package org.quorate.guest.reconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,11 +24,17 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
+import org.quorate.guest.config.Drive;
+import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.guest.watch.PauseReporter;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.writes.WriteRecorder;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
@@ -290,5 +301,204 @@ class RunningChangeTest {
     guests.driver().start(VM, StartOptions.DEFAULT, progress);
     assertThat(image).doesNotExist();
     assertThat(guests.config(VM).values()).doesNotContainKeys("virtio0", "unused0");
+  }
+
+  private void restartWith(Map<String, String> options) throws Exception {
+    guests.driver().stop(VM, false, Progress.SILENT);
+    guests.changes().set(VM, ConfigChange.set(options), Progress.SILENT);
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  private static ConfigChange destroying(String key) {
+    return new ConfigChange(Map.of(), List.of(key), List.of(), Optional.empty(), false, true);
+  }
+
+  private List<String> nodes(String drive) throws Exception {
+    return ask("query-named-block-nodes", Map.of())
+        .valueStream()
+        .map(node -> node.path("node-name").asString(""))
+        .filter(name -> name.startsWith("drive-" + drive))
+        .toList();
+  }
+
+  /** A reset completes the removals that the guest has not answered. */
+  private void resetUntilGone(String device) throws Exception {
+    ask("system_reset", Map.of());
+    await().atMost(LIMIT).until(() -> !devices().contains(device));
+  }
+
+  private ProcessHandle qemu() throws Exception {
+    return ProcessHandle.of(
+            Long.parseLong(Files.readString(dir.resolve("run/qemu-server/100.pid")).strip()))
+        .orElseThrow();
+  }
+
+  @Test
+  void aDiskIsDetachedWhileItsControllerLingers() throws Exception {
+    restartWith(Map.of("scsihw", "virtio-scsi-single", "scsi2", "store:0.01,iothread=1"));
+    guests.changes().set(VM, destroying("scsi2"), progress);
+    assertThat(guests.config(VM).text()).doesNotContain("scsi2");
+    assertThat(nodes("scsi2")).isEmpty();
+    assertThatThrownBy(() -> guests.migrationConditions().arrivals().running(VM))
+        .hasMessageContaining("unplugged controller 'scsihw2'");
+    set("scsi2", "store:0.01,iothread=1");
+    assertThat(told).anyMatch(line -> line.endsWith("did not release device 'scsihw2'"));
+
+    resetUntilGone("scsihw2");
+    set("scsi2", guests.config(VM).pending().values().get("scsi2"));
+    assertThat(devices()).as("%s", told).contains("scsi2");
+    guests.migrationConditions().arrivals().running(VM);
+  }
+
+  @Test
+  void lateReleasesAreRecordedOnceTheGuestIsUnlocked() throws Exception {
+    Path image = dir.resolve("store/images/100/vm-100-disk-0.raw");
+    guests.changes().set(VM, destroying("virtio0"), progress);
+    set("net0", "e1000");
+    guests
+        .changes()
+        .set(
+            VM,
+            new ConfigChange(Map.of(), List.of(), List.of("net0"), Optional.empty(), false, false),
+            progress);
+    set("lock", "backup");
+    resetUntilGone("virtio0");
+    guests.devices().poll();
+    assertThat(image).exists();
+
+    guests.configs().write(VM, guests.config(VM).without("lock"));
+    guests.devices().poll();
+    assertThat(guests.config(VM).text())
+        .doesNotContain("virtio0:", "PENDING")
+        .contains("net0: virtio");
+    assertThat(image).doesNotExist();
+    assertThat(nodes("virtio0")).isEmpty();
+    assertThat(devices()).contains("net0");
+  }
+
+  /** Source of the ports: QEMU's specifications of ACPI hotplug for PCI, CPUs and memory. */
+  @Test
+  void whatTheGuestEjectsIsPendingUntilItsNextStart() throws Exception {
+    restartWith(
+        Map.of("hotplug", "disk,cpu,memory", "cores", "2", "vcpus", "1", "sata0", "store:0.01"));
+    set("virtio1", "store:0.01");
+    set("vcpus", "2");
+    set("memory", "144");
+    var before = guests.config(VM).values();
+    for (String write :
+        List.of(
+            "/w 0xae10 0",
+            "/w 0xae08 0x80",
+            "/w 0xae08 0x800",
+            "/b 0xaf00 0",
+            "/w 0xaf00 1",
+            "/b 0xaf04 8",
+            "/w 0xa00 0",
+            "/b 0xa14 8")) {
+      monitor("o " + write);
+    }
+    assertThat(devices()).doesNotContain("sata0", "virtio1", "cpu1", "dimm0");
+    guests.machines().pause(VM, false, false);
+    var config = guests.config(VM);
+    assertThat(config.values())
+        .doesNotContainKeys("sata0", "virtio1")
+        .containsEntry("vcpus", "1")
+        .containsEntry("memory", "16");
+    assertThat(config.pending().over(config.values())).isEqualTo(before);
+  }
+
+  /**
+   * Interrupts a change and lets the next operation finish it; false if it needs fewer commands.
+   */
+  private boolean interrupt(int commands, ConfigChange change) throws Exception {
+    boolean failed;
+    try (var monitor =
+        new FailingMonitor(dir.resolve("run/qemu-server/100.qmp"), commands, () -> {})) {
+      Throwable thrown = catchThrowable(() -> guests.changes().set(VM, change, progress));
+      failed = monitor.hasFailed();
+      assertThat(thrown != null).as("%s after %d: %s", change, commands, thrown).isEqualTo(failed);
+    }
+    guests.machines().pause(VM, true, false);
+    assertThat(guests.config(VM).text())
+        .as("after %d: %s", commands, told)
+        .doesNotContain("PENDING");
+    return failed;
+  }
+
+  @Test
+  void aChangeIsCompletedAfterAnInterruptionAtAnyCommand() throws Exception {
+    restartWith(Map.of("hotplug", "disk,network,memory,usb", "freeze", "1"));
+    boolean more = true;
+    for (int n = 1; more; n++) {
+      more = interrupt(n, ConfigChange.set(Map.of("scsi2", "store:0.01")));
+      assertThat(guests.config(VM).get("scsi2").orElseThrow()).contains(medium("scsi2"));
+      more |= interrupt(n, destroying("scsi2"));
+      assertThat(nodes("scsi2")).isEmpty();
+      String image = n % 2 == 0 ? "a.iso" : "b.iso";
+      more |= interrupt(n, ConfigChange.set(Map.of("cdrom", "store:iso/" + image)));
+      assertThat(medium("ide2")).isEqualTo(image);
+      assertThat(nodes("ide2")).hasSize(1);
+      more |= interrupt(n, ConfigChange.set(Map.of("net" + n, "virtio")));
+      more |= interrupt(n, ConfigChange.set(Map.of("usb0", "host=ffff:fff" + n % 10)));
+      more |= interrupt(n, ConfigChange.set(Map.of("memory", String.valueOf(16 + 128 * n))));
+      assertThat(devices())
+          .contains("net" + n, "usb0", "dimm" + (n - 1))
+          .doesNotContain("dimm" + n);
+    }
+  }
+
+  @Test
+  void onlyACrashIsReportedAndFailsTheChange() throws Exception {
+    List<String> crashes = new CopyOnWriteArrayList<>();
+    guests.crashes().reportTo((vmid, summary, lines) -> crashes.add(summary));
+    Path run = dir.resolve("run/qemu-server");
+    new WriteRecorder(run).beforeKill(VM, qemu().pid()); // as quorate-ha does
+    qemu().destroyForcibly();
+    restartOnceEnded();
+    monitor("trace-event qemu_system_powerdown_request on");
+    monitor("system_powerdown");
+    var orClosed = catchThrowable(() -> ask("quit", Map.of()));
+    restartOnceEnded();
+    assertThat(crashes).isEmpty();
+
+    ProcessHandle qemu = qemu();
+    monitor("trace-event qemu_system_powerdown_request on");
+    monitor("system_powerdown");
+    try (var monitor = new FailingMonitor(run.resolve("100.qmp"), 3, qemu::destroyForcibly)) {
+      assertThatThrownBy(() -> set("scsi2", "store:0.01")).isInstanceOf(IOException.class);
+    }
+    await().atMost(LIMIT).until(() -> !crashes.isEmpty());
+    restartOnceEnded();
+    assertThat(crashes).singleElement().asString().contains("crashed", "powerdown_request");
+  }
+
+  private void restartOnceEnded() throws Exception {
+    await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> guests.driver().cleanUp(VM));
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  @Test
+  void onlyTheEndOfALongOutputIsKept() throws Exception {
+    Path file = dir.resolve("run/qemu-server/100.stderr");
+    Files.writeString(file, "first\n" + "noise\n".repeat(20_000) + "last\n");
+    guests.pauses().poll(new PauseReporter(told::add, told::add));
+    assertThat(Files.readString(file).replace("\0", "")).hasSize(4096).endsWith("last\n");
+  }
+
+  @Test
+  void swappedDisksAreToldFromRenamedOnes() throws Exception {
+    set("virtio1", "store:0.01");
+    NodeName node = new NodeName("node1");
+    var settings = TestedQemu.settings(node, dir.resolve("pve"), dir.resolve("run"));
+    var open =
+        new OpenVolumes(
+            new Storages(dir.resolve("pve/storage.cfg"), node),
+            new QemuProcesses(settings, new RunFiles(settings.run().toString()), guests.configs()));
+    Drive drive = Drive.of("virtio0", "store:100/vm-100-disk-1.raw").orElseThrow();
+    assertThat(open.mismatch(VM, drive)).isPresent();
+    Path images = dir.resolve("store/images/100");
+    Files.move(images.resolve("vm-100-disk-1.raw"), images.resolve("vm-100-disk-2.raw"));
+    Files.move(images.resolve("vm-100-disk-0.raw"), images.resolve("vm-100-disk-1.raw"));
+    assertThat(open.mismatch(VM, drive)).isEmpty();
   }
 }

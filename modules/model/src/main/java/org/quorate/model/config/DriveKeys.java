@@ -20,6 +20,9 @@ public final class DriveKeys {
   public static final Pattern VISIBLE_DRIVE =
       Pattern.compile("(?:" + VISIBLE_BUSES + ")[0-9]{1,2}");
 
+  /** A drive on a bus that supports hotplug. */
+  public static final Pattern HOTPLUG_DRIVE = Pattern.compile("(?:scsi|virtio)[0-9]+");
+
   /** A VM's EFI disk or TPM state. */
   public static final Pattern FIRMWARE = Pattern.compile("efidisk0|tpmstate0");
 

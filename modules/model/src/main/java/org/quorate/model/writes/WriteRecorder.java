@@ -65,6 +65,11 @@ public final class WriteRecorder {
 
   /** As {@link #record}, and makes the exit discard what the TCP connections have not sent. */
   public void beforeKill(VmId vmid, long pid) throws IOException {
+    try {
+      Files.createFile(stopMark(run, vmid));
+    } catch (IOException markedOrFull) {
+      // At worst, the stop is reported as a crash.
+    }
     for (long process : processes(vmid, pid)) {
       discardOnExit(process, recordProcess(vmid, process));
     }
@@ -88,6 +93,11 @@ public final class WriteRecorder {
         }
       }
     }
+  }
+
+  /** Exists from {@link #beforeKill} until the VM's cleanup, and tells a stop from a crash. */
+  public static Path stopMark(Path run, VmId vmid) {
+    return run.resolve(vmid + ".stopping");
   }
 
   /** swtpm writes the TPM's state volume itself, and exits with QEMU. */

@@ -2,12 +2,14 @@ package org.quorate.guest.hotplug.qmp;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.quorate.guest.blocks.BlockGraph;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.hotplug.DeviceDiff;
 import org.quorate.guest.hotplug.DeviceDiff.Part;
+import org.quorate.guest.hotplug.qmp.DeviceInventory.Mark;
 import org.quorate.guest.qemu.BlockNode;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.qmp.QmpException;
@@ -17,42 +19,70 @@ import tools.jackson.databind.JsonNode;
 public final class DevicePlugger {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
+  /** A removed device or medium holds its block node until its requests have completed. */
+  private static final int CLOSE_ATTEMPTS = 40;
+
+  private static final Duration CLOSE_PAUSE = Duration.ofMillis(50);
+
   private final QmpClient qmp;
+  private final DeviceInventory inventory;
 
   public DevicePlugger(QmpClient qmp) {
     this.qmp = qmp;
+    this.inventory = new DeviceInventory(qmp);
   }
 
   /**
-   * Adds the parts; if one fails, those already added are removed.
+   * Adds the parts; if QEMU rejects one, all are removed. A controller that an interrupted attempt
+   * has added is used, but its backends must have been removed with {@link #dropBackends}.
    *
    * @param layout in the legacy layout, a device whose slot is taken gets another
    * @throws IOException with QEMU's reason
    */
   public void plug(List<Part> fresh, Layout layout) throws IOException, InterruptedException {
-    List<Part> made = new ArrayList<>();
-    boolean all = false;
+    Set<String> unplugging = inventory.marked(Mark.UNPLUGGING);
+    for (Part part : fresh) {
+      if (part.isDevice() && unplugging.contains(part.id())) {
+        // A request cannot be withdrawn: the guest would eject the controller with the new disk.
+        unplug(part.id());
+        attempt("chardev-remove", Map.of("id", Mark.UNPLUGGING.id(part.id())));
+      }
+    }
     try {
       for (Part part : fresh) {
         make(part, layout);
-        made.add(part);
       }
-      all = true;
-    } finally {
-      if (!all) {
-        unplug(made);
-      }
+    } catch (QmpException rejected) {
+      dropBackends(fresh);
+      dropControllers(fresh);
+      throw rejected;
     }
   }
 
   private void make(Part part, Layout layout) throws IOException, InterruptedException {
     switch (part.kind()) {
       case "blockdev" -> qmp.execute("blockdev-add", BlockNode.of(part.text()), LIMIT);
-      case "device" -> device(part, layout);
+      case "device" -> {
+        if (!inventory.devices().contains(part.id())) {
+          mark(Mark.PLUGGED, part.id());
+          device(part, layout);
+        }
+      }
       // The human monitor accepts the command-line syntax.
       case "chardev" -> monitor("chardev-add " + part.text());
-      default -> monitor(part.kind() + "_add " + part.text());
+      case "netdev" -> monitor("netdev_add " + part.text());
+      default -> {
+        if (!isIoThread(part) || !inventory.objects().contains(part.id())) {
+          monitor("object_add " + part.text());
+        }
+      }
     }
+  }
+
+  private void mark(Mark mark, String device) throws IOException, InterruptedException {
+    attempt(
+        "chardev-add",
+        Map.of("id", mark.id(device), "backend", Map.of("type", "null", "data", Map.of())));
   }
 
   private void device(Part part, Layout layout) throws IOException, InterruptedException {
@@ -82,62 +112,108 @@ public final class DevicePlugger {
   }
 
   /**
-   * Closes every volume that was opened for a drive; the node of a moved disk has a suffix. QEMU
-   * keeps a node that is in use.
+   * Closes the volumes that were opened for a drive whose device is gone.
+   *
+   * @throws IOException if one stays open
    */
-  private void dropNodes(String node) throws IOException, InterruptedException {
-    for (JsonNode one : qmp.execute("query-named-block-nodes", Map.of("flat", true), LIMIT)) {
-      String name = one.path("node-name").asString("");
-      if (name.equals(node) || name.startsWith(node + "-")) {
-        drop("blockdev-del", Map.of("node-name", name));
+  private void dropNodes(String drive) throws IOException, InterruptedException {
+    if (!dropNodesExcept(drive, "")) {
+      throw new IOException("QEMU still uses the volume of '" + drive + "'");
+    }
+  }
+
+  /** Returns whether all other nodes of the drive are closed. */
+  boolean dropNodesExcept(String drive, String kept) throws IOException, InterruptedException {
+    for (int round = 0; round < CLOSE_ATTEMPTS; round++) {
+      boolean closed = true;
+      for (String node : BlockGraph.of(qmp, LIMIT).openedFor(drive)) {
+        closed &= node.equals(kept) || attempt("blockdev-del", Map.of("node-name", node));
+      }
+      if (closed) {
+        return true;
+      }
+      Thread.sleep(CLOSE_PAUSE);
+    }
+    return false;
+  }
+
+  /** Removes the backends among the parts of a device that QEMU does not have. */
+  public void dropBackends(List<Part> parts) throws IOException, InterruptedException {
+    for (Part part : parts) {
+      switch (part.kind()) {
+        case "device" -> {}
+        case "blockdev" -> dropNodes(part.id().replaceFirst("^drive-", ""));
+        case "netdev" -> attempt("netdev_del", Map.of("id", part.id()));
+        case "chardev" -> attempt("chardev-remove", Map.of("id", part.id()));
+        default -> {
+          if (!isIoThread(part)) {
+            attempt("object-del", Map.of("id", part.id()));
+          }
+        }
       }
     }
   }
 
   /**
-   * Removes parts in reverse order.
-   *
-   * @throws IOException if the guest does not release a device, which then stays attached
+   * An I/O thread stays for the next device in its slot. Deleting it frees an event loop that a
+   * block node or a late request may still use, while an idle one costs nothing.
    */
-  public void unplug(List<Part> gone) throws IOException, InterruptedException {
-    for (Part part : gone.reversed()) {
-      switch (part.kind()) {
-        case "device" -> remove(part.id());
-        case "blockdev" -> dropNodes(part.id());
-        case "netdev" -> drop("netdev_del", Map.of("id", part.id()));
-        case "chardev" -> drop("chardev-remove", Map.of("id", part.id()));
-        default -> drop("object-del", Map.of("id", part.id()));
+  private static boolean isIoThread(Part part) {
+    return part.text().startsWith("iothread,");
+  }
+
+  /** Requests the removal of the remaining devices among the parts; the guest may answer later. */
+  public void dropControllers(List<Part> parts) throws IOException, InterruptedException {
+    for (Part part : parts.reversed()) {
+      try {
+        var orLater = part.isDevice() && remove(part.id());
+      } catch (QmpException notPluggable) {
+        // It stays, and is marked like one that the guest keeps.
       }
     }
   }
 
-  private void remove(String device) throws IOException, InterruptedException {
-    try {
-      qmp.execute("device_del", Map.of("id", device), LIMIT);
-    } catch (QmpException refused) {
-      if (String.valueOf(refused.getMessage()).contains("not found")) {
-        return; // the guest released it after an earlier request
-      }
-      throw refused;
-    }
-    boolean deleted =
-        qmp.await(
-                event ->
-                    event.name().equals("DEVICE_DELETED")
-                        && event.data().path("device").asString("").equals(device),
-                LIMIT)
-            .isPresent();
-    if (!deleted) {
+  /**
+   * Removes a device, but not its backends.
+   *
+   * @throws IOException if the guest does not release it in time; it may still do so later
+   */
+  public void unplug(String device) throws IOException, InterruptedException {
+    if (!remove(device)) {
       throw new IOException("the guest OS did not release device '" + device + "'");
     }
   }
 
-  /** Removes a device's backend; QEMU removes it automatically if the device was its last user. */
-  private void drop(String command, Map<String, ?> part) throws IOException, InterruptedException {
+  private boolean remove(String device) throws IOException, InterruptedException {
+    if (!inventory.devices().contains(device)) {
+      return true;
+    }
+    mark(Mark.UNPLUGGING, device);
     try {
-      qmp.execute(command, part, LIMIT);
-    } catch (QmpException inUseOrGone) {
-      // It stays until the guest exits, which is harmless.
+      qmp.execute("device_del", Map.of("id", device), LIMIT);
+    } catch (QmpException refused) {
+      String reason = String.valueOf(refused.getMessage());
+      if (!reason.contains("not found") && !reason.contains("already in the process")) {
+        throw refused;
+      }
+    }
+    return qmp.await(
+                event ->
+                    event.name().equals("DEVICE_DELETED")
+                        && event.data().path("device").asString("").equals(device),
+                LIMIT)
+            .isPresent()
+        || !inventory.devices().contains(device);
+  }
+
+  /** Runs a command that QEMU rejects if it has been run before, or if its object is in use. */
+  private boolean attempt(String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
+    try {
+      qmp.execute(command, arguments, LIMIT);
+      return true;
+    } catch (QmpException rejected) {
+      return false;
     }
   }
 
@@ -147,18 +223,18 @@ public final class DevicePlugger {
    * @throws IOException if there are no free slots, or the guest does not release a vCPU
    */
   public void processors(int wanted) throws IOException, InterruptedException {
-    List<JsonNode> slots = new ArrayList<>();
-    qmp.execute("query-hotpluggable-cpus", LIMIT).forEach(slots::add);
-    slots.sort((a, b) -> Long.compare(place(a), place(b))); // QEMU lists the last one first
-    long has = slots.stream().filter(slot -> slot.has("qom-path")).count();
-    for (int next = (int) has; next < wanted; next++) {
-      if (next >= slots.size()) {
-        throw new IOException(
-            "the VM was started with a maximum of "
-                + slots.size()
-                + (slots.size() == 1 ? " vCPU" : " vCPUs"));
-      }
+    List<JsonNode> slots = inventory.processorSlots();
+    if (wanted > slots.size()) {
+      throw new IOException(
+          "the VM was started with a maximum of "
+              + slots.size()
+              + (slots.size() == 1 ? " vCPU" : " vCPUs"));
+    }
+    for (int next = 0; next < wanted; next++) {
       JsonNode slot = slots.get(next);
+      if (slot.has("qom-path")) {
+        continue;
+      }
       StringBuilder line = new StringBuilder("device_add ");
       line.append(slot.path("type").asString("")).append(",id=cpu").append(next);
       slot.path("props")
@@ -167,32 +243,31 @@ public final class DevicePlugger {
               p -> line.append(',').append(p.getKey()).append('=').append(p.getValue().asInt()));
       monitor(line.toString());
     }
-    for (int last = (int) has - 1; last >= wanted; last--) {
+    for (int last = slots.size() - 1; last >= wanted; last--) {
+      if (!slots.get(last).has("qom-path")) {
+        continue;
+      }
       if (!slots.get(last).path("qom-path").asString("").endsWith("/cpu" + last)) {
         throw new IOException(
             "the VM was started with " + (last + 1) + " vCPUs, which cannot be unplugged");
       }
-      remove("cpu" + last);
+      unplug("cpu" + last);
     }
-  }
-
-  private static long place(JsonNode slot) {
-    JsonNode at = slot.path("props");
-    long place = 0;
-    for (String level : List.of("socket-id", "die-id", "core-id", "thread-id")) {
-      place = (place << 12) + at.path(level).asInt(0);
-    }
-    return place;
   }
 
   /** Hot-plugs memory as one DIMM. */
   public void memory(long mebibytes) throws IOException, InterruptedException {
-    int slot = qmp.execute("query-memory-devices", LIMIT).size();
+    Set<String> devices = inventory.devices();
+    int slot = 0;
+    while (devices.contains("dimm" + slot)) {
+      slot++;
+    }
     String id = "dimm" + slot;
-    plug(
+    List<Part> parts =
         List.of(
             new Part("object", "memory-backend-ram,id=mem-" + id + ",size=" + mebibytes + "M"),
-            new Part("device", "pc-dimm,id=" + id + ",memdev=mem-" + id + ",slot=" + slot)),
-        Layout.STANDARD); // a module's slot is the same in both
+            new Part("device", "pc-dimm,id=" + id + ",memdev=mem-" + id + ",slot=" + slot));
+    dropBackends(parts);
+    plug(parts, Layout.STANDARD); // a module's slot is the same in both
   }
 }

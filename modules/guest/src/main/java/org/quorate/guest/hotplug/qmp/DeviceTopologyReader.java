@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.quorate.guest.config.Layout;
+import org.quorate.guest.hotplug.LiveDevices;
 import org.quorate.guest.qemu.DeviceTopology;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Refused;
 import tools.jackson.databind.JsonNode;
 
 /** Queries QEMU for a machine's device arrangement after hotplug operations. */
@@ -20,10 +22,16 @@ public final class DeviceTopologyReader {
 
   private DeviceTopologyReader() {}
 
-  /** The hardware of a running guest, including hot-plugged devices. */
+  /**
+   * The hardware of a running guest, including hot-plugged devices.
+   *
+   * @throws Refused if no other QEMU could be started with the same devices
+   */
   public static RunningHardware of(List<String> argv, QmpClient qmp)
       throws IOException, InterruptedException {
     RunningHardware started = RunningHardware.of(argv);
+    DeviceInventory inventory = new DeviceInventory(qmp);
+    requireNoLeftoverController(inventory);
     Map<String, String> places = places(qmp, root(started));
     boolean asStarted =
         started.arrangement().layout() == Layout.STANDARD // every device is in its own slot
@@ -32,14 +40,21 @@ public final class DeviceTopologyReader {
                     id -> argv.stream().anyMatch(word -> (word + ",").contains(",id=" + id + ",")));
     List<Integer> dimms = new ArrayList<>();
     for (JsonNode module : qmp.execute("query-memory-devices", LIMIT)) {
+      if (module.at("/data/slot").asInt(0) > dimms.size()) {
+        throw irreproducible("has ejected a DIMM");
+      }
       dimms.add((int) (module.at("/data/size").asLong(0) >> 20));
     }
     int processors = 0;
     int added = 0;
-    for (JsonNode slot : qmp.execute("query-hotpluggable-cpus", LIMIT)) {
+    List<JsonNode> slots = inventory.processorSlots();
+    for (JsonNode slot : slots) {
       String path = slot.path("qom-path").asString("");
       processors += path.isEmpty() ? 0 : 1;
       added += path.matches(".*/cpu[0-9]+") ? 1 : 0;
+    }
+    if (!slots.stream().limit(processors).allMatch(slot -> slot.has("qom-path"))) {
+      throw irreproducible("has ejected a vCPU");
     }
     return started
         .with(
@@ -51,6 +66,22 @@ public final class DeviceTopologyReader {
                 started.arrangement().cpu(),
                 started.arrangement().vhost()))
         .withMtus(mtus(qmp));
+  }
+
+  private static void requireNoLeftoverController(DeviceInventory inventory)
+      throws IOException, InterruptedException {
+    for (String id : inventory.marked(DeviceInventory.Mark.UNPLUGGING)) {
+      if (!LiveDevices.isOption(id) && !id.startsWith("cpu") && inventory.devices().contains(id)) {
+        throw irreproducible("has not yet released the unplugged controller '" + id + "'");
+      }
+    }
+  }
+
+  private static Refused irreproducible(String reason) {
+    return new Refused(
+        "cannot migrate or save the VM's memory: the guest OS "
+            + reason
+            + ". If that persists, restart the VM with 'qm reboot'");
   }
 
   /** The command line does not show NICs that were plugged in or replaced since the start. */

@@ -28,9 +28,6 @@ public final class DeviceUpdater {
   /** Each takes a millisecond, in which a guest hardly ever closes the tray. */
   private static final int TRAY_ATTEMPTS = 20;
 
-  private static final int CLOSE_ATTEMPTS = 10;
-  private static final Duration CLOSE_PAUSE = Duration.ofMillis(50);
-
   /** The first boot index, as on the command line; QEMU requires unique indexes. */
   private static final int FIRST_BOOT_INDEX = 100;
 
@@ -47,7 +44,6 @@ public final class DeviceUpdater {
    */
   public void medium(String drive, Optional<Image> image) throws IOException, InterruptedException {
     JsonNode before = block(drive);
-    String old = before.path("inserted").path("node-name").asString("");
     // A unique name each time: an old node may stay in use briefly.
     String fresh = "drive-" + drive + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX);
     if (image.isPresent()) {
@@ -62,24 +58,8 @@ public final class DeviceUpdater {
       withOpenTray(drive, "blockdev-insert-medium", Map.of("id", drive, "node-name", fresh));
       qmp.execute("blockdev-close-tray", Map.of("id", drive), LIMIT);
     }
-    if (!old.isEmpty()) {
-      close(old);
-    }
-  }
-
-  /** Closes an ejected medium's file after in-flight reads have completed. */
-  private void close(String node) throws IOException, InterruptedException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        qmp.execute("blockdev-del", Map.of("node-name", node), LIMIT);
-        return;
-      } catch (QmpException inUse) {
-        if (attempt == CLOSE_ATTEMPTS) {
-          return; // the file stays open until the guest exits, which is harmless
-        }
-        Thread.sleep(CLOSE_PAUSE);
-      }
-    }
+    // A medium is read-only, so one that stays open until the guest exits is harmless.
+    var orStillRead = new DevicePlugger(qmp).dropNodesExcept(drive, fresh);
   }
 
   private static Map<String, Object> node(String name, Image image) {

@@ -1,7 +1,9 @@
 package org.quorate.guest.lxc.driver;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.function.Supplier;
+import org.quorate.guest.MisplacedGuests;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.disk.ReassignmentRecord;
@@ -22,7 +24,6 @@ import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.launch.CpuSets;
 import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
 import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
-import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
 import org.quorate.guest.lxc.migration.Arrival;
 import org.quorate.guest.lxc.migration.ContainerEvacuation;
 import org.quorate.guest.lxc.migration.ContainerMigration;
@@ -63,7 +64,7 @@ public final class Containers {
     wiring.node.journal().register(DepartureRecords.CONTAINER, wiring.move.departures::recover);
     wiring.node.journal().register(Arrival.KIND, wiring.move.incoming::recover);
     wiring.node.journal().register(SyncViews.KIND, wiring.node.moving().syncViews()::recover);
-    wiring.run.exitWatcher.start(scheduler);
+    scheduler.every("container-cleanup", Duration.ofSeconds(1), wiring.run.exitWatcher);
   }
 
   /** Prepares the first start in the background; a storage may hang. */
@@ -161,7 +162,7 @@ public final class Containers {
   }
 
   /** Containers that run here although their configuration is on another node. */
-  public MisplacedContainers misplaced() {
+  public MisplacedGuests misplaced() {
     return wiring.run.misplaced;
   }
 

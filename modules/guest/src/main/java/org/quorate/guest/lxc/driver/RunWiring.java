@@ -1,9 +1,11 @@
 package org.quorate.guest.lxc.driver;
 
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.ExitCleanup;
 import org.quorate.guest.GuardedStart;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.HookScript;
+import org.quorate.guest.MisplacedGuests;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.files.ContainerStore;
@@ -11,24 +13,23 @@ import org.quorate.guest.lxc.launch.ContainerNetwork;
 import org.quorate.guest.lxc.launch.CpuSets;
 import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.lifecycle.ContainerCleanup;
-import org.quorate.guest.lxc.lifecycle.ContainerExitWatcher;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
 import org.quorate.guest.lxc.lifecycle.ContainerStartCheck;
 import org.quorate.guest.lxc.lifecycle.ContainerStatusReader;
 import org.quorate.guest.lxc.lifecycle.ContainerStop;
 import org.quorate.guest.lxc.lifecycle.LiveChanges;
-import org.quorate.guest.lxc.lifecycle.MisplacedContainers;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.network.Veths;
 import org.quorate.model.GuestType;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.operations.schedule.Scheduler;
 
 /** Builds what runs containers: start, stop, status and cleanup. */
 public final class RunWiring {
   public final Ownership ownership;
   public final ContainerProcesses processes;
-  public final MisplacedContainers misplaced;
+  public final MisplacedGuests misplaced;
   public final Launcher launcher;
   public final ContainerCleanup cleanup;
 
@@ -39,7 +40,9 @@ public final class RunWiring {
   public final ContainerStop stop;
   public final ContainerStatusReader status;
   public final LiveChanges live;
-  public final ContainerExitWatcher exitWatcher;
+
+  /** Begins the cleanup of the containers that have ended, also of an earlier daemon's. */
+  public final Scheduler.Work exitWatcher;
 
   private final ContainerStore store;
   private final BootQueue bootQueue;
@@ -49,7 +52,7 @@ public final class RunWiring {
     bootQueue = node.bootQueue();
     ownership = new Ownership(GuestType.CONTAINER, node.quorum());
     processes = new ContainerProcesses(ContainerPaths.of(node.settings()), ContainerCgroup.ROOT);
-    misplaced = new MisplacedContainers(store, processes, ownership);
+    misplaced = new MisplacedGuests(store, ownership, processes::running, processes::isRunning);
     launcher = new Launcher(new ContainerNetwork(node.taps()), new CpuSets(processes.cgroups()));
     Veths veths = new Veths(node.taps());
     cleanup =
@@ -67,7 +70,9 @@ public final class RunWiring {
     stop = new ContainerStop(store, locker(node, node.takeover()), bootQueue, processes, cleanup);
     status = new ContainerStatusReader(node.settings(), store, processes, veths, bootQueue);
     live = new LiveChanges(store, processes, launcher);
-    exitWatcher = new ContainerExitWatcher(node.locks(), cleanup);
+    ExitCleanup exits =
+        new ExitCleanup(GuestType.CONTAINER, locker(node, vmid -> {}), cleanup::settle);
+    exitWatcher = () -> cleanup.ended(node.locks()).forEach(exits::begin);
   }
 
   private static GuestLocker locker(SharedWithVms node, GuestLocker.Takeover first) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.quorate.guest.GuestLocks;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.LoggedProgress;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -69,6 +70,17 @@ public record ContainerCleanup(
       }
     }
     return active;
+  }
+
+  /** The containers that await their cleanup; a locked one may only be starting. */
+  public SortedSet<VmId> ended(GuestLocks locks) throws IOException {
+    SortedSet<VmId> ended = new TreeSet<>();
+    for (VmId vmid : active()) {
+      if (!processes.isRunning(vmid) && locks.holder(vmid).isEmpty()) {
+        ended.add(vmid);
+      }
+    }
+    return ended;
   }
 
   boolean isActive(VmId vmid) {

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
+import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.DiskTransfer;
@@ -48,6 +49,7 @@ public final class Replication {
   private final ReplicatedGuests store;
   private final Storages storages;
   private final GuestLocks locks;
+  private final GuestLocker locker;
   private final LocalReplicas localReplicas;
   private final ReplicaCleanup replicaCleanup;
   private final ReplicaSource.Factory replicaSourceFactory;
@@ -58,6 +60,7 @@ public final class Replication {
       ReplicatedGuests store,
       Storages storages,
       GuestLocks locks,
+      GuestLocker locker,
       LocalReplicas localReplicas,
       ReplicaCleanup replicaCleanup,
       ReplicaSource.Factory replicaSourceFactory,
@@ -66,6 +69,7 @@ public final class Replication {
     this.store = store;
     this.storages = storages;
     this.locks = locks;
+    this.locker = locker;
     this.localReplicas = localReplicas;
     this.replicaCleanup = replicaCleanup;
     this.replicaSourceFactory = replicaSourceFactory;
@@ -125,6 +129,7 @@ public final class Replication {
     boolean begun = false;
     try {
       localReplicas.takeOverToRead(vmid);
+      locker.prepare(vmid);
       GuestConfig config = store.require(vmid);
       if (config.get("lock").isEmpty() && ConfigLock.unfinishedRollback(config).isEmpty()) {
         var unused =

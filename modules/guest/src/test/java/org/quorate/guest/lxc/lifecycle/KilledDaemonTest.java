@@ -130,7 +130,7 @@ class KilledDaemonTest {
     await()
         .untilAsserted(
             () -> {
-              host.wiring.run.exitWatcher.poll();
+              host.wiring.run.exitWatcher.run();
               host.assertStopped();
             });
     host.driver.start(CT, StartOptions.DEFAULT, host);

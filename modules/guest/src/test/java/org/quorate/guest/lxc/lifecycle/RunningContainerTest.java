@@ -129,7 +129,7 @@ class RunningContainerTest {
     await()
         .untilAsserted(
             () -> {
-              host.wiring.run.exitWatcher.poll();
+              host.wiring.run.exitWatcher.run();
               assertThat(host.phases()).hasContent("pre-start\npost-start\npost-stop");
             });
     host.assertStopped();

@@ -1,0 +1,62 @@
+package org.quorate.guest.hotplug;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.quorate.guest.config.Hotplug;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.model.config.DriveKeys;
+
+/**
+ * The devices of a running QEMU.
+ *
+ * @param present their IDs
+ * @param known the IDs of those that it was started with or has been given since
+ * @param unplugging the IDs of those whose removal was requested, whether or not they are gone
+ * @param processors the number of vCPUs
+ * @param processorSlots the highest possible number
+ * @param mebibytes the memory, including DIMMs
+ */
+public record LiveDevices(
+    Set<String> present,
+    Set<String> known,
+    Set<String> unplugging,
+    int processors,
+    int processorSlots,
+    long mebibytes) {
+  /** Whether an option stands for the device whose ID is its key. */
+  public static boolean isOption(String key) {
+    return DriveKeys.VISIBLE_DRIVE.matcher(key).matches() || key.matches("(net|usb)[0-9]+");
+  }
+
+  /**
+   * The current options that hotplug has outdated, with the value that is in effect; empty for an
+   * option that is not. A device that was added to the file by hand is left to the next start.
+   */
+  public SortedMap<String, Optional<String>> differences(VmConfig config) {
+    SortedMap<String, String> now = config.values();
+    SortedMap<String, String> next = new TreeMap<>(config.pending().over(now));
+    SortedMap<String, Optional<String>> actual = new TreeMap<>();
+    for (String key : now.keySet()) {
+      // 0.3.0 did not mark the devices that it plugged in.
+      boolean expected = known.contains(key) || config.pending().concerns(key);
+      if (isOption(key) && expected && !present.contains(key)) {
+        actual.put(key, Optional.empty());
+      }
+    }
+    if (Hotplug.of(config.get("hotplug")).contains(Hotplug.CPU)
+        && processorSlots == HotplugPlanner.processors(now)
+        && processors != HotplugPlanner.whole(now, "vcpus", processorSlots)) {
+      boolean wanted = processors == HotplugPlanner.whole(next, "vcpus", processorSlots);
+      actual.put(
+          "vcpus", Optional.ofNullable(wanted ? next.get("vcpus") : String.valueOf(processors)));
+    }
+    if (known.contains("dimm0") && mebibytes != HotplugPlanner.mebibytes(now)) {
+      boolean wanted = mebibytes == HotplugPlanner.mebibytes(next);
+      actual.put(
+          "memory", Optional.ofNullable(wanted ? next.get("memory") : String.valueOf(mebibytes)));
+    }
+    return actual;
+  }
+}

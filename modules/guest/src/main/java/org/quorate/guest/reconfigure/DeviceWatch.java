@@ -1,0 +1,135 @@
+package org.quorate.guest.reconfigure;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.quorate.guest.GuestLocker;
+import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.migration.files.MigrationRecords;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link DeviceReconciler} before each operation on a VM, and periodically. */
+public final class DeviceWatch {
+  private static final Logger log = LoggerFactory.getLogger(DeviceWatch.class);
+
+  /** Each round costs one short QMP connection for each running guest. */
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  private final DeviceReconciler reconciler;
+  private final GuestLocks locks;
+  private final GuestLocker locker;
+  private final MigrationRecords migrations;
+
+  /** Set once, by {@link #start}. */
+  private volatile Consumer<String> clusterLog = text -> {};
+
+  public DeviceWatch(
+      DeviceReconciler reconciler,
+      GuestLocks locks,
+      GuestLocker locker,
+      MigrationRecords migrations) {
+    this.reconciler = reconciler;
+    this.locks = locks;
+    this.locker = locker;
+    this.migrations = migrations;
+  }
+
+  /** Watches for as long as the scheduler runs, and reports ejected devices to the cluster log. */
+  public void start(Scheduler scheduler, Consumer<String> clusterLog) {
+    this.clusterLog = clusterLog;
+    Journal journal = reconciler.journal();
+    journal.register(
+        DeviceReconciler.KIND,
+        (record, task) -> {
+          settleUnlessBusy(VmId.parse(record.subject()));
+          // The reconciler removes the record under the lock; by now it may be that of the next
+          // change.
+          return Outcome.RETRY;
+        });
+    scheduler.after("guest-devices", PERIOD, PERIOD, this::poll);
+  }
+
+  void poll() throws IOException, InterruptedException {
+    for (VmId vmid : reconciler.processes().started()) {
+      try {
+        if (locks.holder(vmid).isEmpty() && outdated(vmid).isPresent()) {
+          settleUnlessBusy(vmid);
+        }
+      } catch (IOException | Refused later) {
+        log.debug("VM {}: cannot check its devices: {}", vmid, later.getMessage());
+      }
+    }
+  }
+
+  /** Waiting for the lock would make a replication sync yield. */
+  private void settleUnlessBusy(VmId vmid) throws IOException, InterruptedException {
+    if (locks.holder(vmid).isEmpty()) {
+      locker.lock(vmid).close();
+    }
+  }
+
+  /** For {@link GuestLocker#beforeOperations}. A failure does not prevent the operation. */
+  public void settle(VmId vmid) throws InterruptedException {
+    Progress progress = progress(vmid);
+    try {
+      if (!reconciler.processes().isRecorded(vmid) || changeable(vmid).isPresent()) {
+        reconciler.finishInterrupted(vmid, progress);
+      }
+      Optional<QemuProcess> process = outdated(vmid);
+      if (process.isPresent()) {
+        reconciler.reconcile(vmid, process.get(), progress);
+      }
+    } catch (IOException | InvalidInput | Refused later) {
+      log.warn("VM {}: cannot record its devices, will retry: {}", vmid, later.getMessage());
+    }
+  }
+
+  /** The configuration, unless another operation owns it. */
+  private Optional<VmConfig> changeable(VmId vmid) throws IOException {
+    return migrations.has(vmid)
+        ? Optional.empty()
+        : reconciler.store().read(vmid).filter(config -> config.get("lock").isEmpty());
+  }
+
+  /** The guest's QEMU, if it is known to differ from a configuration that may be changed. */
+  private Optional<QemuProcess> outdated(VmId vmid) throws InterruptedException {
+    QemuProcesses processes = reconciler.processes();
+    try {
+      Optional<VmConfig> config = processes.isRecorded(vmid) ? changeable(vmid) : Optional.empty();
+      Optional<QemuProcess> process = config.isPresent() ? processes.find(vmid) : Optional.empty();
+      return process.isPresent() && reconciler.differs(vmid, process.get(), config.orElseThrow())
+          ? process
+          : Optional.empty();
+    } catch (IOException | InvalidInput unknown) {
+      log.debug("VM {}: cannot list its devices: {}", vmid, unknown.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Progress progress(VmId vmid) {
+    return new Progress() {
+      @Override
+      public void line(String text) {
+        log.info("VM {}: {}", vmid, text);
+      }
+
+      @Override
+      public void warn(String text) {
+        log.warn("VM {}: {}", vmid, text);
+        clusterLog.accept("VM " + vmid + ": " + text);
+      }
+    };
+  }
+}

@@ -1,0 +1,55 @@
+package org.quorate.guest.volume;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Reduces a volume's address, or the file name of a block node, to what identifies the image.
+ * Portals, servers and credentials do not: they may change in storage.cfg while a guest runs.
+ */
+final class ImageName {
+  private static final String JSON = "json:";
+
+  private ImageName() {}
+
+  /** The path of a local image, or a name with its protocol; empty if the form is unknown. */
+  static Optional<String> of(String name) {
+    if (name.startsWith(JSON)) {
+      try {
+        return ofOptions(JsonMapper.shared().readTree(name.substring(JSON.length())));
+      } catch (JacksonException truncated) {
+        return Optional.empty();
+      }
+    }
+    if (name.matches("(iscsi|nfs)://.*")) {
+      return Optional.of(name.replaceFirst("//[^/]*", "").replaceFirst("\\?.*", ""));
+    }
+    if (name.startsWith("rbd:")) {
+      return Optional.of("rbd:" + name.split(":", 3)[1]);
+    }
+    return Optional.of(name).filter(path -> path.startsWith("/"));
+  }
+
+  private static Optional<String> ofOptions(JsonNode node) {
+    if (node.has("file")) {
+      return ofOptions(node.path("file"));
+    }
+    return switch (node.path("driver").asString("")) {
+      case "rbd" -> Optional.of("rbd:" + joined(node, "pool", "namespace", "image"));
+      case "iscsi" -> Optional.of("iscsi:/" + joined(node, "target", "lun"));
+      case "nfs" -> Optional.of("nfs:" + joined(node, "path"));
+      default -> of(joined(node, "filename"));
+    };
+  }
+
+  private static String joined(JsonNode node, String... keys) {
+    return Stream.of(keys)
+        .map(key -> node.path(key).asString(""))
+        .filter(value -> !value.isEmpty())
+        .collect(Collectors.joining("/"));
+  }
+}
