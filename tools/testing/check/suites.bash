@@ -126,17 +126,25 @@ suite_storage_lab() {
 suite_storage_model() {
   prepare lab
   stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
+  stage "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" "$(usual_or_soak 1 10)"
+}
+
+model_kill_points() { # storage type, stride
+  stage "kill points on $1" bin/test-storage-model --kill-points "$1" "${seed:-1}" "$2" \
+    -Dquorate.model.operations='move-running|resume|snapshot-running'
 }
 
 suite_rbd_model() {
   prepare lab ceph
   stage "random sequences on RBD" bin/test-storage-model rbd "${seed:-1}" "$(usual_or_soak 4 20)"
+  model_kill_points rbd 15
 }
 
 model_sequences() { # storage types
   local type
   for type in "$@"; do
     stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
+    [ "$type" = lvm ] || model_kill_points "$type" 30
   done
 }
 suite_kernel_model() {

@@ -38,8 +38,8 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         file.node().equals(guest.node)
             && file.disks().keySet().equals(guest.disks.keySet())
             && file.snapshots().containsAll(certainSnapshots(guest))
-            && !file.values().containsKey("lock"),
-        "VM %d is on %s with %s, snapshots %s and lock %s; expected %s, %s, %s and no lock",
+            && (guest.hibernated ? file.isHibernated() : !file.values().containsKey("lock")),
+        "VM %d is on %s with %s, snapshots %s and lock %s; expected %s, %s, %s and %s",
         file.vmid(),
         file.node(),
         file.disks().keySet(),
@@ -47,7 +47,8 @@ record Checker(Model model, Observation seen, Statistics statistics) {
         file.values().get("lock"),
         guest.node,
         guest.disks.keySet(),
-        guest.snapshots.keySet());
+        guest.snapshots.keySet(),
+        guest.hibernated ? "saved memory" : "no lock");
     file.disks()
         .forEach(
             (key, volume) -> {
@@ -64,14 +65,56 @@ record Checker(Model model, Observation seen, Statistics statistics) {
                   describe(actual),
                   expected);
             });
-    Map<String, String> qemus = guest.running ? Map.of(guest.node, "running") : Map.of();
+    Map<String, Instance> instances = seen.instances().get(file.vmid());
+    Map<String, String> states = new TreeMap<>();
+    instances.forEach((node, instance) -> states.put(node, instance.status()));
+    Map<String, String> expected = guest.running ? Map.of(guest.node, Instance.RUNNING) : Map.of();
     statistics.require(
         Invariant.RUN_STATE,
-        seen.qemus().get(file.vmid()).equals(qemus),
-        "the QEMUs of VM %d are %s, expected %s",
+        states.equals(expected),
+        "the instances of guest %d are %s, expected %s",
         file.vmid(),
-        seen.qemus().get(file.vmid()),
-        qemus);
+        states,
+        expected);
+    instances.values().forEach(instance -> checkInstance(guest, file, instance));
+  }
+
+  private void checkInstance(Model.Guest guest, GuestFile file, Instance instance) {
+    statistics.require(
+        Invariant.MEMORY,
+        file.container() || instance.memory() == guest.memory,
+        "the last write that VM %d remembers is 0x%02x, expected 0x%02x",
+        file.vmid(),
+        instance.memory(),
+        guest.memory);
+    Map<String, String> configured = new TreeMap<>();
+    file.disks()
+        .forEach(
+            (key, volume) ->
+                configured.put(
+                    key,
+                    seen.cluster().pool(guest.node, volume.storage()).location(volume.name())));
+    statistics.require(
+        Invariant.OPEN_FILES,
+        instance.files().keySet().equals(configured.keySet())
+            && configured.keySet().stream()
+                .allMatch(key -> instance.uses(key, configured.get(key))),
+        "the devices of guest %d have %s open, expected %s",
+        file.vmid(),
+        instance.files(),
+        configured);
+    statistics.require(
+        Invariant.OPEN_FILES,
+        instance.deleted().isEmpty(),
+        "guest %d has %s open",
+        file.vmid(),
+        instance.deleted());
+    statistics.require(
+        Invariant.NO_LEFTOVER_NODE,
+        instance.leftovers().isEmpty(),
+        "no device of VM %d uses the block nodes %s",
+        file.vmid(),
+        instance.leftovers());
   }
 
   private static List<String> certainSnapshots(Model.Guest guest) {

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
+import org.quorate.guest.qmp.QmpClient;
 
 /** The checker notices damage that is done behind the product's back. */
 class CheckerTest {
@@ -36,26 +36,8 @@ class CheckerTest {
     cluster.close();
   }
 
-  /** Runs the first command of that kind that chooses none of the rare variants. */
   private void run(Operation operation, String node) throws Exception {
-    Command command =
-        LongStream.iterate(0, dice -> dice + 1)
-            .mapToObj(
-                dice ->
-                    new Command(
-                        0,
-                        operation,
-                        100,
-                        101,
-                        node,
-                        "scsi0",
-                        Storage.TANK,
-                        true,
-                        dice,
-                        Fault.NONE))
-            .filter(one -> !one.chance("two disks", 40) && !one.chance("cloud-init", 12))
-            .findFirst()
-            .orElseThrow();
+    Command command = Command.step(operation).to(node);
     assertThat(sequence.run(List.of(command).iterator(), Integer.MAX_VALUE)).isEmpty();
   }
 
@@ -100,8 +82,21 @@ class CheckerTest {
   }
 
   @Test
-  void aPausedGuest() throws Exception {
+  void aRunningGuestThatIsTamperedWith() throws Exception {
     run(Operation.START, "node1");
+    // Each damage breaks an invariant that is checked before the previous one.
+    try (QmpClient qmp =
+        QmpClient.connect(cluster.qemu("node1", 100).orElseThrow().socket(), Host.LIMIT)) {
+      qmp.execute("blockdev-add", Map.of("driver", "null-co", "node-name", "left"), Host.LIMIT);
+    }
+    assertBroken(Invariant.NO_LEFTOVER_NODE);
+    Path disk = Path.of(cluster.pool("node1", Storage.TANK).location(DISK));
+    byte[] image = Files.readAllBytes(disk);
+    Files.delete(disk);
+    Files.write(disk, image);
+    assertBroken(Invariant.OPEN_FILES);
+    sequence.model().guests.get(100).memory++;
+    assertBroken(Invariant.MEMORY);
     cluster.call("node1", Verb.POST, "/nodes/node1/qemu/100/status/suspend", Map.of());
     assertBroken(Invariant.RUN_STATE);
   }

@@ -8,8 +8,7 @@ import org.quorate.api.Verb;
 
 /**
  * Gives the commands of VMs to containers, whose {@code rootfs} and {@code mpN} the model calls
- * {@code scsi0} and {@code scsiN}. Containers never run, because all nodes share one host's
- * cgroups.
+ * {@code scsi0} and {@code scsiN}.
  */
 final class ContainerCalls {
   private static final Map<String, String> RENAMED =

@@ -58,6 +58,16 @@ final class ContainerData {
     return data;
   }
 
+  static byte[] ofMounted(Path mountPoint, Path volume) throws IOException {
+    return padded(
+        mountPoint.resolve(FILE),
+        Files.isDirectory(volume) ? MIB : (int) Files.size(volume) - OVERHEAD_BYTES);
+  }
+
+  static void writeMounted(Path mountPoint, Path volume, Content.Write write) throws IOException {
+    store(mountPoint.resolve(FILE), with(ofMounted(mountPoint, volume), write));
+  }
+
   static void writeDirectory(Path directory, Content.Write write) throws IOException {
     store(directory.resolve(FILE), with(ofDirectory(directory), write));
   }
@@ -71,10 +81,10 @@ final class ContainerData {
   static void writeImage(Path image, Content.Write write) throws IOException {
     Path scratch = Files.createTempDirectory("data");
     try {
-      Path file = scratch.resolve(FILE);
+
       Host.run("mount", "-o", "loop", image, scratch);
       try (Closeable mounted = () -> Host.run("umount", scratch)) {
-        store(file, with(padded(file, (int) Files.size(image) - OVERHEAD_BYTES), write));
+        writeMounted(scratch, image, write);
       }
     } finally {
       Files.delete(scratch);

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.quorate.testing.Suite;
 
 /** Random sequences on directories in which most guests are containers. Needs root. */
 @Tag(Suite.CONTAINERS)
+@ExtendWith(Instrumented.class)
 class ContainerModelTest {
   @Test
   void noSequenceBreaksAnInvariant() throws Exception {

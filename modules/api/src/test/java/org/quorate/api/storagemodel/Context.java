@@ -23,9 +23,9 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
     return seen.guests().get(vmid());
   }
 
-  /** Whether the command's guest exists on a node that is on. */
+  /** Whether the command's guest exists on a node that is on, and is not hibernated. */
   boolean isAvailable() {
-    return guest() != null && cluster.isOn(guest().node);
+    return guest() != null && cluster.isOn(guest().node) && !guest().hibernated;
   }
 
   /** The same for a guest that is no template. */
@@ -36,8 +36,13 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
   /** Whether the command's guest is a container, or would be created as one. */
   boolean isContainer() {
     return guest() == null
-        ? cluster.allowsContainers() && command.chance("container", 85)
+        ? cluster.allowsContainers()
+            && (command.script().isPresent() || command.chance("container", 85))
         : file().container();
+  }
+
+  boolean isRunningContainer() {
+    return isContainer() && guest().running;
   }
 
   boolean hasDisk() {
@@ -68,6 +73,9 @@ record Context(Command command, TestCluster cluster, Model model, Observation se
   /** A random write of the fresh pattern to one of the guest's disks. */
   Content.Write randomWrite(String key) {
     int size = guest().disks.get(key).content().size();
+    if (command.script().isPresent()) { // elsewhere each time, or a write would hide a lost one
+      return new Content.Write(pattern, 3 * pattern % size, 1);
+    }
     int blocks = 1 + command.choose("length", command.chance("long", 30) ? size : 4);
     return new Content.Write(pattern, command.choose("offset", size - blocks + 1), blocks);
   }

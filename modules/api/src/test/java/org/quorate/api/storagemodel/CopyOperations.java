@@ -47,7 +47,9 @@ final class CopyOperations {
                 guest -> {
                   guest.snapshots.remove(name);
                   guest.snapshots.put(
-                      name, new Model.Snapshot(Map.copyOf(guest.disks), memory, false));
+                      name,
+                      new Model.Snapshot(
+                          Map.copyOf(guest.disks), memory, memory ? guest.memory : 0, false));
                 }))
         .variant(c.guest().running ? "live" : "stopped")
         .mustSucceedIf(capable)
@@ -76,6 +78,7 @@ final class CopyOperations {
             c.change(
                 guest -> {
                   guest.running = snapshot.memory();
+                  guest.memory = snapshot.remembered();
                   guest.unused.addAll(guest.disks.values());
                   guest.unused.removeIf(disk -> restored.contains(disk.id()));
                   guest.disks.clear();
@@ -122,11 +125,22 @@ final class CopyOperations {
   }
 
   static Optional<Plan> backup(Context c) {
+    return backup(c, options());
+  }
+
+  /** Whether or not it is interrupted, the guest runs afterwards. */
+  static Optional<Plan> backupInModeStop(Context c) {
+    return backup(c, options("mode", "stop"))
+        .filter(_ -> c.guest().running)
+        .map(plan -> plan.effect(c.change(guest -> guest.memory = 0)));
+  }
+
+  private static Optional<Plan> backup(Context c, Map<String, String> options) {
     if (!c.isAvailable()) {
       return Optional.empty();
     }
     String node = c.guest().node;
-    Map<String, String> options = options("vmid", c.vmid(), "storage", Storage.NAS, "remove", 0);
+    options.putAll(options("vmid", c.vmid(), "storage", Storage.NAS, "remove", 0));
     if (c.command().chance("compress", 30)) {
       options.put("compress", "zstd");
     }
@@ -197,7 +211,9 @@ final class CopyOperations {
   static Optional<Plan> restore(Context c) {
     boolean replace = c.guest() != null;
     String node = replace ? c.guest().node : c.command().node();
-    if (c.model().archives.isEmpty() || !c.cluster().isOn(node) || replace && c.guest().running) {
+    if (c.model().archives.isEmpty()
+        || !c.cluster().isOn(node)
+        || replace && (c.guest().running || c.guest().hibernated)) {
       return Optional.empty();
     }
     int index = c.command().choose("archive", c.model().archives.size());

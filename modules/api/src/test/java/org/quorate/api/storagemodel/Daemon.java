@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -39,6 +40,7 @@ import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.PendingOperation;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.operations.tasks.Tasks;
@@ -47,9 +49,10 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * One run of a node's API daemon, inside the test's process.
  *
- * <p>A killed daemon must run no {@code finally} block. So each of its threads stops permanently at
- * its next checkpoint (a line of a task's log, a clock read, a call between nodes), and its lock
- * directory becomes unusable, which keeps its background work from touching the guests.
+ * <p>In an {@link Instrumented} test it can be killed after any effect: see {@link DaemonProcess}.
+ * Otherwise each of its threads stops permanently at its next checkpoint (a line of a task's log, a
+ * clock read, a call between nodes), and its lock directory becomes unusable, which keeps its
+ * background work from touching the guests.
  */
 final class Daemon implements NodeForwarder, InstantSource {
   static final int CONNECT_FAILED = 595;
@@ -71,6 +74,7 @@ final class Daemon implements NodeForwarder, InstantSource {
   private final ThreadGroup threads;
   private final Set<Thread> stopped = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Object> death = new CompletableFuture<>();
+  private final DaemonProcess process;
   private final NodeApi api;
   private final Scheduler background = new Scheduler(InstantSource.system());
 
@@ -79,7 +83,8 @@ final class Daemon implements NodeForwarder, InstantSource {
     this.cluster = cluster;
     locks = Files.createTempDirectory(cluster.runDirectory(node).getParent(), "locks");
     threads = new ThreadGroup(ALL_DAEMONS, node);
-    api = NodeApi.of(this, cluster);
+    process = new DaemonProcess(cluster.host(node), this::reach);
+    api = process.inside(() -> NodeApi.of(this, cluster));
   }
 
   /** Recovers from what the previous daemon left, as every daemon does when it starts. */
@@ -97,6 +102,7 @@ final class Daemon implements NodeForwarder, InstantSource {
           if (cluster.allowsContainers()) {
             Uninterruptible.run(() -> api.guests().containers().supervise(background));
           }
+          api.registerRecoveries();
           journal.recoverNow(Reattach.KIND);
           journal.recoverNow(StorageDaemon.KIND);
           journal.recoverNow(Allocation.KIND);
@@ -105,6 +111,24 @@ final class Daemon implements NodeForwarder, InstantSource {
           Uninterruptible.run(() -> journal.start(background));
           return null;
         });
+  }
+
+  /**
+   * Runs the pending recoveries without their retry intervals; false while one is still at work.
+   */
+  boolean recover() {
+    Journal journal = api.guests().recovery().journal();
+    return (Boolean)
+        execute(
+            () -> {
+              List<PendingOperation> pending = journal.pending();
+              for (PendingOperation one : pending) {
+                journal.recoverNow(one.operation().kind());
+              }
+              return pending.isEmpty()
+                  || journal.pending().stream()
+                      .noneMatch(one -> one.state() == PendingOperation.State.RECOVERING);
+            });
   }
 
   String node() {
@@ -125,6 +149,9 @@ final class Daemon implements NodeForwarder, InstantSource {
    * @throws ApiException if the request or its task fails, or the daemon dies
    */
   Object answer(Request request) {
+    if (request.path().matches(".*/tasks/.*/status")) { // only a task that succeeded has an id
+      return execute(() -> Map.of("status", "stopped", "exitstatus", "OK"));
+    }
     Tasks tasks =
         (type, id, user, body) -> {
           runTask(body);
@@ -145,6 +172,7 @@ final class Daemon implements NodeForwarder, InstantSource {
           new Progress() {
             @Override
             public void line(String text) {
+              stopIfDead();
               cluster.log(node, text);
               checkpoint();
             }
@@ -172,7 +200,7 @@ final class Daemon implements NodeForwarder, InstantSource {
             .start(
                 () -> {
                   try {
-                    result.complete(work.call());
+                    result.complete(process.inside(work::call));
                   } catch (Throwable failed) {
                     result.completeExceptionally(failed);
                   }
@@ -180,6 +208,9 @@ final class Daemon implements NodeForwarder, InstantSource {
     try {
       return CompletableFuture.anyOf(result, death).get(Host.LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
+      if (isDead()) {
+        throw new ApiException(ANSWER_FAILED, node + ": daemon killed");
+      }
       throw failed.getCause() instanceof ApiException known
           ? known
           : new IllegalStateException(failed.getCause());
@@ -195,7 +226,7 @@ final class Daemon implements NodeForwarder, InstantSource {
   public Object ask(NodeName other, Request request) {
     checkpoint();
     Daemon peer = peer(other.value());
-    cluster.faults().checkpoint(peer);
+    peer.reach("call");
     if (cluster.faults().dropsCall()) {
       throw new ApiException(CONNECT_FAILED, other + ": no route to host");
     }
@@ -205,8 +236,9 @@ final class Daemon implements NodeForwarder, InstantSource {
       answer =
           peer.answer(new Request(request.verb(), request.path(), request.parameters(), caller));
     } finally {
-      cluster.faults().checkpoint(peer);
-      checkpoint();
+      peer.reach("answer");
+      reach("called");
+      stopIfDead();
     }
     if (peer.isDead() || cluster.faults().dropsCall()) {
       throw new ApiException(ANSWER_FAILED, other + ": connection reset");
@@ -218,8 +250,12 @@ final class Daemon implements NodeForwarder, InstantSource {
     Daemon peer = cluster.daemon(name);
     if (peer.isDead() && peer.callsWhileDead.incrementAndGet() > CALLS_UNTIL_RESTART) {
       try {
-        cluster.restartIfKilled(name);
-      } catch (IOException | InterruptedException failed) {
+        DaemonProcess.outside(
+            () -> {
+              cluster.restartIfKilled(name);
+              return null;
+            });
+      } catch (Exception failed) {
         throw new IllegalStateException(failed);
       }
     }
@@ -234,11 +270,23 @@ final class Daemon implements NodeForwarder, InstantSource {
 
   private void checkpoint() {
     stopIfDead();
-    cluster.faults().checkpoint(this);
+    reach(FaultInjector.NO_EFFECT);
     stopIfDead();
   }
 
+  private void reach(String point) {
+    DaemonProcess.outside(
+        () -> {
+          cluster.faults().checkpoint(this, point);
+          return null;
+        });
+  }
+
   void stopIfDead() {
+    if (Instrumented.isActive()) {
+      Hooks.requireAlive();
+      return;
+    }
     while (isDead()) {
       stopped.add(Thread.currentThread());
       var unused = Thread.interrupted();
@@ -247,23 +295,22 @@ final class Daemon implements NodeForwarder, InstantSource {
   }
 
   boolean isDead() {
-    return death.isDone();
+    return process.isDead();
   }
 
-  /**
-   * A thread that is stopped cannot close its connection to a QEMU or the lock of its mounts, as a
-   * real death would.
-   */
+  /** Without instrumentation, a kill cannot close the daemon's connection to a QEMU. */
   boolean canBeKilled() {
     return !isDead()
-        && !cluster.hasMounts(node)
-        && Command.VMIDS.stream()
-            .flatMap(vmid -> cluster.qemu(node, vmid).stream())
-            .allMatch(RunningGuest::isMonitorFree);
+        && (Instrumented.isActive()
+            || Command.VMIDS.stream()
+                .flatMap(vmid -> cluster.qemu(node, vmid).stream())
+                .allMatch(RunningGuest::isMonitorFree));
   }
 
   synchronized void kill() {
-    if (death.completeExceptionally(new ApiException(ANSWER_FAILED, node + ": daemon killed"))) {
+    if (!isDead()) {
+      process.kill();
+      death.completeExceptionally(new DaemonProcess.Killed());
       background.close();
       try {
         Files.move(locks, Path.of(locks + "-dead"));
@@ -276,6 +323,10 @@ final class Daemon implements NodeForwarder, InstantSource {
 
   /** Waits until no thread of this daemon works any more, or the limit has passed. */
   void drain(Duration limit) throws InterruptedException {
+    if (isDead() && Instrumented.isActive()) {
+      process.awaitEnd(limit);
+      return;
+    }
     long end = System.nanoTime() + limit.toNanos();
     for (long pauseMs = 2; isWorking() && System.nanoTime() < end; pauseMs *= 2) {
       pauseMs = Math.min(pauseMs, MAX_PAUSE_MS);
@@ -289,7 +340,10 @@ final class Daemon implements NodeForwarder, InstantSource {
         .anyMatch(one -> !stopped.contains(one) && !isIdle(one));
   }
 
-  /** Whether it is an idle thread of a pool, or may be waiting for a thread that was stopped. */
+  /**
+   * Whether it is an idle thread of a pool, waits for a connection, or may be waiting for a thread
+   * that was stopped.
+   */
   private boolean isIdle(Thread thread) {
     String stack = Arrays.toString(thread.getStackTrace());
     // The worker of Uninterruptible has the waiting thread's name; unless the worker is stopped,
@@ -297,6 +351,8 @@ final class Daemon implements NodeForwarder, InstantSource {
     boolean goesOn =
         stack.contains(".Uninterruptible.get(")
             && stopped.stream().noneMatch(one -> one.getName().equals(thread.getName()));
-    return stack.contains(".getTask(") || isDead() && stack.contains(".awaitDone(") && !goesOn;
+    return stack.contains(".getTask(")
+        || stack.contains("ServerSocket.accept(")
+        || isDead() && stack.contains(".awaitDone(") && !goesOn;
   }
 }

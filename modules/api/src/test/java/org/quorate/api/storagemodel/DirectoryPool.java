@@ -39,6 +39,11 @@ final class DirectoryPool implements Pool {
     return directory;
   }
 
+  @Override
+  public String location(String name) {
+    return file(name).toString();
+  }
+
   private Path file(String name) {
     return directory.resolve("images").resolve(name);
   }

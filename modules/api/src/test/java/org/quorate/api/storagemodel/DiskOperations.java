@@ -23,7 +23,17 @@ final class DiskOperations {
     String node = c.guest().node;
     Volume volume = c.file().disks().get(key);
     Plan plan;
-    if (c.guest().running) {
+    if (c.isRunningContainer()) {
+      plan =
+          new Plan(
+              node,
+              "# in CT %d: %s to %s".formatted(c.vmid(), write, key),
+              () ->
+                  c.cluster()
+                      .container(node, c.vmid())
+                      .orElseThrow()
+                      .write(c.cluster(), c.file(), key, write));
+    } else if (c.guest().running) {
       plan =
           new Plan(
               node,
@@ -56,6 +66,7 @@ final class DiskOperations {
         .onAttempt(c.invalidateReplicas())
         .effect(model -> model.guests.get(c.vmid()).disks.put(key, model.newDisk(Content.zeros(1))))
         .creates(List.of(key))
+        .variant(c.guest().running ? "live" : "stopped")
         .writesTo(c.pool(c.guest().node))
         .mustSucceedIf(true)
         .planned();
@@ -64,6 +75,7 @@ final class DiskOperations {
   static Optional<Plan> resize(Context c) {
     String key = c.command().disk();
     if (!c.hasDisk()
+        || c.isRunningContainer() // growing a mounted ext4 needs CAP_SYS_RESOURCE
         || c.file().disks().get(key).name().endsWith(".subvol")
         || c.guest().disks.get(key).content().size() >= MAX_MIB * Content.BLOCKS_PER_MIB) {
       return Optional.empty();
@@ -81,7 +93,7 @@ final class DiskOperations {
 
   static Optional<Plan> move(Context c) {
     String key = c.command().disk();
-    if (!c.hasDisk()) {
+    if (!c.hasDisk() || c.isRunningContainer()) {
       return Optional.empty();
     }
     Volume from = c.file().disks().get(key);
@@ -135,11 +147,12 @@ final class DiskOperations {
 
   static Optional<Plan> remove(Context c) {
     String key = c.command().disk();
-    if (!c.hasDisk() || key.equals("scsi0")) {
+    if (!c.hasDisk() || key.equals("scsi0") || c.isRunningContainer()) {
       return Optional.empty();
     }
     boolean free = !c.guest().running && !c.isContainer() && c.command().chance("free", 50);
     return c.qm("disk unlink", Verb.PUT, "/unlink", options("idlist", key, "force", free))
+        .variant(c.guest().running ? "live" : "stopped")
         .onAttempt(c.invalidateReplicas())
         .effect(
             c.change(

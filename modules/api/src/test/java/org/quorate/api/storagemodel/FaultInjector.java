@@ -1,6 +1,8 @@
 package org.quorate.api.storagemodel;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Triggers the fault of the current command at one of the daemons' checkpoints. */
@@ -9,6 +11,20 @@ final class FaultInjector {
 
   /** A migration retries until its peer answers, so the peer has to come back by itself. */
   private static final int LOST_CALLS = 2;
+
+  /** A checkpoint that follows no effect, such as a line of a task's log. */
+  static final String NO_EFFECT = "";
+
+  /** Background work counts as part of a command until it has had no effect for this long. */
+  private static final Duration QUIET = Duration.ofMillis(400);
+
+  private static final int MAX_QUIET_WAITS = 10;
+
+  /** The kill points of the current command so far, as {@code node1/qmp:cont@2} for the second. */
+  private final List<String> points = new ArrayList<>();
+
+  /** The point at which a daemon is killed; empty if checkpoints are counted instead. */
+  private String target = "";
 
   private Fault fault = Fault.NONE;
 
@@ -25,8 +41,11 @@ final class FaultInjector {
   /**
    * @param write lets the guest write; false if it cannot at that moment
    */
-  synchronized void arm(Fault armed, String on, int checkpoints, Supplier<Boolean> write) {
+  synchronized void arm(
+      Fault armed, String on, int checkpoints, String point, Supplier<Boolean> write) {
     fault = armed;
+    target = point;
+    points.clear();
     node = on;
     remaining = checkpoints;
     guestWrite = write;
@@ -37,10 +56,48 @@ final class FaultInjector {
   synchronized boolean disarm() {
     fault = Fault.NONE;
     callsToDrop = 0;
+    target = "";
     return struck;
   }
 
-  synchronized void checkpoint(Daemon daemon) {
+  synchronized List<String> points() {
+    return List.copyOf(points);
+  }
+
+  /** Waits for the target, which may lie in work that goes on after the command's answer. */
+  synchronized void awaitTarget() throws InterruptedException {
+    int known = -1;
+    for (int i = 0;
+        i < MAX_QUIET_WAITS && !target.isEmpty() && !struck && known < points.size();
+        i++) {
+      known = points.size();
+      wait(QUIET.toMillis());
+    }
+  }
+
+  private void record(Daemon daemon, String name) {
+    String prefix = daemon.node() + "/" + name + "@";
+    boolean polled =
+        name.startsWith("seen:") && !points.isEmpty() && points.getLast().startsWith(prefix);
+    if (struck || polled || name.equals(NO_EFFECT)) {
+      return;
+    }
+    points.add(prefix + (points.stream().filter(one -> one.startsWith(prefix)).count() + 1));
+    if (points.getLast().equals(target)) {
+      struck = true;
+      daemon.kill();
+    }
+  }
+
+  synchronized void checkpoint(Daemon daemon, String name) {
+    if (!target.isEmpty()) {
+      record(daemon, name);
+      return;
+    }
+    boolean kills = fault == Fault.KILLED_DAEMON || fault == Fault.KILLED_PEER;
+    if (!kills && name.contains(":")) {
+      return; // the other faults need a free monitor or a call between nodes
+    }
     boolean atPeer = fault == Fault.KILLED_PEER || fault == Fault.UNREACHABLE_PEER;
     if (struck || atPeer == daemon.node().equals(node) || remaining-- > 0) {
       return;
@@ -48,6 +105,7 @@ final class FaultInjector {
     switch (fault) {
       case KILLED_DAEMON, KILLED_PEER -> {
         if (daemon.canBeKilled()) {
+          points.add(daemon.node() + "/" + name);
           struck = true;
           daemon.kill();
         }

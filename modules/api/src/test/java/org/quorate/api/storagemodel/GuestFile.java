@@ -90,6 +90,11 @@ record GuestFile(
     return values.getOrDefault(flag, "").matches("1|yes|on|true");
   }
 
+  /** Whether the next start would load saved memory. */
+  boolean isHibernated() {
+    return "suspended".equals(values.get("lock")) && values.containsKey("vmstate");
+  }
+
   boolean isTemplate() {
     return isSet("template");
   }

@@ -59,7 +59,7 @@ final class GuestOperations {
   }
 
   static Optional<Plan> start(Context c) {
-    if (!c.isAvailable() || c.isContainer() || c.guest().running) {
+    if (!c.isAvailable() || c.guest().running) {
       return Optional.empty();
     }
     if (c.file().isTemplate() && c.command().chance("pointless", 75)) {
@@ -121,8 +121,9 @@ final class GuestOperations {
     boolean toReplica = c.guest().replicas.contains(target) && local;
     boolean copy = !toReplica || c.command().chance("with-local-disks", 50);
     boolean remap = copy && c.command().chance("targetstorage", 15);
-    Map<String, String> options = live ? options("online", true) : options();
-    if (live && copy) {
+    Map<String, String> options =
+        live ? options(c.isContainer() ? "restart" : "online", true) : options();
+    if (live && copy && !c.isContainer()) {
       options.put("with-local-disks", "1");
     }
     if (remap) {

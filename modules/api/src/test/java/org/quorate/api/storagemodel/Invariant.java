@@ -8,8 +8,19 @@ enum Invariant {
   CONFIGURATION,
   /** Each attached disk reads as the model says. */
   DISK_CONTENT,
-  /** Exactly the running guests have a QEMU, on their own node, and none is left paused. */
+  /**
+   * Exactly the running guests have a QEMU or a container, on their own node, and none is left
+   * paused.
+   */
   RUN_STATE,
+  /**
+   * A VM has the memory that belongs to its disks, and never runs while its saved memory is valid.
+   */
+  MEMORY,
+  /** A running guest has exactly the configured disks, and each has its configured volume open. */
+  OPEN_FILES,
+  /** Every block node of a QEMU belongs to a device. */
+  NO_LEFTOVER_NODE,
   /** No volume is named twice, under any alias. */
   NO_SHARED_VOLUME,
   /** Each unused disk keeps its content, and none shows another guest's data. */

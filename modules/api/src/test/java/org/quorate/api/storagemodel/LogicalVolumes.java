@@ -59,7 +59,7 @@ final class LogicalVolumes implements Pool {
 
   /** Leaves the volume as active or inactive as the product left it. */
   private <T> T access(String name, Access<T> access) throws IOException {
-    Path path = Path.of("/dev", group, name);
+    Path path = Path.of(location(name));
     if (Files.exists(path)) {
       return access.to(path);
     }
@@ -100,6 +100,11 @@ final class LogicalVolumes implements Pool {
       }
     }
     return volumes;
+  }
+
+  @Override
+  public String location(String name) {
+    return Path.of("/dev", group, name).toString();
   }
 
   @Override

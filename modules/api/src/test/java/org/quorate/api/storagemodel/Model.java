@@ -19,9 +19,10 @@ final class Model {
 
   /**
    * @param memory whether the guest runs after a rollback
+   * @param remembered the {@link Guest#memory} that it has then
    * @param mayBeLost whether the guest failed over since, which may leave snapshots behind
    */
-  record Snapshot(Map<String, Disk> disks, boolean memory, boolean mayBeLost) {}
+  record Snapshot(Map<String, Disk> disks, boolean memory, int remembered, boolean mayBeLost) {}
 
   /** The attached disks of a guest after some step, and those of them that a job copies. */
   record State(List<Disk> disks, Map<Volume, Content> replicated) {}
@@ -42,6 +43,11 @@ final class Model {
   static final class Guest {
     String node;
     boolean running;
+    boolean hibernated;
+
+    /** The pattern of its last write since it booted, which a VM keeps in its memory; or 0. */
+    int memory;
+
     final Map<String, Disk> disks = new TreeMap<>();
     final List<Disk> unused = new ArrayList<>();
 
@@ -84,6 +90,8 @@ final class Model {
     Guest copy() {
       Guest copy = new Guest(node);
       copy.running = running;
+      copy.hibernated = hibernated;
+      copy.memory = memory;
       copy.disks.putAll(disks);
       copy.unused.addAll(unused);
       copy.snapshots.putAll(snapshots);
@@ -99,6 +107,7 @@ final class Model {
     }
 
     void write(String key, Content.Write write) {
+      memory = running ? write.pattern() : 0;
       Disk disk = disks.get(key);
       disks.put(key, new Disk(disk.id(), disk.content().with(write)));
     }
@@ -159,6 +168,9 @@ final class Model {
   void record(Observation seen) {
     guests.forEach(
         (vmid, guest) -> {
+          if (!guest.running && !guest.hibernated) {
+            guest.memory = 0;
+          }
           Map<Volume, Content> replicated = new HashMap<>();
           GuestFile file = seen.guests().get(vmid);
           if (file != null && file.disks().keySet().equals(guest.disks.keySet())) {

@@ -83,7 +83,7 @@ final class ModelRun {
               settings.shrinkRuns(),
               fewer -> Sequence.run(settings, fewer.iterator(), new Statistics()));
     }
-    String report = report(seed, result);
+    String report = result.report("seed " + seed, settings.replay(seed, result.commands()));
     System.out.println(report);
     return Optional.of(report);
   }
@@ -95,14 +95,5 @@ final class ModelRun {
                 + " "
                 + result.commands().getLast().operation()
                 + result.commands().getLast().fault());
-  }
-
-  private String report(long seed, Sequence.Result result) {
-    List<String> lines = new ArrayList<>();
-    lines.add("seed " + seed + " breaks " + result.violation().orElseThrow().getMessage());
-    result.transcript().forEach(line -> lines.add("    " + line));
-    result.lastLog().forEach(line -> lines.add("      | " + line));
-    lines.add("  replay with: " + settings.replay(seed, result.commands()));
-    return String.join("\n", lines);
   }
 }

@@ -30,8 +30,11 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.guest.process.HostProbe;
+import org.quorate.guest.recovery.RestartRecovery;
 import org.quorate.guest.replication.job.GuestReplicator;
 import org.quorate.guest.replication.job.ReplicationConfig;
 import org.quorate.guest.replication.job.ReplicationJobs;
@@ -42,11 +45,13 @@ import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Quorum;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
 /** The product's methods of one node, wired as in {@code ApiDaemon}. */
@@ -69,6 +74,10 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             Host.LIMIT,
             Host.LIMIT,
             usual.replicas());
+    if (Instrumented.isActive()) { // it runs once in a JVM, so its programs must not be kill points
+      var unused =
+          DaemonProcess.outside(() -> Uninterruptible.get(HostProbe.of(usual.qemu())::host));
+    }
     ClusterView view = view(daemon, cluster);
     Quorum quorum = Quorum.of(() -> view.info().quorate());
     Storages storages = new Storages(cluster.storageCfg(daemon.node()), node);
@@ -131,6 +140,20 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
                 InstantSource.system(),
                 new Evacuation(resources.files(), view, (_, _, _) -> List.of())));
     return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs, guests));
+  }
+
+  /** Registers the recoveries that {@code ApiDaemon} adds to those of the guests. */
+  void registerRecoveries() {
+    Journal journal = guests.recovery().journal();
+    journal.register(
+        PendingRestart.KIND,
+        new RestartRecovery(
+            journal,
+            List.of(guests.driver(), guests.containers().driver()),
+            guests.ownership(),
+            guests.containers().migration().node().cluster(),
+            _ -> false,
+            InstantSource.system()));
   }
 
   private static ReplicationConfig.Locations places(Guests guests) {

@@ -1,6 +1,7 @@
 package org.quorate.api.storagemodel;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The real state of the cluster after a step.
  *
- * @param qemus the status of each QEMU, by guest and node
+ * @param instances the QEMUs and running containers, by guest and node
  * @param jobs the rows of {@code pvesr status} on the nodes that are on
  * @param configuredJobs the ids in replication.cfg
  * @param restarts for each guest, the node where the forecast restarts it if its own node fails
@@ -28,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 record Observation(
     TestCluster cluster,
     Map<Integer, GuestFile> guests,
-    Map<Integer, Map<String, String>> qemus,
+    Map<Integer, Map<String, Instance>> instances,
     Map<Pool, Map<String, Content>> volumes,
     List<Job> jobs,
     Set<String> configuredJobs,
@@ -71,7 +72,7 @@ record Observation(
 
   static Observation of(TestCluster cluster) throws IOException, InterruptedException {
     Map<Integer, GuestFile> guests = guests(cluster);
-    Map<Integer, Map<String, String>> qemus = qemus(cluster, guests);
+    Map<Integer, Map<String, Instance>> instances = instances(cluster, guests);
     Map<Pool, Map<String, Content>> volumes = new HashMap<>();
     for (String node : TestCluster.NODES) {
       for (Storage storage : Storage.values()) {
@@ -81,15 +82,28 @@ record Observation(
         }
       }
     }
+    for (GuestFile file : guests.values()) {
+      cluster
+          .container(file.node(), file.vmid())
+          .ifPresent(
+              running ->
+                  file.disks()
+                      .forEach(
+                          (key, volume) ->
+                              volumes
+                                  .get(cluster.pool(file.node(), volume.storage()))
+                                  .replace(volume.name(), running.read(cluster, file, key))));
+    }
+    Set<String> configured = configuredJobs(cluster);
     List<Job> jobs = new ArrayList<>();
-    for (String node : cluster.nodesOn()) {
+    for (String node : configured.isEmpty() ? List.<String>of() : cluster.nodesOn()) {
       jobs.addAll(jobs(cluster, node));
     }
     return new Observation(
-        cluster, guests, qemus, volumes, jobs, configuredJobs(cluster), restarts(cluster, guests));
+        cluster, guests, instances, volumes, jobs, configured, restarts(cluster, guests));
   }
 
-  private static Map<Integer, GuestFile> guests(TestCluster cluster) throws IOException {
+  static Map<Integer, GuestFile> guests(TestCluster cluster) throws IOException {
     Map<Integer, GuestFile> guests = new TreeMap<>();
     for (String node : TestCluster.NODES) {
       for (int vmid : Command.VMIDS) {
@@ -104,24 +118,28 @@ record Observation(
     return guests;
   }
 
-  private static Map<Integer, Map<String, String>> qemus(
+  private static Map<Integer, Map<String, Instance>> instances(
       TestCluster cluster, Map<Integer, GuestFile> guests) throws InterruptedException {
-    Map<Integer, Map<String, String>> qemus = new TreeMap<>();
+    Map<Integer, Map<String, Instance>> instances = new TreeMap<>();
     for (int vmid : Command.VMIDS) {
-      qemus.put(vmid, new TreeMap<>());
-      Set<String> disks = guests.containsKey(vmid) ? guests.get(vmid).disks().keySet() : Set.of();
+      Map<String, Instance> byNode = new TreeMap<>();
+      instances.put(vmid, byNode);
       for (String node : cluster.nodesOn()) {
-        Optional<RunningGuest> qemu = cluster.qemu(node, vmid);
         try {
+          Optional<RunningGuest> qemu = cluster.qemu(node, vmid);
+          Optional<RunningContainer> container =
+              guests.containsKey(vmid) ? cluster.container(node, vmid) : Optional.empty();
           if (qemu.isPresent()) {
-            qemus.get(vmid).put(node, qemu.get().flush(disks));
+            byNode.put(node, qemu.get().inspect());
+          } else if (container.isPresent()) {
+            byNode.put(node, container.get().inspect(cluster, guests.get(vmid)));
           }
-        } catch (IOException failed) {
-          qemus.get(vmid).put(node, String.valueOf(failed.getMessage()));
+        } catch (IOException | UncheckedIOException failed) {
+          byNode.put(node, Instance.of(failed.toString()));
         }
       }
     }
-    return qemus;
+    return instances;
   }
 
   static List<Job> jobs(TestCluster cluster, String node) {

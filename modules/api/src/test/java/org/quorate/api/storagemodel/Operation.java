@@ -34,13 +34,20 @@ enum Operation {
   REMOVE_REPLICA(Group.OPTIONAL, 10, ReplicationOperations::removeReplica),
   FAIL_OVER(Group.REPLICATION, 6, ReplicationOperations::failOver),
   POWER_ON(Group.REPLICATION, 20, ReplicationOperations::powerOn),
-  FAIL_BACK(Group.REPLICATION, 5, ReplicationOperations::failBack);
+  FAIL_BACK(Group.REPLICATION, 5, ReplicationOperations::failBack),
+  HIBERNATE(Group.INSTRUMENTED, 3, PowerOperations::hibernate),
+  RESUME(Group.INSTRUMENTED, 20, PowerOperations::resume),
+  SHUT_DOWN(Group.INSTRUMENTED, 1, PowerOperations::shutDown),
+  REBOOT(Group.INSTRUMENTED, 1, PowerOperations::reboot),
+  BACKUP_MODE_STOP(Group.INSTRUMENTED, 2, CopyOperations::backupInModeStop);
 
   /** Whether every seed has the operation, only those with replication, or a random part. */
   enum Group {
     BASIC,
     REPLICATION,
-    OPTIONAL
+    OPTIONAL,
+    /** Every seed of an {@link Instrumented} test. */
+    INSTRUMENTED
   }
 
   final Group group;

@@ -19,6 +19,11 @@ interface Pool extends AutoCloseable {
     return !name.contains("-state-") && !name.contains("-cloudinit");
   }
 
+  /** The path of the volume, or else its name in the storage. */
+  default String location(String name) {
+    return name;
+  }
+
   /** Writes to a volume that no QEMU has open. */
   void write(String name, Content.Write write) throws IOException;
 

@@ -191,7 +191,9 @@ final class ReplicationOperations {
     boolean unknowable =
         restarts.entrySet().stream()
             .anyMatch(one -> c.model().guests.get(one.getKey()).tampered.contains(one.getValue()));
-    if (unknowable || restarts.isEmpty() && c.command().chance("pointless", 90)) {
+    boolean hibernated =
+        restarts.keySet().stream().anyMatch(vmid -> c.model().guests.get(vmid).hibernated);
+    if (unknowable || hibernated || restarts.isEmpty() && c.command().chance("pointless", 90)) {
       return Optional.empty();
     }
     Plan.Action action =
@@ -259,11 +261,13 @@ final class ReplicationOperations {
     }
     if (file.named().stream().anyMatch(volume -> seen.cluster().isLocal(volume.storage()))) {
       guest.snapshots.replaceAll(
-          (name, snapshot) -> new Model.Snapshot(snapshot.disks(), snapshot.memory(), true));
+          (name, snapshot) ->
+              new Model.Snapshot(snapshot.disks(), snapshot.memory(), snapshot.remembered(), true));
     }
 
     guest.replicas.clear();
     guest.failedNode = lost;
+    guest.memory = 0;
     guest.node = node;
     guest.running = !file.container();
   }

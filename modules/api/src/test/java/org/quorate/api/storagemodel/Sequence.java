@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.api.ApiException;
@@ -33,7 +34,20 @@ final class Sequence {
       List<Command> commands,
       List<String> transcript,
       List<String> lastLog,
-      Optional<Invariant.Violation> violation) {}
+      Optional<Invariant.Violation> violation) {
+    String report(String subject, String replay) {
+      List<String> lines = new ArrayList<>();
+      lines.add(
+          subject
+              + violation
+                  .map(one -> " breaks " + one.getMessage())
+                  .orElse(" did not run all its commands"));
+      transcript.forEach(line -> lines.add("    " + line));
+      lastLog.forEach(line -> lines.add("      | " + line));
+      lines.add("  replay with: " + replay);
+      return String.join("\n", lines);
+    }
+  }
 
   private final TestCluster cluster;
   private final Statistics statistics;
@@ -48,6 +62,11 @@ final class Sequence {
     this.statistics = statistics;
   }
 
+  /** The guests' configurations and where they run, which decide what a command has to do. */
+  List<Object> situation() {
+    return List.of(seen.guests(), seen.instances().values().stream().map(Map::keySet).toList());
+  }
+
   Model model() {
     return model;
   }
@@ -55,21 +74,24 @@ final class Sequence {
   /** Runs the applicable commands, at most {@code steps} of them. */
   static Result run(Settings settings, Iterator<Command> commands, Statistics statistics)
       throws Exception {
-    try (TestCluster cluster = new TestCluster(settings.kind())) {
-      if (settings.containers()) {
-        cluster.allowContainers();
-      }
-      cluster.start(settings.mounts());
-      Sequence sequence = new Sequence(cluster, statistics);
-      Optional<Invariant.Violation> violation = sequence.run(commands, settings.steps());
-      return new Result(sequence.executed, sequence.transcript, cluster.takeLog(), violation);
+    try (TestCluster cluster = TestCluster.started(settings)) {
+      return new Sequence(cluster, statistics).result(commands, settings.steps());
     }
+  }
+
+  private Result result(Iterator<Command> commands, int steps) throws InterruptedException {
+    Optional<Invariant.Violation> violation = run(commands, steps);
+    return new Result(executed, transcript, cluster.takeLog(), violation);
+  }
+
+  Result result(List<Command> commands) throws InterruptedException {
+    return result(commands.iterator(), Integer.MAX_VALUE);
   }
 
   Optional<Invariant.Violation> run(Iterator<Command> commands, int steps)
       throws InterruptedException {
     try {
-      seen = Observation.of(cluster);
+      seen = seen == null ? Observation.of(cluster) : seen;
       while (executed.size() < steps && commands.hasNext()) {
         Command command = commands.next();
         Optional<Plan> plan = command.operation().planner.apply(context(command));
@@ -107,6 +129,7 @@ final class Sequence {
     Optional<String> struck = inject(context, plan, fault);
     try {
       failure = attempt(plan);
+      cluster.faults().awaitTarget();
     } finally {
       if (!cluster.faults().disarm() && !isStorageFault(fault)) {
         struck = Optional.empty();
@@ -116,8 +139,19 @@ final class Sequence {
       }
     }
     struck.ifPresent(this::annotate);
+    if (struck.isPresent() && !cluster.faults().points().isEmpty()) {
+      annotate("after " + cluster.faults().points().getLast());
+    }
     struck.ifPresent(any -> statistics.count(fault, "struck"));
     failure.ifPresent(message -> annotate("failed: " + message));
+    boolean written = fault == Fault.CONCURRENT_WRITE && struck.isPresent();
+    if (Instrumented.isActive() && cluster.isOn(plan.node) && cluster.daemon(plan.node).isDead()) {
+      checkSavedMemory(plan.node, command.vmid());
+      written = plan.faults.contains(Fault.CONCURRENT_WRITE) && writeConcurrently(context);
+      if (written) {
+        annotate(context.randomWrite("scsi0") + " to scsi0 before the restart");
+      }
+    }
     for (String node : TestCluster.NODES) {
       cluster.restartIfKilled(node);
     }
@@ -131,12 +165,15 @@ final class Sequence {
     }
     checkOutcome(plan, failure, faulty);
     Model before = model.copy();
-    if (fault == Fault.CONCURRENT_WRITE && struck.isPresent()) {
+    if (written) {
       context.change(guest -> guest.write("scsi0", context.randomWrite("scsi0"))).accept(before);
     }
     plan.attempt.accept(before);
     Model after = before.copy();
     plan.effect.accept(after);
+    if (faulty) {
+      awaitRecoveries();
+    }
     if (faulty && failure.isPresent() && plan.needsRepeat.test(Observation.of(cluster))) {
       annotate("repeated: " + attempt(plan).orElse("done"));
     }
@@ -157,6 +194,31 @@ final class Sequence {
     }
   }
 
+  /** This cannot wait for the recovery: the guest may write and power off before it. */
+  private void checkSavedMemory(String node, int vmid) throws IOException, InterruptedException {
+    GuestFile file = Observation.guests(cluster).get(vmid);
+    Optional<RunningGuest> qemu = cluster.qemu(node, vmid);
+    if (file != null && file.isHibernated() && qemu.isPresent()) {
+      statistics.require(
+          Invariant.MEMORY,
+          !qemu.get().isRunning(),
+          "VM %d runs, but its next start would load the older memory in %s",
+          vmid,
+          file.values().get("vmstate"));
+    }
+  }
+
+  private void awaitRecoveries() throws InterruptedException {
+    long end = System.nanoTime() + AFTER_FAULT.toNanos();
+    for (String node : cluster.nodesOn()) {
+      while (Instrumented.isActive()
+          && !cluster.daemon(node).recover()
+          && System.nanoTime() < end) {
+        Thread.sleep(50);
+      }
+    }
+  }
+
   private static boolean isStorageFault(Fault fault) {
     return fault == Fault.FULL_STORAGE || fault == Fault.WRITE_ERRORS;
   }
@@ -164,9 +226,12 @@ final class Sequence {
   /** Sets the fault up, and returns its description if it can strike. */
   private Optional<String> inject(Context context, Plan plan, Fault fault) throws IOException {
     Command command = context.command();
-    int checkpoint = command.choose("checkpoint", command.chance("early", 50) ? 3 : 14);
+    boolean kills = fault == Fault.KILLED_DAEMON || fault == Fault.KILLED_PEER;
+    int density = kills && Instrumented.isActive() ? 4 : 1;
+    int checkpoint = command.choose("checkpoint", density * (command.chance("early", 50) ? 3 : 14));
+    String point = command.script().map(Command.Script::point).orElse("");
     int kib = command.pick("free", FREE_KIB);
-    cluster.faults().arm(fault, plan.node, checkpoint, () -> writeConcurrently(context));
+    cluster.faults().arm(fault, plan.node, checkpoint, point, () -> writeConcurrently(context));
     return switch (fault) {
       case NONE -> Optional.empty();
       case FULL_STORAGE ->
@@ -178,7 +243,7 @@ final class Sequence {
               ? Optional.of("write errors on the target storage after " + kib + " KiB")
               : Optional.empty();
       case KILLED_DAEMON, KILLED_PEER, UNREACHABLE_PEER ->
-          Optional.of(fault + " at checkpoint " + checkpoint);
+          Optional.of(fault + (point.isEmpty() ? " at checkpoint " + checkpoint : ""));
       case CLOCK_AHEAD ->
           Optional.of("clock " + FaultInjector.CLOCK_ERROR.toDays() + " days ahead");
       case CONCURRENT_WRITE ->
@@ -255,6 +320,7 @@ final class Sequence {
         throw Collections.max(violations, Comparator.comparing(one -> one.invariant));
       }
       Thread.sleep(pauseMs);
+      awaitRecoveries();
     }
   }
 

@@ -25,7 +25,7 @@ record Settings(
     int parallel,
     int shrinkRuns,
     boolean containers) {
-  private static final String PREFIX = "quorate.model.";
+  static final String PREFIX = "quorate.model.";
 
   static Settings of(boolean mounts, int sequences, int steps) {
     return new Settings(

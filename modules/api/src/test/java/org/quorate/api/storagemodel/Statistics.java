@@ -9,6 +9,10 @@ import java.util.stream.Stream;
 
 /** Counts what a run exercised. */
 final class Statistics {
+  /** To see what a violation leads to when the sequence goes on. */
+  private static final List<String> IGNORED =
+      List.of(System.getProperty(Settings.PREFIX + "ignore", "").split(","));
+
   private final Map<String, Integer> counts = new TreeMap<>();
 
   synchronized void count(Object subject, String outcome) {
@@ -37,7 +41,7 @@ final class Statistics {
   /** Counts a check, and throws if it fails. */
   void require(Invariant invariant, boolean holds, String format, Object... arguments) {
     count(invariant, "checked");
-    if (!holds) {
+    if (!holds && !IGNORED.contains(invariant.name())) {
       throw new Invariant.Violation(invariant, format.formatted(arguments));
     }
   }

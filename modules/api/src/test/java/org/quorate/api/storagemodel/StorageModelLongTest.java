@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.quorate.testing.Suite;
 
 /**
@@ -12,6 +13,7 @@ import org.quorate.testing.Suite;
  * runs it on the other storage types.
  */
 @Tag(Suite.STORAGE)
+@ExtendWith(Instrumented.class)
 class StorageModelLongTest {
   /** A run of this many steps must have exercised everything; a replay cannot. */
   private static final int STEPS_FOR_COVERAGE = 2500;
@@ -26,6 +28,8 @@ class StorageModelLongTest {
           "MIGRATE/stopped",
           "MIGRATE/stopped-local",
           "MIGRATE/stopped-replica",
+          "ADD_DISK/live",
+          "REMOVE_DISK/live",
           "MOVE_DISK/live",
           "MOVE_DISK/stopped",
           "SNAPSHOT/live",

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -20,8 +21,6 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
-import org.quorate.model.VmId;
-import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.tree.FileLock;
 
 /** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
@@ -51,6 +50,19 @@ final class TestCluster implements AutoCloseable {
     root = Files.createTempDirectory("model");
   }
 
+  static TestCluster started(Settings settings) throws Exception {
+    TestCluster cluster = new TestCluster(settings.kind());
+    cluster.containers = settings.containers();
+    try {
+      cluster.start(settings.mounts());
+      return cluster;
+    } catch (IOException | RuntimeException failed) {
+      try (cluster) {
+        throw failed;
+      }
+    }
+  }
+
   /**
    * @param mounts whether directories get file systems that can be full or fail; needs root
    */
@@ -69,6 +81,8 @@ final class TestCluster implements AutoCloseable {
     NodeCertificates.install(etcPve());
     writeFirmware();
     if (containers) {
+      // The root of an unprivileged container has to reach its files.
+      Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
       writeTemplate();
     }
     createStorages(mounts);
@@ -126,10 +140,6 @@ final class TestCluster implements AutoCloseable {
     return Optional.of(fileSystem);
   }
 
-  void allowContainers() {
-    containers = true;
-  }
-
   boolean allowsContainers() {
     return containers;
   }
@@ -138,10 +148,10 @@ final class TestCluster implements AutoCloseable {
     return root.resolve("template.tar");
   }
 
-  /** Containers never run here, and the storages have few inodes. */
   private void writeTemplate() throws IOException {
     Path tree = root.resolve("template");
     Files.writeString(Files.createDirectories(tree.resolve("etc")).resolve("hostname"), "model\n");
+    RunningContainer.install(tree);
     Host.run("tar", "-cf", template(), "-C", tree, ".");
   }
 
@@ -151,11 +161,14 @@ final class TestCluster implements AutoCloseable {
         .resolve(vmid + ".conf");
   }
 
-  /** Whether the node has mounted a container's volume. */
-  boolean hasMounts(String node) {
-    return Command.VMIDS.stream()
-        .map(VmId::new)
-        .anyMatch(VolumeRecords.below(runDirectory(node))::hasAny);
+  /** A name for the node that is unique on this machine. */
+  String host(String node) {
+    return root.getFileName() + node;
+  }
+
+  /** The guest's container on that node, if one runs. */
+  Optional<RunningContainer> container(String node, int vmid) throws IOException {
+    return containers ? RunningContainer.find(host(node), vmid) : Optional.empty();
   }
 
   StorageKind kind() {
@@ -300,6 +313,9 @@ final class TestCluster implements AutoCloseable {
         }
       }
     }
+    if (containers) {
+      RunningContainer.killAll(host(node), runDirectory(node));
+    }
     Host.deleteTree(runDirectory(node));
   }
 
@@ -338,7 +354,7 @@ final class TestCluster implements AutoCloseable {
   Optional<RunningGuest> qemu(String node, int vmid) {
     Path directory = runDirectory(node).resolve("qemu-server");
     return process(directory.resolve(vmid + ".pid"), directory.toString())
-        .map(process -> new RunningGuest(directory.resolve(vmid + ".qmp")));
+        .map(process -> new RunningGuest(directory.resolve(vmid + ".qmp"), process.pid()));
   }
 
   @Override

@@ -26,7 +26,7 @@ final class ZfsVolumes implements Pool {
   }
 
   private Path device(String name) throws IOException {
-    Path path = Path.of("/dev/zvol", pool, name);
+    Path path = Path.of(location(name));
     if (!Files.exists(path)) {
       Host.run("udevadm", "settle");
     }
@@ -47,6 +47,11 @@ final class ZfsVolumes implements Pool {
       }
     }
     return volumes;
+  }
+
+  @Override
+  public String location(String name) {
+    return Path.of("/dev/zvol", pool, name).toString();
   }
 
   @Override

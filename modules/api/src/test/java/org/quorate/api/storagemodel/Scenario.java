@@ -1,0 +1,188 @@
+package org.quorate.api.storagemodel;
+
+import static org.quorate.api.storagemodel.Command.step;
+import static org.quorate.api.storagemodel.Operation.ADD_DISK;
+import static org.quorate.api.storagemodel.Operation.BACKUP;
+import static org.quorate.api.storagemodel.Operation.BACKUP_MODE_STOP;
+import static org.quorate.api.storagemodel.Operation.CLONE;
+import static org.quorate.api.storagemodel.Operation.CREATE;
+import static org.quorate.api.storagemodel.Operation.CREATE_JOB;
+import static org.quorate.api.storagemodel.Operation.DELETE_SNAPSHOT;
+import static org.quorate.api.storagemodel.Operation.DESTROY;
+import static org.quorate.api.storagemodel.Operation.FREE_UNUSED;
+import static org.quorate.api.storagemodel.Operation.HIBERNATE;
+import static org.quorate.api.storagemodel.Operation.MIGRATE;
+import static org.quorate.api.storagemodel.Operation.MOVE_DISK;
+import static org.quorate.api.storagemodel.Operation.REASSIGN;
+import static org.quorate.api.storagemodel.Operation.REBOOT;
+import static org.quorate.api.storagemodel.Operation.REMOVE_DISK;
+import static org.quorate.api.storagemodel.Operation.RESIZE;
+import static org.quorate.api.storagemodel.Operation.RESTORE;
+import static org.quorate.api.storagemodel.Operation.RESUME;
+import static org.quorate.api.storagemodel.Operation.ROLLBACK;
+import static org.quorate.api.storagemodel.Operation.SHUT_DOWN;
+import static org.quorate.api.storagemodel.Operation.SNAPSHOT;
+import static org.quorate.api.storagemodel.Operation.START;
+import static org.quorate.api.storagemodel.Operation.STOP;
+import static org.quorate.api.storagemodel.Operation.SYNC;
+import static org.quorate.api.storagemodel.Operation.TEMPLATE;
+import static org.quorate.api.storagemodel.Operation.WRITE;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An operation whose kill points are enumerated, and the commands that prepare its guest. */
+record Scenario(String name, List<Command> setup, Command subject) {
+  private static final List<Scenario> ANY_GUEST =
+      List.of(
+          of("create", step(CREATE)),
+          of("start", step(CREATE), step(START)),
+          of("stop", step(CREATE), step(START), step(WRITE), step(STOP)),
+          of("shutdown", step(CREATE), step(START), step(WRITE), step(SHUT_DOWN)),
+          of("reboot", step(CREATE), step(START), step(WRITE), step(REBOOT)),
+          of("destroy", step(CREATE), step(DESTROY)),
+          of("add-disk", step(CREATE), step(ADD_DISK).on("scsi1")),
+          of("hotplug", step(CREATE), step(START), step(WRITE), step(ADD_DISK).on("scsi1")),
+          of("resize-stopped", step(CREATE), step(RESIZE)),
+          of("move-stopped", step(CREATE), step(MOVE_DISK).to(Storage.POND).with("delete")),
+          of(
+              "reassign",
+              step(CREATE).with("two disks"),
+              step(CREATE).of(101),
+              step(REASSIGN).on("scsi1")),
+          of(
+              "free-unused",
+              step(CREATE).with("two disks"),
+              step(REMOVE_DISK).on("scsi1"),
+              step(FREE_UNUSED)),
+          of("template", step(CREATE), step(TEMPLATE)),
+          of("clone", step(CREATE), step(CLONE)),
+          of("backup-stopped", step(CREATE), step(BACKUP)),
+          of("backup-running", step(CREATE), step(START), step(WRITE), step(BACKUP)),
+          of("backup-mode-stop", step(CREATE), step(START), step(WRITE), step(BACKUP_MODE_STOP)),
+          of("restore", step(CREATE), step(BACKUP), step(WRITE), step(RESTORE)),
+          of("migrate-stopped", step(CREATE), step(MIGRATE).to("node2")),
+          of("migrate-running", step(CREATE), step(START), step(WRITE), step(MIGRATE).to("node2")),
+          of(
+              "migrate-shared",
+              step(CREATE).to(Storage.NAS),
+              step(START),
+              step(WRITE),
+              step(MIGRATE).to("node2")),
+          of(
+              "sync-first",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(CREATE_JOB).to("node2"),
+              step(SYNC)),
+          of(
+              "sync-next",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(CREATE_JOB).to("node2"),
+              step(SYNC),
+              step(WRITE),
+              step(SYNC)),
+          of(
+              "migrate-replica",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(CREATE_JOB).to("node2"),
+              step(SYNC),
+              step(WRITE),
+              step(MIGRATE).to("node2")));
+
+  private static final List<Scenario> VMS_ONLY =
+      List.of(
+          of("resize-running", step(CREATE), step(START), step(WRITE), step(RESIZE)),
+          of(
+              "move-running",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(MOVE_DISK).to(Storage.POND).with("delete")),
+          of(
+              "unplug",
+              step(CREATE).with("two disks"),
+              step(START),
+              step(WRITE),
+              step(REMOVE_DISK).on("scsi1")),
+          of("hibernate", step(CREATE), step(START), step(WRITE), step(HIBERNATE)),
+          of("resume", step(CREATE), step(START), step(WRITE), step(HIBERNATE), step(RESUME)),
+          of("snapshot-stopped", step(CREATE).with("two disks"), step(SNAPSHOT)),
+          of("snapshot-running", step(CREATE), step(START), step(WRITE), step(SNAPSHOT)),
+          of(
+              "snapshot-memory",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(SNAPSHOT).with("vmstate")),
+          of(
+              "rollback",
+              step(CREATE).with("two disks"),
+              step(SNAPSHOT),
+              step(START),
+              step(WRITE),
+              step(ROLLBACK)),
+          of(
+              "rollback-memory",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(SNAPSHOT).with("vmstate"),
+              step(WRITE),
+              step(ROLLBACK)),
+          of(
+              "delete-snapshot",
+              step(CREATE),
+              step(START),
+              step(WRITE),
+              step(SNAPSHOT).with("vmstate"),
+              step(WRITE),
+              step(DELETE_SNAPSHOT)));
+
+  /** The last command is the one that is interrupted. */
+  private static Scenario of(String name, Command... commands) {
+    List<Command> all = List.of(commands);
+    return new Scenario(name, all.subList(0, all.size() - 1), all.getLast());
+  }
+
+  static List<Scenario> all(Settings settings) {
+    return Stream.concat(
+            ANY_GUEST.stream(), settings.containers() ? Stream.empty() : VMS_ONLY.stream())
+        .filter(one -> one.isPossibleOn(settings.kind()))
+        .toList();
+  }
+
+  private boolean isPossibleOn(StorageKind kind) {
+    return switch (kind) {
+      case LVM -> !uses(SYNC) && !uses(SNAPSHOT) && !uses(TEMPLATE);
+      case RBD -> !uses(SYNC);
+      case DIR, LVMTHIN, ZFS -> true;
+    };
+  }
+
+  private boolean uses(Operation operation) {
+    return subject.operation() == operation
+        || setup.stream().anyMatch(one -> one.operation() == operation);
+  }
+
+  /** What follows the recovery. Commands that do not apply to the guest's state are skipped. */
+  List<Command> followUp() {
+    List<Command> commands = new ArrayList<>();
+    if (subject.operation() == BACKUP || subject.operation() == BACKUP_MODE_STOP) {
+      commands.add(step(RESTORE).of(102));
+    }
+    commands.addAll(List.of(subject, step(RESUME)));
+    if (subject.operation() == SNAPSHOT) {
+      commands.addAll(List.of(step(ROLLBACK), step(DELETE_SNAPSHOT)));
+    }
+    commands.addAll(
+        List.of(step(BACKUP), step(WRITE), step(MIGRATE).to("node3"), step(STOP), step(START)));
+    return commands;
+  }
+}
