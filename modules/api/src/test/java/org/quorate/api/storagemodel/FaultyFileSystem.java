@@ -21,6 +21,9 @@ final class FaultyFileSystem implements AutoCloseable {
   private final Path backing;
   private final Path mountPoint;
 
+  /** The loop device's largest request in KiB, saved while writes fail. */
+  private String usualRequestKib = "";
+
   FaultyFileSystem(Path mountPoint) throws IOException {
     this.mountPoint = Files.createDirectories(mountPoint);
     backing = Files.createDirectories(Path.of(mountPoint + "-device"));
@@ -40,6 +43,9 @@ final class FaultyFileSystem implements AutoCloseable {
   void failWrites(int afterKib) throws IOException {
     Host.run("sync", "-f", mountPoint);
     Host.run("fstrim", mountPoint);
+    // The loop driver of Linux 6.18 reports a short write as complete. One page cannot be short.
+    usualRequestKib = Files.readString(requestLimit());
+    Files.writeString(requestLimit(), "4");
     Host.run("fallocate", "-l", METADATA, backing.resolve("image"));
     long bytes = Files.getFileStore(backing).getUsableSpace() - afterKib * 1024L;
     resize(Long.toString(Files.getFileStore(backing).getTotalSpace() - bytes));
@@ -48,9 +54,15 @@ final class FaultyFileSystem implements AutoCloseable {
   void heal() throws IOException {
     if (!Files.deleteIfExists(mountPoint.resolve("filler"))) {
       resize(SIZE);
+      Files.writeString(requestLimit(), usualRequestKib);
       // Reports, and so clears, the errors of the fault.
       var unused = Host.attempt("sync", "-f", mountPoint);
     }
+  }
+
+  private Path requestLimit() throws IOException {
+    Path device = Path.of(Files.getFileStore(mountPoint).name()).getFileName();
+    return Path.of("/sys/block/" + device + "/queue/max_sectors_kb");
   }
 
   private void resize(String size) throws IOException {
