@@ -304,7 +304,8 @@ final class Sequence {
       cluster.maintain();
       seen = Observation.of(cluster);
       List<Invariant.Violation> violations = new ArrayList<>();
-      for (Model candidate : legal) {
+      for (Model candidate :
+          legal.stream().sorted(Comparator.comparing(this::lacksSnapshot)).toList()) {
         Model recorded = candidate.copy();
         recorded.record(seen);
         try {
@@ -322,6 +323,20 @@ final class Sequence {
       Thread.sleep(pauseMs);
       awaitRecoveries();
     }
+  }
+
+  /** The checker tolerates further snapshots, so a candidate that has them all is tried first. */
+  private boolean lacksSnapshot(Model candidate) {
+    return seen.guests().values().stream()
+        .filter(file -> candidate.guests.containsKey(file.vmid()))
+        .anyMatch(
+            file ->
+                !candidate
+                    .guests
+                    .get(file.vmid())
+                    .snapshots
+                    .keySet()
+                    .containsAll(file.snapshots()));
   }
 
   private void fillNewDisks(Command command, Plan plan) throws IOException, InterruptedException {
