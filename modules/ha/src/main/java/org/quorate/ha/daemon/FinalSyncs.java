@@ -2,9 +2,9 @@ package org.quorate.ha.daemon;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -36,10 +36,13 @@ final class FinalSyncs {
       Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().name("final-sync").factory());
 
   /** Only grows. */
-  private final Map<ServiceId, Future<?>> begun = new HashMap<>();
+  private final SequencedMap<ServiceId, Future<?>> begun = new LinkedHashMap<>();
 
   /** When syncs were last begun, or one succeeded. */
   private volatile long progressMs;
+
+  /** When syncs were last begun, or a failover could still follow them. */
+  private long neededMs;
 
   /** The last routes that could be read. */
   private List<ReplicaFiles.Route> routes = List.of();
@@ -77,10 +80,25 @@ final class FinalSyncs {
 
   void begin(Predicate<ServiceId> selected) {
     progressMs = node.monotonicMs().getAsLong();
+    neededMs = progressMs;
     for (ServiceId sid : replicated()) {
       if (selected.test(sid) && !begun.containsKey(sid)) {
         begun.put(sid, threads.submit(() -> sync(sid)));
       }
+    }
+  }
+
+  /** Cancels the syncs once no failover has depended on them for that long. Call while they run. */
+  void limit(boolean failoverPossible, Duration limit) {
+    long nowMs = node.monotonicMs().getAsLong();
+    if (failoverPossible) {
+      neededMs = nowMs;
+    } else if (nowMs - neededMs > limit.toMillis()) {
+      LOG.warn(
+          "cancelling the final syncs after {} s: their guests stay on this node",
+          limit.toSeconds());
+      // The queued ones first, so that none of them gets the thread of another.
+      begun.reversed().values().forEach(sync -> sync.cancel(true));
     }
   }
 

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>The LRM stops or migrates the HA guests, with no time limit while it makes progress and its
  *       lease is refreshed. If no node can take them over, it stops them. It keeps its lock until
- *       their replicas are synced.
+ *       their replicas are synced; guests without replicas run on meanwhile.
  *   <li>HA guests that the LRM was not in charge of, as when HA is disarmed, are shut down.
  *   <li>The node waits for its other guests, and syncs the remaining replicas.
  *   <li>It waits for the nodes that need its vote or replicate to it.
@@ -61,6 +61,11 @@ final class NodeShutdown {
 
     /** Keeps the service manager from killing this daemon for taking too long. */
     void extendTimeout();
+
+    /** How long syncs may delay the host if no failover follows; incremental ones take seconds. */
+    default Duration syncLimit() {
+      return Duration.ofSeconds(30);
+    }
   }
 
   /** The two managers of this node. */
@@ -127,6 +132,7 @@ final class NodeShutdown {
     boolean closed = closeWatchdog();
     syncs.begin(_ -> true);
     while (syncs.areRunning()) {
+      syncs.limit(mayFailOver(false), host.syncLimit());
       pause();
     }
     keepVote();
@@ -141,9 +147,10 @@ final class NodeShutdown {
     while (asked.policy() == ShutdownRequest.Policy.MIGRATE && nowMs() - beganMs < SETTLE_MS) {
       pause();
     }
-    ShutdownRequest request = asked;
+    Set<ServiceId> unreplicated = haGuests();
+    boolean syncDue = unreplicated.removeAll(Set.copyOf(syncs.replicated()));
+    ShutdownRequest request = asked.withStoppedLast(unreplicated);
     JobProgress progress = new JobProgress(nowMs());
-    boolean syncDue = !syncs.replicated().isEmpty();
     do {
       if (syncDue && managers.lrm().syncRequested()) {
         syncs.begin(haGuests()::contains);
@@ -151,6 +158,7 @@ final class NodeShutdown {
       }
       if (syncs.areRunning()) {
         progress = new JobProgress(nowMs()); // they have their own limits
+        syncs.limit(mayFailOver(true), host.syncLimit());
       }
       Collection<Job> jobs = protectedJobs();
       boolean stalled = progress.stalledMs(jobs, nowMs()) > settings.shutdownMax().toMillis();
@@ -178,6 +186,23 @@ final class NodeShutdown {
     } while (!managers.ended());
   }
 
+  /**
+   * Whether guests may continue from their replicas: by HA, or by hand if this node stays off.
+   *
+   * @param active whether the master recovers them once the LRM has released its lock
+   */
+  private boolean mayFailOver(boolean active) {
+    return !isClusterShutdown()
+        && peers
+            .view()
+            .filter(view -> powersOff ? !view.allShutDown() : active && view.othersTakeOver())
+            .isPresent();
+  }
+
+  private boolean isClusterShutdown() {
+    return new ClusterShutdownMark(settings.run(), node.monotonicMs()).isSet();
+  }
+
   /** The LRM's running jobs; none once its lease has expired, because its rounds may then hang. */
   private Collection<Job> protectedJobs() {
     return node.watchdog().armedBy(Holder.LRM)
@@ -186,7 +211,7 @@ final class NodeShutdown {
   }
 
   private Optional<String> whyNoTakeover(boolean stalled) {
-    if (new ClusterShutdownMark(settings.run(), node.monotonicMs()).isSet()) {
+    if (isClusterShutdown()) {
       return Optional.of("the whole cluster is shutting down");
     }
     if (peers.managerStatus().disarm() != null) {

@@ -399,10 +399,16 @@ public final class ApiGuests implements Guests {
           upid.set(started);
           return started;
         };
-    return awaitWrites(sid, FINAL_SYNC)
-        && (attempt(sid, FINAL_SYNC, SYNC_MAX, begin)
-            || (endedWithItsDaemon(String.valueOf(upid.get()))
-                && attempt(sid, FINAL_SYNC, SYNC_MAX, begin)));
+    boolean synced =
+        awaitWrites(sid, FINAL_SYNC)
+            && (attempt(sid, FINAL_SYNC, SYNC_MAX, begin)
+                || (endedWithItsDaemon(String.valueOf(upid.get()))
+                    && attempt(sid, FINAL_SYNC, SYNC_MAX, begin)));
+    String task = String.valueOf(upid.get());
+    if (Thread.currentThread().isInterrupted() && !task.isEmpty()) {
+      Thread.ofVirtual().start(() -> cancelTask(sid, FINAL_SYNC, task));
+    }
+    return synced;
   }
 
   private static boolean endedWithItsDaemon(String upid) {

@@ -75,7 +75,10 @@ public interface Guests {
    */
   boolean stop(ServiceId sid, @Nullable Integer timeoutSeconds);
 
-  /** Runs the replication jobs of a stopped guest; false = one of them failed. */
+  /**
+   * Runs the replication jobs of a stopped guest; false = one of them failed. An interrupt cancels
+   * them.
+   */
   default boolean syncReplicas(ServiceId sid) {
     return true;
   }

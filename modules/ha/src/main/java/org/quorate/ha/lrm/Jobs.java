@@ -196,6 +196,18 @@ final class Jobs {
             });
   }
 
+  /** Takes these services' jobs out of the queue, until {@link #requeue}. */
+  List<Job> withhold(Set<ServiceId> services) {
+    List<Job> held =
+        queue.values().stream().filter(job -> services.contains(job.service())).toList();
+    queue.keySet().removeAll(services);
+    return held;
+  }
+
+  void requeue(List<Job> held) {
+    held.forEach(job -> queue.put(job.service(), job));
+  }
+
   /** Drops the jobs that have not begun, and the count of failed stops. */
   void forgetQueue() {
     queue.clear();

@@ -3,6 +3,7 @@ package org.quorate.ha.lrm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.AnswerNeeded;
@@ -465,7 +466,14 @@ public final class Lrm {
     if (reading.armsFirst() && shutdown != null && shutdown.nodeGoesDown()) {
       jobs.queueStopsOfRunning(); // a migration may have brought a guest since the shutdown began
     }
+    var held =
+        jobs.withhold(
+            pendingSync()
+                .filter(_ -> mode == LrmMode.SHUTDOWN)
+                .map(ShutdownRequest::stoppedLast)
+                .orElse(Set.of()));
     boolean done = noWorkLeft();
+    jobs.requeue(held);
     if (mode == LrmMode.RESTART) {
       if (active() == 0
           && done
@@ -491,12 +499,16 @@ public final class Lrm {
    * meanwhile.
    */
   private boolean awaitsFinalSync() {
-    ShutdownRequest request = reading.shutdown();
-    boolean waits = request != null && request.syncPending() && active() > 0;
+    boolean waits = pendingSync().isPresent();
     if (waits) {
       commands.add(new LrmCommand.SyncReplicas());
     }
     return waits;
+  }
+
+  private Optional<ShutdownRequest> pendingSync() {
+    return Optional.ofNullable(reading.shutdown())
+        .filter(request -> request.syncPending() && active() > 0);
   }
 
   /** Without its lock, or after a failed stop, the LRM leaves the watchdog armed. */

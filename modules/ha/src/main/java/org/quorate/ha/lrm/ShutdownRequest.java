@@ -1,6 +1,8 @@
 package org.quorate.ha.lrm;
 
 import java.util.Locale;
+import java.util.Set;
+import org.quorate.model.ServiceId;
 
 /**
  * A shutdown request for an LRM, with {@code datacenter.cfg}'s shutdown policy.
@@ -8,21 +10,31 @@ import java.util.Locale;
  * @param noTakeover the node is going down and no other node will take over its guests: the LRM
  *     stops the running ones and does not wait for a master
  * @param syncPending the final sync of replicated HA guests has not ended: the LRM keeps its lock
+ * @param stoppedLast the guests that run on during that sync, which would delay their failover
  */
-public record ShutdownRequest(Kind kind, Policy policy, boolean noTakeover, boolean syncPending) {
+public record ShutdownRequest(
+    Kind kind, Policy policy, boolean noTakeover, boolean syncPending, Set<ServiceId> stoppedLast) {
   /** A request that follows the policy. */
   public ShutdownRequest(Kind kind, Policy policy) {
-    this(kind, policy, false, false);
+    this(kind, policy, false, false, Set.of());
   }
 
   /** The request that replaces this one when no other node will take the guests. */
   public ShutdownRequest withoutTakeover() {
     return new ShutdownRequest(
-        kind, policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy, true, syncPending);
+        kind,
+        policy == Policy.MIGRATE ? Policy.CONDITIONAL : policy,
+        true,
+        syncPending,
+        stoppedLast);
   }
 
   public ShutdownRequest withSyncPending(boolean pending) {
-    return new ShutdownRequest(kind, policy, noTakeover, pending);
+    return new ShutdownRequest(kind, policy, noTakeover, pending, stoppedLast);
+  }
+
+  public ShutdownRequest withStoppedLast(Set<ServiceId> guests) {
+    return new ShutdownRequest(kind, policy, noTakeover, syncPending, Set.copyOf(guests));
   }
 
   /** Whether the node shuts down, and not only the daemon. */

@@ -50,7 +50,12 @@ public record ShutdownView(
         .isQuorate();
   }
 
-  /** Whether those nodes could go on making changes if this node left now. */
+  /** Whether every member is shutting down. */
+  public boolean allShutDown() {
+    return others(phase -> phase == Phase.RUNNING).isEmpty();
+  }
+
+  /** Whether the nodes that stay could go on making changes if this node left now. */
   public boolean isDispensable() {
     return isQuorate(others(phase -> phase == Phase.RUNNING), witnessVotes);
   }

@@ -57,12 +57,15 @@ class NodeShutdownTest {
     final Future<Boolean> end;
 
     PowerOff(int id, Policy policy) {
+      this(id, policy, Kind.POWER_OFF_NODE);
+    }
+
+    PowerOff(int id, Policy policy, Kind kind) {
       HaNode daemon = cluster.daemon(id);
       FutureTask<Boolean> task =
           new FutureTask<>(
               () -> {
-                boolean closed =
-                    daemon.shutDownNode(new ShutdownRequest(Kind.POWER_OFF_NODE, policy), this);
+                boolean closed = daemon.shutDownNode(new ShutdownRequest(kind, policy), this);
                 synchronized (power) {
                   if (cluster.watchdogs.contains(id) || cluster.running.containsValue(id)) {
                     cluster.violations.add("node" + id + " went off with a guest or watchdog");
@@ -84,6 +87,11 @@ class NodeShutdownTest {
     @Override
     public void extendTimeout() {
       pauses.incrementAndGet();
+    }
+
+    @Override
+    public Duration syncLimit() {
+      return Duration.ofMillis(500);
     }
 
     void assertItKeepsWaiting(int more) {
@@ -301,7 +309,7 @@ class NodeShutdownTest {
 
   @Test
   @Execution(CONCURRENT)
-  void aTargetWaitsForTheFinalSyncWhichMayFail() throws Exception {
+  void aTargetWaitsForTheFinalSyncUntilAllNodesShutDown() throws Exception {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     List<String> begun = replicate(result);
     PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
@@ -309,10 +317,38 @@ class NodeShutdownTest {
     PowerOff three = new PowerOff(3, Policy.CONDITIONAL);
     three.assertItKeepsWaiting(PAUSES_OF_A_WAITING_NODE);
     PowerOff one = new PowerOff(1, Policy.CONDITIONAL);
-    result.complete(false);
     for (PowerOff node : List.of(one, two, three)) {
       node.assertItEnds();
     }
+    result.complete(false);
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void aRebootWithoutFailoverDoesNotWaitForALongSync() throws Exception {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    var unused = replicate(result);
+    new PowerOff(2, Policy.CONDITIONAL, Kind.REBOOT_NODE).assertItEnds();
+    result.complete(false);
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void aGuestWithoutReplicasRunsUntilTheFinalSyncHasEnded() throws Exception {
+    addOtherGuest("node2", "started");
+    until("it runs", () -> cluster.running.containsKey(OTHER));
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    List<String> begun = replicate(result);
+    files.tree().write("replication.cfg", "local: 100-0\n\ttarget node3\n");
+    PowerOff two = new PowerOff(2, Policy.CONDITIONAL);
+    until("a sync begins", () -> !begun.isEmpty());
+    two.assertItKeepsWaiting(5);
+    assertThat(cluster.running).containsOnlyKeys(OTHER);
+    CompletableFuture<Boolean> leased = new CompletableFuture<>();
+    cluster.beforeStop = () -> leased.complete(cluster.watchdogs.contains(2));
+    result.complete(false);
+    two.assertItEnds();
+    assertThat(leased).isCompletedWithValue(true);
   }
 
   private void addOtherGuest(String node, String state) throws IOException {

@@ -517,4 +517,18 @@ class ApiGuestsTest {
     assertThat(guests().syncReplicas(VM)).isFalse();
     assertThat(calls).filteredOn(call -> call.contains("/final-sync")).hasSize(died ? 2 : 1);
   }
+
+  @Test
+  void anInterruptCancelsTheTaskOfAFinalSync() {
+    String started =
+        "{\"status\":200,\"data\":\"UPID:node1:%08X:00000001:00000001:finalsync:100:root@pam:\"}"
+            .formatted(ProcessHandle.current().pid());
+    answers =
+        call -> call.contains("/final-sync") ? started : TASK_OK.replace("stopped", "running");
+    var guests = guests();
+    Thread sync = Thread.ofVirtual().start(() -> guests.syncReplicas(VM));
+    await().until(() -> calls.stream().anyMatch(call -> call.contains("/tasks/")));
+    sync.interrupt();
+    await().until(() -> calls.stream().anyMatch(call -> call.contains("DELETE")));
+  }
 }
