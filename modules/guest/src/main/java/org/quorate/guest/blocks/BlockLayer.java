@@ -51,6 +51,7 @@ public final class BlockLayer {
 
   private final Path socket;
   private final Runnable opened;
+  private final Duration greetingLimit;
 
   /**
    * @param socket the QMP socket
@@ -63,8 +64,18 @@ public final class BlockLayer {
    * @param opened runs after each command that opens a file
    */
   public BlockLayer(Path socket, Runnable opened) {
+    this(socket, opened, LIMIT);
+  }
+
+  private BlockLayer(Path socket, Runnable opened, Duration greetingLimit) {
     this.socket = socket;
     this.opened = opened;
+    this.greetingLimit = greetingLimit;
+  }
+
+  /** A storage daemon sends no greeting while it flushes a disk, so its commands wait longer. */
+  static BlockLayer ofStorageDaemon(Path socket) {
+    return new BlockLayer(socket, () -> {}, SLOW);
   }
 
   /** The process's other files have the name of its QMP socket, with another suffix. */
@@ -95,7 +106,7 @@ public final class BlockLayer {
    */
   public JsonNode execute(String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = connect()) {
+    try (QmpClient qmp = QmpClient.connect(socket, greetingLimit)) {
       JsonNode answer =
           qmp.execute(command, arguments, command.startsWith("query-") ? SLOW : Program.NO_LIMIT);
       if (OPENING.contains(command)) {

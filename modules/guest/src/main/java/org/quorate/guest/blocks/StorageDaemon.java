@@ -67,7 +67,7 @@ public final class StorageDaemon implements AutoCloseable {
       end(directory);
       throw new IOException("qemu-storage-daemon: " + result.errors());
     }
-    return new StorageDaemon(directory, new BlockLayer(socket));
+    return new StorageDaemon(directory, BlockLayer.ofStorageDaemon(socket));
   }
 
   /**
