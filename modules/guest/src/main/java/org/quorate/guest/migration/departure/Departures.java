@@ -28,7 +28,7 @@ import org.quorate.storage.VolumeId;
  * | locked       | elsewhere, or gone | none: no volume was replaced by a copy
  * | handing-over | here               | unlock; the target frees its copies
  * | handing-over | on the target      | wait until the target has all volumes
- * | handing-over | on another node    | wait: these volumes may be the only ones
+ * | handing-over | on another node    | wait until it has all volumes; then as "gone"
  * | handing-over | gone               | keep the volumes, and report them
  * | arrived      | anywhere           | free the volumes that no configuration names
  * </pre>
@@ -128,12 +128,18 @@ public abstract class Departures<C extends GuestConfig> {
     }
     NodeName owner = node.store().everywhere().get(vmid);
     if (owner == null) {
-      for (String volume : operation.allocated()) {
-        progress.warn(guest + " no longer exists: remove '" + volume + "' with 'pvesm free'");
-      }
+      reportKept(operation, guest + " no longer exists", progress);
       return true;
     }
-    if (!owner.equals(target) || !arrive(migration, target) || adopted(vmid, target).isEmpty()) {
+    if (!owner.equals(target)) {
+      if (adopted(vmid, owner).isEmpty() || !arrive(migration, owner)) {
+        return false; // these volumes may be the only ones
+      }
+      // After a failover to a replica, they are newer than that node's.
+      reportKept(operation, guest + " has moved on to node '" + owner + "'", progress);
+      return true;
+    }
+    if (!arrive(migration, target) || adopted(vmid, target).isEmpty()) {
       return false;
     }
     node.journal().write(operation.inPhase(DepartureRecords.ARRIVED));
@@ -143,6 +149,19 @@ public abstract class Departures<C extends GuestConfig> {
     // The journal keeps a record that has changed.
     node.journal().remove(operation.kind(), operation.subject());
     return true;
+  }
+
+  private void reportKept(Operation operation, String why, Progress progress) throws IOException {
+    for (String volume : operation.allocated()) {
+      if (isUnused(migration(operation).vmid(), VolumeId.parse(volume))) {
+        progress.warn(why + ": remove '" + volume + "' with 'pvesm free' if you do not need it");
+      }
+    }
+  }
+
+  /** The guest may have come back, or this node may hold its replica by now. */
+  private boolean isUnused(VmId vmid, VolumeId volume) throws IOException {
+    return node.storages().usage().of(volume).isEmpty() && !node.replicas().contains(vmid, volume);
   }
 
   /** Waits for the target's unlocked configuration: the locked one still names the originals. */
@@ -165,9 +184,7 @@ public abstract class Departures<C extends GuestConfig> {
     for (String name : operation.allocated()) {
       VolumeId volume = VolumeId.parse(name);
       try {
-        // The guest may have come back, or this node may hold its replica by now.
-        if (node.storages().usage().of(volume).isEmpty()
-            && !node.replicas().contains(vmid, volume)) {
+        if (isUnused(vmid, volume)) {
           node.storages().free(volume);
           progress.line("freed '" + volume + "' on this node");
         }

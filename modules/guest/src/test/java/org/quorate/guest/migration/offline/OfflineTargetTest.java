@@ -3,14 +3,18 @@ package org.quorate.guest.migration.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.TwoNodes;
+import org.quorate.guest.migration.Migration;
+import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
@@ -61,5 +65,31 @@ class OfflineTargetTest extends TwoNodes {
     assertThat(journal.pending()).isEmpty();
     assertThat(originals.toFile().list()).isNullOrEmpty();
     assertThat(destination.config(STOPPED).get("lock")).isEmpty();
+  }
+
+  @Test
+  void theRecoveryEndsOnceAThirdNodeHasTheGuestAndItsDisks() throws Exception {
+    source.creation().create(STOPPED, Map.of("virtio0", "own:0.001,format=raw"), progress);
+    Journal journal = source.recovery().journal();
+    journal.register(DepartureRecords.VM, source.recovery().departures()::recover);
+    var config = source.config(STOPPED);
+    journal.write(
+        DepartureRecords.of(
+                new Migration(STOPPED, MigrationId.of(1), NODE1),
+                NODE3,
+                config,
+                GuestDisks.owned(STOPPED, config))
+            .inPhase(DepartureRecords.HANDING_OVER));
+    source.configs().handOver(STOPPED, NODE2);
+    journal.recoverNow(DepartureRecords.VM);
+    assertThat(journal.list(DepartureRecords.VM)).hasSize(1);
+
+    Path original = dir.resolve("own-node1/images/200/vm-200-disk-0.raw");
+    Files.copy(
+        original,
+        Files.createDirectories(dir.resolve("own-node2/images/200")).resolve("vm-200-disk-0.raw"));
+    journal.recoverNow(DepartureRecords.VM);
+    assertThat(journal.list(DepartureRecords.VM)).isEmpty();
+    assertThat(original).exists();
   }
 }
