@@ -30,6 +30,8 @@ export interface State {
   error?: string;
   /** Why the guest cannot fail over to the replica although the job works. */
   warning?: string;
+  /** Each sync freezes the container for a whole copy. */
+  'freeze-warning'?: string;
   /** While it runs. */
   pid?: number;
 }
@@ -43,6 +45,10 @@ export function health(state: State | undefined): 'busy' | 'bad' | 'warn' | 'ok'
     return 'bad';
   }
   return state?.last_sync && !state.warning ? 'ok' : 'warn';
+}
+
+function working(warning: string | undefined): Sign {
+  return warning ? { shape: 'warn', tone: 'warn', word: told(warning) } : { shape: 'ok', tone: 'ok', word: t('OK') };
 }
 
 /**
@@ -69,7 +75,7 @@ export function statusOf(job: Job, state: State | undefined, unknown: string, ta
     case 'warn':
       return { shape: 'warn', tone: 'warn', word: state.warning ? told(state.warning) : t('no replica yet') };
     default:
-      return targetOnline ? { shape: 'ok', tone: 'ok', word: t('OK') } : { shape: 'warn', tone: 'warn', word: t('{node} is offline', { node: job.target }) };
+      return targetOnline ? working(state['freeze-warning']) : { shape: 'warn', tone: 'warn', word: t('{node} is offline', { node: job.target }) };
   }
 }
 
