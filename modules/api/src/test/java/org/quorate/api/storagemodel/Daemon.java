@@ -102,6 +102,8 @@ final class Daemon implements NodeForwarder, InstantSource {
           if (cluster.allowsContainers()) {
             Uninterruptible.run(() -> api.guests().containers().supervise(background));
           }
+          Uninterruptible.run(
+              () -> api.guests().devices().start(background, what -> cluster.log(node, what)));
           api.registerRecoveries();
           journal.recoverNow(Reattach.KIND);
           journal.recoverNow(StorageDaemon.KIND);
