@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
@@ -27,12 +28,14 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,7 +97,7 @@ public record Reattach(
         exitWatcher.expectWrites(vmid);
         findings.line("VM " + vmid + " is stopped");
       }
-      removeSourceTokens(vmid);
+      removeTemporaryFiles(vmid, process.isPresent());
     } catch (Refused busy) {
       log.warn("{}", busy.getMessage());
     }
@@ -120,16 +123,23 @@ public record Reattach(
     return change;
   }
 
-  private void removeSourceTokens(VmId vmid) {
+  /** The storages of a stopped guest without replication are not touched, because they may hang. */
+  private void removeTemporaryFiles(VmId vmid, boolean running) {
     try {
-      Optional<VmConfig> config = store.read(vmid);
-      if (config.isPresent() && store.catalogs().read(vmid).isPresent()) {
-        SourceTokens.removeLeftOver(
-            storages, settings.node(), GuestDisks.owned(vmid, config.get()));
+      Set<VolumeId> disks =
+          store.read(vmid).map(config -> GuestDisks.owned(vmid, config)).orElse(Set.of());
+      boolean replicated = store.catalogs().read(vmid).isPresent();
+      if (replicated) {
+        SourceTokens.removeLeftOver(storages, settings.node(), disks);
+      }
+      if (replicated || running) {
+        for (VolumeId disk : disks) {
+          PointInTimeDisks.removeLeftOver(settings, storages, disk);
+        }
       }
     } catch (IOException | InvalidInput later) {
       log.warn(
-          "VM {}: cannot remove leftover replication marker files, will retry at the next sync: {}",
+          "VM {}: cannot remove leftover fleecing images or replication marker files: {}",
           vmid,
           later.getMessage());
     }
@@ -155,7 +165,11 @@ public record Reattach(
 
   private void reportWrongVolumes(VmId vmid, Consumer<String> faults)
       throws IOException, InterruptedException {
-    for (Drive drive : Drive.in(store.require(vmid).values())) {
+    VmConfig config = store.require(vmid);
+    if (ConfigLock.isMigrating(config)) {
+      return; // migrated disks get their configured names when the guest is unlocked
+    }
+    for (Drive drive : Drive.in(config.values())) {
       try {
         Optional<String> mismatch = new OpenVolumes(storages, processes).mismatch(vmid, drive);
         if (mismatch.isPresent()) {

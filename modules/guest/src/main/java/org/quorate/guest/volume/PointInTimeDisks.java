@@ -198,6 +198,7 @@ public final class PointInTimeDisks implements AutoCloseable {
       Path old = beside(disk);
       aside.add(old);
       Files.deleteIfExists(old);
+      Files.createDirectories(old.resolveSibling(""));
       Files.createFile(old);
       if (!still) {
         fleecing.add(DurableWrites.toNew(old.toString()));
@@ -275,8 +276,18 @@ public final class PointInTimeDisks implements AutoCloseable {
     return taken == null ? failure : taken.explain(failure);
   }
 
+  /** Removes the fleecing image that a dead daemon has left of a disk. Hold the guest's lock. */
+  public static void removeLeftOver(GuestSettings settings, Storages storages, VolumeId disk)
+      throws IOException {
+    Files.deleteIfExists(beside(settings, storages, disk));
+  }
+
   private Path beside(Disk disk) throws IOException {
-    VolumeId id = disk.volume().id();
+    return beside(settings, storages, disk.volume().id());
+  }
+
+  private static Path beside(GuestSettings settings, Storages storages, VolumeId id)
+      throws IOException {
     boolean local = storages.address(id).startsWith("/");
     Path path = local ? storages.path(id) : Path.of(id.own().name());
     String name = "." + path.getFileName() + ASIDE;
@@ -284,8 +295,7 @@ public final class PointInTimeDisks implements AutoCloseable {
       return path.resolveSibling(name);
     }
     // A device's directory is in memory, so it cannot hold the image.
-    Path state = Files.createDirectories(settings.replicas());
-    return state.resolve("." + disk.volume().id().storage() + name);
+    return settings.replicas().resolve("." + id.storage() + name);
   }
 
   /** Gives this node's TLS credentials to each process that has disks open. */
