@@ -1,9 +1,11 @@
 package org.quorate.storage;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
@@ -30,7 +32,7 @@ public final class DirectoryLayout {
               + "/(?:(?:vm|base)-[^/]+\\.(?:raw|qcow2)|(?:sub|base)vol-[^/@]+\\.subvol))");
   private static final Pattern FILE = Pattern.compile("([a-z]+)/([^/]+)");
   private static final Pattern DISK =
-      Pattern.compile("(?:vm|subvol|basevol)-([0-9]+)-disk-([0-9]{1,6})(?:[.@].*)?");
+      Pattern.compile("(?:vm|base|subvol|basevol)-([0-9]+)-disk-([0-9]{1,6})(?:[.@].*)?");
   private static final String PART = "[A-Za-z0-9][A-Za-z0-9_.+-]*";
   private static final Pattern DIRECTORY = Pattern.compile(PART + "(?:/" + PART + ")*");
   private static final DirectoryLayout USUAL = new DirectoryLayout(Map.of());
@@ -129,6 +131,27 @@ public final class DirectoryLayout {
       number++;
     }
     return number;
+  }
+
+  /**
+   * The guest's first disk name that no file has and that the claim accepts.
+   *
+   * @param id makes the ID from a name such as {@code vm-100-disk-0}
+   */
+  public static VolumeId claimNext(
+      VmId vmid,
+      DiskFormat format,
+      Collection<String> files,
+      Function<String, VolumeId> id,
+      NameClaim claim)
+      throws IOException {
+    String prefix = (format == DiskFormat.SUBVOL ? "subvol-" : "vm-") + vmid + "-disk-";
+    for (int number = 0; true; number++) {
+      VolumeId volume = id.apply(prefix + number);
+      if (!used(vmid, number, files) && claim.claim(volume)) {
+        return volume;
+      }
+    }
   }
 
   private static boolean used(VmId vmid, int number, Collection<String> files) {

@@ -71,8 +71,13 @@ public interface Storage {
   List<Volume> list() throws IOException;
 
   /** Allocates an empty disk under the guest's next free name. */
-  Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
+  Volume allocate(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim)
       throws IOException, InterruptedException;
+
+  default Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
+      throws IOException, InterruptedException {
+    return allocate(vmid, format, size, NameClaim.ANY);
+  }
 
   /**
    * Allocates an empty disk with the given name.
@@ -127,13 +132,21 @@ public interface Storage {
    *
    * @return the volume under its new name
    */
-  Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException;
+  Volume give(VolumeId disk, VmId to, NameClaim claim) throws IOException, InterruptedException;
+
+  default Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
+    return give(disk, to, NameClaim.ANY);
+  }
 
   /**
    * Creates a linked clone of a base under the guest's next free name. It uses space only for what
    * is written to it.
    */
-  Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException;
+  Volume link(VolumeId base, VmId vmid, NameClaim claim) throws IOException, InterruptedException;
+
+  default Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
+    return link(base, vmid, NameClaim.ANY);
+  }
 
   /** The linked clones that depend on a base. */
   default List<Volume> clones(VolumeId base) throws IOException {

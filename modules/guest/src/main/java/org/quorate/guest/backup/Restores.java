@@ -208,18 +208,14 @@ public final class Restores extends GuestRestores<VmConfig> {
       if (drive.isSeed()) {
         StorageId storage = target(drive.key(), targets);
         DiskFormat format = storages.format(storage, DirectoryLayout.format(was.orElseThrow()));
-        allocated.expect(storages.nextSeed(storage, vmid, format));
-        Volume seed = storages.seed(storage, vmid, format, Drive.SEED_SIZE);
-        if (!old.volumes().contains(seed.id())) {
-          allocated.add(seed.id());
-        }
+        Volume seed =
+            allocated.create(claim -> storages.seed(storage, vmid, format, Drive.SEED_SIZE, claim));
         values.put(drive.key(), drive.allocated(seed.id(), seed.size()).toString());
       } else if (size != null && was.isPresent()) {
         StorageId storage = target(drive.key(), targets);
         DiskFormat format = storages.format(storage, DirectoryLayout.format(was.get()));
-        allocated.expect(storages.nextDisk(storage, vmid, format));
-        Volume made = new GuestDisks(storages).allocate(storage, vmid, format, size, progress);
-        allocated.add(made.id());
+        Volume made =
+            new GuestDisks(storages).allocate(storage, vmid, format, size, allocated, progress);
         progress.line(drive.key() + ": restoring to '" + made.id() + "', " + made.size());
         disks.put(drive.key(), made);
         values.put(drive.key(), drive.allocated(made.id(), made.size()).toString());

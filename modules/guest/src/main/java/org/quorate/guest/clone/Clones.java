@@ -28,7 +28,6 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
-import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -134,7 +133,6 @@ public final class Clones extends GuestClones<VmConfig> {
     if (!inUse.isEmpty()) {
       RunningSource.Targets targets =
           (drive, volume, size) -> {
-            expectCopy(drive, volume.id(), job);
             Volume made =
                 copies.allocate(
                     drive.key(),
@@ -143,7 +141,7 @@ public final class Clones extends GuestClones<VmConfig> {
                     request.vmid(),
                     request.storage().orElse(volume.id().storage()),
                     format(drive, request),
-                    job.allocated()::add,
+                    job.allocated(),
                     job.progress());
             put(values, drive, made);
             return made;
@@ -171,22 +169,19 @@ public final class Clones extends GuestClones<VmConfig> {
     Progress progress = job.progress();
     StorageId target = request.storage().orElse(volume.storage());
     if (drive.isSeed()) { // regenerated at each start
-      job.allocated().expect(storages.nextSeed(target, request.vmid(), DiskFormat.RAW));
-      Volume seed = storages.seed(target, request.vmid(), DiskFormat.RAW, Drive.SEED_SIZE);
-      job.allocated().add(seed.id());
-      return seed;
+      return job.allocated()
+          .create(
+              claim ->
+                  storages.seed(target, request.vmid(), DiskFormat.RAW, Drive.SEED_SIZE, claim));
     }
     if (request.links(volume) && drive.bus().isVisibleToGuest() && storages.links(target)) {
-      job.allocated().expect(storages.nextLink(volume, request.vmid()));
-      Volume linked = storages.link(volume, request.vmid());
-      job.allocated().add(linked.id());
+      Volume linked = job.allocated().create(claim -> storages.link(volume, request.vmid(), claim));
       progress.line(drive.key() + ": '" + linked.id() + "' is a linked clone of '" + volume + "'");
       return linked;
     }
     if (request.snapshot().isPresent()) {
       requireReadable(drive, volume, request.snapshot().get());
     }
-    expectCopy(drive, volume, job);
     return copies.copy(
         drive.key(),
         volume,
@@ -194,16 +189,8 @@ public final class Clones extends GuestClones<VmConfig> {
         request.vmid(),
         target,
         format(drive, request),
-        job.allocated()::add,
+        job.allocated(),
         progress);
-  }
-
-  private void expectCopy(Drive drive, VolumeId volume, CloneJob job)
-      throws IOException, InterruptedException {
-    StorageId target = job.request().storage().orElse(volume.storage());
-    DiskFormat usual = storages.format(target, DirectoryLayout.format(volume));
-    DiskFormat format = format(drive, job.request()).orElse(usual);
-    job.allocated().expect(storages.nextDisk(target, job.request().vmid(), format));
   }
 
   /** qemu-img reads a snapshot inside a qcow2 file only up to the file's present size. */

@@ -98,8 +98,7 @@ public final class DiskMove {
       throws IOException, InterruptedException {
     requireKept(drive, "move it");
     new VolumeChains(storages).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
-    Volume made = guestDisks.allocate(target, vmid, format, old.size(), progress);
-    allocated.add(made.id());
+    Volume made = guestDisks.allocate(target, vmid, format, old.size(), allocated, progress);
     storages.activate(made.id());
     progress.line(
         drive.key() + ": copying '" + old.id() + "' to '" + made.id() + "', " + old.size());

@@ -245,8 +245,7 @@ public abstract class DiskOperations<C extends GuestConfig> {
       throws IOException, InterruptedException {
     Volume fresh = copy;
     if (Flag.guards(config.get("template")) && old.isBase() && storages.links(move.target())) {
-      allocated.add(copy.id().asBase());
-      fresh = storages.toBase(copy.id());
+      fresh = allocated.create(claim -> storages.toBase(copy.id(), claim));
     }
     C moved = withVolume(config, old, fresh);
     allocated.name(keeps(move, old) ? guests.withUnused(moved, old) : moved, config);

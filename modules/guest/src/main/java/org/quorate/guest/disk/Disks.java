@@ -100,7 +100,6 @@ public final class Disks extends DiskOperations<VmConfig> {
       throws IOException, InterruptedException {
     VmId vmid = move.vmid();
     DiskFormat format = move.format().orElse(storages.format(move.target(), old.format()));
-    allocated.expect(storages.nextDisk(move.target(), vmid, format));
     if (!vms.isRunning(vmid)) {
       Volume copy =
           diskCopy
@@ -112,7 +111,7 @@ public final class Disks extends DiskOperations<VmConfig> {
                   vmid,
                   move.target(),
                   Optional.of(format),
-                  allocated::add,
+                  allocated,
                   progress);
       attachCopy(move, config, old.id(), copy, allocated);
       return;

@@ -2,6 +2,7 @@ package org.quorate.guest.disk;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -138,13 +139,27 @@ public abstract class VolumeHandover<C extends GuestConfig> {
         new ReassignmentRecord(from.vmid(), from.key(), to.vmid(), to.key(), value, others);
     store.write(from.vmid(), giver); // without quorum it is refused here, at once
     Volume given;
+    List<VolumeId> claimed = new ArrayList<>();
     try (RunningOperation running = journal.begin(note.toOperation(kind))) {
       try {
         store.write(from.vmid(), without(giver, from.key()));
-        given = storages.give(disk, to.vmid());
+        given =
+            storages.give(
+                disk,
+                to.vmid(),
+                id -> {
+                  running.update(current -> current.withAllocated(List.of(id)));
+                  claimed.add(id);
+                  return true;
+                });
       } catch (IOException | InvalidInput refused) {
+        if (!claimed.isEmpty() && !storages.mayExist(disk)) {
+          throw refused; // it was renamed, so the recovery attaches it to the target
+        }
         store.writeWithRetry(from.vmid(), giver);
-        running.finish();
+        if (claimed.stream().noneMatch(storages::mayExist)) {
+          running.finish();
+        }
         throw refused;
       }
       store.writeWithRetry(to.vmid(), with(taker, to.key(), value, given));
@@ -173,14 +188,18 @@ public abstract class VolumeHandover<C extends GuestConfig> {
       if (!journal.find(operation.kind(), operation.subject()).equals(Optional.of(operation))) {
         return Outcome.RETRY; // it was finished or replaced meanwhile
       }
-      end(note, progress::line);
+      end(note, operation.allocated().stream().map(VolumeId::parse).findFirst(), progress::line);
       journal.remove(
           operation.kind(), operation.subject()); // before the target guest gets other volumes
       return Outcome.DONE;
     }
   }
 
-  private void end(ReassignmentRecord note, Consumer<String> told) throws IOException {
+  /**
+   * @param claimed the new name; empty if none was chosen yet, and in the records of 0.3.0
+   */
+  private void end(ReassignmentRecord note, Optional<VolumeId> claimed, Consumer<String> told)
+      throws IOException {
     VolumeId disk =
         guests
             .volumeIn(note.value())
@@ -189,13 +208,25 @@ public abstract class VolumeHandover<C extends GuestConfig> {
     Optional<Volume> stayed = storages.find(disk);
     if (stayed.isPresent()) {
       name(note.giver(), note.from(), note.value(), stayed.get(), told);
-      return;
     }
     for (Volume volume : volumes(disk.storage(), note.taker())) {
-      if (!note.others().contains(volume.id())) {
+      if (!claimed.map(volume.id()::isSameAs).orElse(!note.others().contains(volume.id()))) {
+        continue;
+      }
+      if (stayed.isEmpty()) {
         name(note.taker(), note.to(), note.value(), volume, told);
+      } else if (claimed.isPresent() && isPlaceholder(volume)) {
+        storages.free(volume.id());
       }
     }
+  }
+
+  /** A file-based storage reserves the new name with an empty file. */
+  private boolean isPlaceholder(Volume volume) throws IOException {
+    return volume.size().bytes() == 0
+        && !volume.id().isSubvolume()
+        && !storages.isPreallocated(volume.id())
+        && storages.usage().of(volume.id()).isEmpty();
   }
 
   /**

@@ -64,7 +64,7 @@ public final class GuestCreation {
       NewDisks made = take(vmid);
       boolean created = false;
       try {
-        SortedMap<String, String> all = edit.withAllocations(vmid, values, made::add, progress);
+        SortedMap<String, String> all = edit.withAllocations(vmid, values, made, progress);
         defaults(all);
         VmConfig config = VmConfig.empty();
         for (Map.Entry<String, String> option : all.entrySet()) {

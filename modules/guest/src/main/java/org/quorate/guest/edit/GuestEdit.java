@@ -27,6 +27,7 @@ import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.SharedDiskCheck;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
@@ -196,7 +197,7 @@ public final class GuestEdit {
    * @param allocated collects the new volumes, also after a partial failure
    */
   public SortedMap<String, String> withAllocations(
-      VmId vmid, SortedMap<String, String> values, NewDisks.Taker allocated, Progress progress)
+      VmId vmid, SortedMap<String, String> values, VolumeRecorder allocated, Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> furnished = new TreeMap<>(values);
     for (Drive drive : Drive.in(values)) {
@@ -206,15 +207,12 @@ public final class GuestEdit {
         furnished.put(drive.key(), drive.allocated(volume.id(), volume.size()).toString());
       } else if (fresh.isPresent()) {
         Drive.NewDisk disk = fresh.get();
-        // A volume that already existed must not be rolled back.
-        Optional<VmConfig> before = disk.seed() ? store.read(vmid) : Optional.empty();
         Volume volume =
             disk.seed()
-                ? storages.seed(disk.storage(), vmid, disk.format(), disk.size())
-                : guestDisks.allocate(disk.storage(), vmid, disk.format(), disk.size(), progress);
-        if (!isNamed(before, volume.id())) {
-          allocated.add(volume.id());
-        }
+                ? allocated.create(
+                    claim -> storages.seed(disk.storage(), vmid, disk.format(), disk.size(), claim))
+                : guestDisks.allocate(
+                    disk.storage(), vmid, disk.format(), disk.size(), allocated, progress);
         progress.line(drive.key() + ": allocated '" + volume.id() + "', " + volume.size());
         if (drive.bus() == Drive.Bus.EFIDISK) {
           furnishFirmware(drive, volume);

@@ -85,9 +85,7 @@ public final class DiskImport {
       NewDisks fresh = newDisksFactory.of(vmid);
       boolean done = false;
       try {
-        fresh.expect(storages.nextDisk(target, vmid, wanted));
-        Volume made = guestDisks.allocate(target, vmid, wanted, size, progress);
-        fresh.add(made.id());
+        Volume made = guestDisks.allocate(target, vmid, wanted, size, fresh, progress);
         progress.line(
             "importing disk '" + image.label() + "' to VM " + vmid + " as '" + made.id() + "'");
         diskCopy.fill("the image", image, made, progress);

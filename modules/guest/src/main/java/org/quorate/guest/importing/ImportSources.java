@@ -16,7 +16,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -88,7 +88,7 @@ public final class ImportSources {
    *
    * @param allocated receives the new volume, also when the copy fails
    */
-  public Volume copy(VmId vmid, Drive drive, NewDisks.Taker allocated, Progress progress)
+  public Volume copy(VmId vmid, Drive drive, VolumeRecorder allocated, Progress progress)
       throws IOException, InterruptedException {
     if (isDisk(drive)) {
       return copyDisk(vmid, drive, allocated, progress);
@@ -110,7 +110,7 @@ public final class ImportSources {
     }
   }
 
-  private Volume copyDisk(VmId vmid, Drive drive, NewDisks.Taker allocated, Progress progress)
+  private Volume copyDisk(VmId vmid, Drive drive, VolumeRecorder allocated, Progress progress)
       throws IOException, InterruptedException {
     VolumeId id = disk(drive).id();
     requireIdle(vmid, drive, id);
@@ -161,7 +161,7 @@ public final class ImportSources {
       Drive drive,
       DiskSize size,
       DiskFormat nearest,
-      NewDisks.Taker allocated,
+      VolumeRecorder allocated,
       Progress progress)
       throws IOException, InterruptedException {
     Drive.NewDisk wanted = drive.newDisk().orElseThrow();
@@ -175,8 +175,7 @@ public final class ImportSources {
         drive.isRawOnly() || drive.properties().get("format").isPresent()
             ? wanted.format()
             : storages.format(wanted.storage(), nearest);
-    Volume made = guestDisks.allocate(wanted.storage(), vmid, format, size, progress);
-    allocated.add(made.id());
+    Volume made = guestDisks.allocate(wanted.storage(), vmid, format, size, allocated, progress);
     progress.line(drive.key() + ": importing '" + from + "' to '" + made.id() + "', " + size);
     return made;
   }

@@ -38,6 +38,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.VolumeFile;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -161,13 +162,17 @@ public final class Hibernation {
       processes.requireRunning(vmid);
       guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
       dropStalePauseMark(vmid);
-      StateVolume room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)));
+      NewDisks fresh = newDisksFactory.of(vmid);
+      StateVolume room;
+      try {
+        room = room(vmid, "suspend", wanted.orElseGet(() -> storage(config)), fresh);
+      } catch (IOException | InterruptedException | RuntimeException failed) {
+        fresh.undoEvenIfCancelled();
+        throw failed;
+      }
       boolean saved = false;
       boolean mayBeValid = false;
-      NewDisks fresh = newDisksFactory.of(vmid);
       try (fresh) {
-        fresh.add(room.volume());
-        allocate(vmid, room);
         store.write(vmid, config.with("lock", SAVING).with(STATE, room.volume().toString()));
         save(vmid, room, progress);
         mayBeValid = true;
@@ -218,41 +223,36 @@ public final class Hibernation {
   }
 
   /** A state volume for a guest's memory, with its related data. */
-  public record StateVolume(
-      VolumeId volume,
-      String name,
-      DiskSize size,
-      RunningHardware hardware,
-      Set<String> cpuFlags) {}
+  public record StateVolume(VolumeId volume, RunningHardware hardware, Set<String> cpuFlags) {}
 
-  /**
-   * Names a state volume on the configured storage. The caller records it, and {@link #keep} then
-   * allocates it.
-   */
-  public StateVolume room(VmId vmid, String name, VmConfig config)
+  /** Allocates a state volume on the configured storage. */
+  public StateVolume room(VmId vmid, String name, VmConfig config, VolumeRecorder allocated)
       throws IOException, InterruptedException {
-    return room(vmid, name, storage(config));
+    return room(vmid, name, storage(config), allocated);
   }
 
-  private StateVolume room(VmId vmid, String name, StorageId storage)
+  private StateVolume room(VmId vmid, String name, StorageId storage, VolumeRecorder allocated)
       throws IOException, InterruptedException {
+    var argv = processes.find(vmid).orElseThrow().argv();
+    RunningHardware hardware;
     try (QmpClient qmp = processes.qmp(vmid)) {
-      var argv = processes.find(vmid).orElseThrow().argv();
-      RunningHardware hardware = DeviceTopologyReader.of(argv, qmp);
-      long modules = hardware.arrangement().dimms().stream().mapToLong(m -> (long) m << 20).sum();
-      Set<String> flags =
-          hardware.kvm() && RunningHardware.hostCpu(argv)
-              ? CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo")))
-              : Set.of();
-      DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
-      String own = "vm-" + vmid + "-state-" + name;
-      VolumeId volume = storages.unusedId(storage, vmid, own, DiskFormat.RAW);
-      return new StateVolume(volume, own, size, hardware, flags);
+      hardware = DeviceTopologyReader.of(argv, qmp);
     }
+    long modules = hardware.arrangement().dimms().stream().mapToLong(m -> (long) m << 20).sum();
+    Set<String> flags =
+        hardware.kvm() && RunningHardware.hostCpu(argv)
+            ? CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo")))
+            : Set.of();
+    DiskSize size = new DiskSize(hardware.memoryKibibytes() * 1024 + modules + BESIDE_MEMORY);
+    return new StateVolume(allocate(vmid, name, storage, size, allocated).id(), hardware, flags);
   }
 
-  private void allocate(VmId vmid, StateVolume room) throws IOException, InterruptedException {
-    storages.create(room.volume().storage(), vmid, room.name(), DiskFormat.RAW, room.size());
+  private Volume allocate(
+      VmId vmid, String name, StorageId storage, DiskSize size, VolumeRecorder allocated)
+      throws IOException, InterruptedException {
+    String own = "vm-" + vmid + "-state-" + name;
+    return allocated.create(
+        claim -> storages.create(storage, vmid, own, DiskFormat.RAW, size, claim));
   }
 
   private void save(VmId vmid, StateVolume room, Progress progress)
@@ -276,7 +276,6 @@ public final class Hibernation {
   /** Saves a guest's memory consistently with its disks, then resumes the guest. */
   public void keep(VmId vmid, StateVolume room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
-    allocate(vmid, room);
     guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
     boolean runs = dropStalePauseMark(vmid);
     var stopped = processes.blocks(vmid).execute("stop", Map.of());
@@ -296,15 +295,13 @@ public final class Hibernation {
    * @param allocated receives the copy that the start consumes, before it exists
    */
   public VmConfig asleep(
-      VmId vmid, VmConfig config, VolumeId memory, NewDisks.Taker allocated, Progress progress)
+      VmId vmid, VmConfig config, VolumeId memory, VolumeRecorder allocated, Progress progress)
       throws IOException, InterruptedException {
     Volume saved =
         storages
             .find(memory)
             .orElseThrow(() -> new Refused("VM state volume '" + memory + "' does not exist"));
-    String own = "vm-" + vmid + "-state-suspend";
-    allocated.add(storages.unusedId(memory.storage(), vmid, own, DiskFormat.RAW));
-    Volume copy = storages.create(memory.storage(), vmid, own, DiskFormat.RAW, saved.size());
+    Volume copy = allocate(vmid, "suspend", memory.storage(), saved.size(), allocated);
     DiskCopy copies = diskCopy;
     try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
       copies.fill("the VM state", source.arguments(), copy, progress);

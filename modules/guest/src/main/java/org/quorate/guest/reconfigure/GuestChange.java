@@ -125,7 +125,7 @@ public final class GuestChange {
                 : deleted(vmid, changed, key, wanted.force(), freed);
       }
       for (Map.Entry<String, String> entry :
-          edit.withAllocations(vmid, values, fresh::add, progress).entrySet()) {
+          edit.withAllocations(vmid, values, fresh, progress).entrySet()) {
         String key = entry.getKey();
         changed =
             running && waits(changed, key, Optional.of(entry.getValue()), live)

@@ -81,8 +81,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
     if (!memory) {
       return () -> freeze.duringSnapshot(vmid, config, progress, take);
     }
-    Hibernation.StateVolume room = hibernation.room(vmid, draft.name(), config);
-    allocated.add(room.volume());
+    Hibernation.StateVolume room = hibernation.room(vmid, draft.name(), config, allocated);
     draft.options().put(MEMORY, room.volume().toString());
     return () -> hibernation.keep(vmid, room, take::run, progress);
   }
@@ -124,9 +123,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
       Progress progress)
       throws IOException, InterruptedException {
     VolumeId memory = memory(config, name).orElse(null);
-    return memory == null
-        ? config
-        : hibernation.asleep(vmid, config, memory, allocated::add, progress);
+    return memory == null ? config : hibernation.asleep(vmid, config, memory, allocated, progress);
   }
 
   @Override

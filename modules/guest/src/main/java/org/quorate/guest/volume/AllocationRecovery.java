@@ -95,9 +95,17 @@ public record AllocationRecovery<C extends GuestConfig>(
     }
     guest.stopWriters(vmid, orphans(allocation), progress);
     // Ending a copy may have changed the configuration.
-    List<VolumeId> freed = orphans(allocation);
-    for (VolumeId disk : freed) {
-      context.storages().free(disk);
+    List<VolumeId> freed = new ArrayList<>();
+    for (VolumeId disk : orphans(allocation)) {
+      // The name was free if the daemon died before it created the disk, or after it freed it.
+      if (context.storages().isPreallocated(disk)) {
+        progress.line(
+            "'%s' is kept, because a user has allocated a volume of that name: run '%s' to find it"
+                .formatted(disk, guest.rescanCommand()));
+      } else {
+        context.storages().free(disk);
+        freed.add(disk);
+      }
     }
     if (empty.isPresent()) {
       store.delete(vmid);

@@ -81,7 +81,7 @@ public final class DiskCopy {
       VmId owner,
       StorageId target,
       Optional<DiskFormat> format,
-      NewDisks.Taker allocated,
+      VolumeRecorder allocated,
       Progress progress)
       throws IOException, InterruptedException {
     Volume source =
@@ -104,13 +104,12 @@ public final class DiskCopy {
       VmId owner,
       StorageId target,
       Optional<DiskFormat> format,
-      NewDisks.Taker allocated,
+      VolumeRecorder allocated,
       Progress progress)
       throws IOException, InterruptedException {
     DiskFormat wanted =
         format.isPresent() ? format.get() : storages.format(target, source.format());
-    Volume made = guestDisks.allocate(target, owner, wanted, size, progress);
-    allocated.add(made.id());
+    Volume made = guestDisks.allocate(target, owner, wanted, size, allocated, progress);
     progress.line(key + ": copying '" + source.id() + "' to '" + made.id() + "', " + size);
     return made;
   }

@@ -108,10 +108,15 @@ public final class GuestDisks {
    * is logged; a full storage is refused.
    */
   public Volume allocate(
-      StorageId storage, VmId vmid, DiskFormat format, DiskSize size, Progress progress)
+      StorageId storage,
+      VmId vmid,
+      DiskFormat format,
+      DiskSize size,
+      VolumeRecorder recorder,
+      Progress progress)
       throws IOException, InterruptedException {
     requireSpace(storages, storage, size, progress);
-    return storages.allocate(storage, vmid, format, size);
+    return recorder.create(claim -> storages.allocate(storage, vmid, format, size, claim));
   }
 
   /** The check of {@link #allocate}. */

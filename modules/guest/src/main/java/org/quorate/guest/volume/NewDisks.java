@@ -15,11 +15,6 @@ import org.quorate.storage.node.Storages;
 
 /** The {@link RecordedVolumes} of a VM. */
 public final class NewDisks extends RecordedVolumes<VmConfig> {
-  /** Receives each volume as soon as it exists. */
-  @FunctionalInterface
-  public interface Taker {
-    public void add(VolumeId made) throws IOException, InterruptedException;
-  }
 
   private NewDisks(Factory factory, boolean whole, VmId vmid, VmId subject) {
     super(factory.context(), whole, vmid, subject);

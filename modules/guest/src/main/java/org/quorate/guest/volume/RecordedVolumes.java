@@ -21,6 +21,7 @@ import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.RunningOperation;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -28,12 +29,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The disks that an operation allocates, and the new guest that they may be for. Each is recorded
- * before it is written to, so that recovery can remove what a dead daemon has left. Finish with
- * {@link #keep} or {@link #undo} on the same thread; after a plain close, recovery decides.
+ * before it exists, so that recovery can remove what a dead daemon has left. Finish with {@link
+ * #keep} or {@link #undo} on the same thread; after a plain close, recovery decides.
  *
  * @param <C> the configuration of the type of guest
  */
-public abstract class RecordedVolumes<C extends GuestConfig> implements AutoCloseable {
+public abstract class RecordedVolumes<C extends GuestConfig>
+    implements VolumeRecorder, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RecordedVolumes.class);
 
   private final GuestSettings settings;
@@ -51,8 +53,8 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
   private final List<VolumeId> disks = new ArrayList<>();
   private final List<VolumeId> replaced = new ArrayList<>();
 
-  /** Set by {@link #expect}, and reset when the next volume is added. */
-  private Optional<VolumeId> expected = Optional.empty();
+  /** The name that a storage is creating; set and reset by {@link #create}. */
+  private Optional<VolumeId> claimed = Optional.empty();
 
   /** Marks the operation as running; null before the first record and after the end. */
   private GuestLocks.@Nullable Held held;
@@ -111,6 +113,7 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
   protected final void reserve(C locked) throws IOException, InterruptedException {
     boolean taken = false;
     try {
+      hold();
       note();
       store.create(vmid, locked);
       taken = true;
@@ -135,16 +138,19 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     keepAndFree(progress);
   }
 
-  private void note() throws IOException, InterruptedException {
+  private void hold() throws IOException, InterruptedException {
     if (held == null) {
       held = allocationLocks.take(vmid, settings.lockWait());
     }
     if (held == null) {
       throw new Refused(label() + " is still being created: try again when that has finished");
     }
+  }
+
+  private void note() throws IOException {
     List<VolumeId> all = new ArrayList<>(disks);
     all.addAll(replaced);
-    expected.ifPresent(all::add);
+    claimed.ifPresent(all::add);
     if (running == null) {
       running = journal.begin(operation.withAllocated(all));
     } else {
@@ -152,19 +158,40 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     }
   }
 
-  /**
-   * Records the name that a storage is about to allocate, for a daemon that dies before {@link
-   * #add}. Only recovery frees it: if the allocation fails, the name may be someone else's.
-   */
-  public void expect(Optional<VolumeId> next) throws IOException, InterruptedException {
-    expected = next;
-    note();
+  @Override
+  public Volume create(Creation creation) throws IOException, InterruptedException {
+    hold();
+    Volume made;
+    try {
+      made = creation.run(this::claim);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      // A name that was taken is someone else's; any other failure may have left the volume.
+      boolean taken = failed instanceof FileAlreadyExistsException;
+      try {
+        settle(claimed.filter(id -> !taken && storages.mayExist(id)));
+      } catch (IOException unrecorded) {
+        failed.addSuppressed(unrecorded);
+      }
+      throw failed;
+    }
+    settle(claimed.map(_ -> made.id()));
+    return made;
   }
 
-  public void add(VolumeId made) throws IOException, InterruptedException {
-    expected = Optional.empty();
-    disks.add(made);
+  private boolean claim(VolumeId volume) throws IOException {
+    claimed = Optional.of(volume);
     note();
+    return true;
+  }
+
+  /** Replaces the claimed name with the volume that was created, if any. */
+  private void settle(Optional<VolumeId> created) throws IOException {
+    boolean recorded = created.equals(claimed);
+    claimed = Optional.empty();
+    created.ifPresent(disks::add);
+    if (!recorded) {
+      note();
+    }
   }
 
   /**
@@ -177,6 +204,7 @@ public abstract class RecordedVolumes<C extends GuestConfig> implements AutoClos
     if (!old.isEmpty()) {
       store.read(vmid).ifPresent(config -> requireRemovable(vmid, config, old));
       strandedDisks.release(vmid, old);
+      hold();
       replaced.addAll(old);
       note();
     }

@@ -81,13 +81,19 @@ class ClonesTest {
   }
 
   @Test
-  void aLinkedDiskThatADeadDaemonOnlyExpectedIsFreed() throws Exception {
+  void aLinkedDiskThatADeadDaemonOnlyClaimedIsFreed() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
     Storages storages = node.runtime().storages;
     VolumeId base = GuestDisks.volume(node.guests.config(VM), "scsi0");
     try (NewDisks disks = node.wiring().volumes.newDisksFactory.ofNew(COPY, "clone", VM)) {
-      disks.expect(storages.nextLink(base, COPY));
-      storages.link(base, COPY);
+      assertThatThrownBy(
+              () ->
+                  disks.create(
+                      claim -> {
+                        storages.link(base, COPY, claim);
+                        throw new AssertionError("killed");
+                      }))
+          .hasMessage("killed");
     }
     assertThat(node.guests.driver().volumes(COPY)).hasSize(1);
     NextDaemon.recoverOnce(node.wiring().recovery, (vmid, what) -> {});

@@ -278,9 +278,13 @@ class RunningCloneTest {
         storages.find(GuestDisks.volume(node.guests.config(VM), "virtio1")).orElseThrow();
     var disk = new PointInTimeDisks.Disk("virtio1", volume, true);
     var volumes = node.wiring().volumes;
-    Volume made = storages.allocate(volume.id().storage(), CLONE, volume.format(), volume.size());
+    Volume made;
     try (var left = volumes.newDisksFactory.ofNew(CLONE, "clone", VM)) {
-      left.add(made.id());
+      made =
+          left.create(
+              claim ->
+                  storages.allocate(
+                      volume.id().storage(), CLONE, volume.format(), volume.size(), claim));
     }
     try (var view = volumes.pointInTimeDisksFactory.create(VM, List.of(disk), false)) {
       view.prepareLocally();

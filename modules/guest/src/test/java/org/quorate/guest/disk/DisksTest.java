@@ -17,19 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.volume.Allocation;
-import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
-import org.quorate.operations.journal.Operation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
 /** Disks of stopped guests, on a real file system. */
 class DisksTest {
@@ -266,16 +262,11 @@ class DisksTest {
   }
 
   @Test
-  void aDiskIsRecordedBeforeItIsAllocated() throws Exception {
-    node.create(VM, Map.of("scsi0", "store:0.01"));
-    Storages storages = node.wiring().runtime.storages;
-    StorageId store = new StorageId("store");
-    try (NewDisks disks = node.wiring().volumes.newDisksFactory.of(VM)) {
-      disks.expect(storages.nextDisk(store, VM, DiskFormat.RAW));
-      Volume made = storages.allocate(store, VM, DiskFormat.RAW, DiskSize.parse("1M"));
-      assertThat(node.wiring().runtime.journal.list(Allocation.KIND))
-          .flatExtracting(Operation::allocated)
-          .containsExactly(made.id().toString());
-    }
+  void aTemplatesDiskMovesToTheStorageOfItsOtherDisk() throws Exception {
+    node.create(VM, Map.of("scsi0", "store:0.01", "scsi1", "other:0.01"));
+    node.guests.clones().template(VM, Progress.SILENT);
+    move("scsi0", "other", Optional.empty(), true);
+    assertThat(dir.resolve("other/images/100").toFile().list())
+        .containsExactlyInAnyOrder("base-100-disk-0.raw", "base-100-disk-1.raw");
   }
 }

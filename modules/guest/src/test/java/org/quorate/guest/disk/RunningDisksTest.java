@@ -305,11 +305,7 @@ class RunningDisksTest {
     Storages storages = node.runtime().storages;
     Drive drive = Drive.of(key, node.guests.config(VM).get(key).orElseThrow()).orElseThrow();
     Volume old = storages.find(drive.volume().orElseThrow()).orElseThrow();
-    Volume copy =
-        node.wiring()
-            .volumes
-            .guestDisks
-            .allocate(new StorageId("other"), VM, old.format(), old.size(), Progress.SILENT);
+    Volume copy = storages.allocate(new StorageId("other"), VM, old.format(), old.size());
     String name = "drive-" + key + "-0";
     blocks().add(BlockNode.of(drive, storages.image(copy.id()), name));
     storages.free(copy.id());

@@ -1,7 +1,10 @@
 package org.quorate.guest.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +21,17 @@ import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.Progress;
+import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Operation;
+import org.quorate.storage.DiskFormat;
+import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
+import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.usage.PreallocatedDisks;
 
 /** An allocation that looks unfinished but has an owner is kept. */
 class OrphanedAllocationsTest {
@@ -107,7 +118,8 @@ class OrphanedAllocationsTest {
     wiring.runtime.store.delete(NEW);
     wiring.runtime.journal.remove(Allocation.KIND, "one");
     NewDisks made = wiring.volumes.newDisksFactory.ofNew(NEW, "clone", VM);
-    made.add(DISK);
+    wiring.runtime.storages.free(DISK);
+    made.create(this::createDisk);
     Thread other = Thread.ofPlatform().start(this::lookQuietly);
     other.join();
     assertThat(isThere()).isTrue();
@@ -115,6 +127,37 @@ class OrphanedAllocationsTest {
     made.undo();
     assertThat(isThere()).isFalse();
     assertThat(node.guests.configs().everywhere()).containsOnlyKeys(VM);
+    assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
+  }
+
+  private Volume createDisk(NameClaim claim) throws IOException, InterruptedException {
+    return wiring.runtime.storages.create(
+        DISK.storage(), NEW, "vm-900131-disk-0", DiskFormat.RAW, DiskSize.parse("1M"), claim);
+  }
+
+  @Test
+  void aNameThatWasTakenBeforeOrAfterItsClaimIsNotFreed() throws Exception {
+    wiring.runtime.store.write(NEW, VmConfig.empty());
+    look();
+    NameClaim rival = _ -> Uninterruptible.get(() -> createDisk(NameClaim.ANY)).id().equals(DISK);
+    try (NewDisks made = wiring.volumes.newDisksFactory.of(NEW)) {
+      assertThatThrownBy(
+              () -> made.create(claim -> createDisk(id -> claim.claim(id) && rival.claim(id))))
+          .isInstanceOf(FileAlreadyExistsException.class);
+      assertThatThrownBy(() -> made.create(this::createDisk))
+          .isInstanceOf(FileAlreadyExistsException.class);
+    }
+    look();
+    assertThat(isThere()).isTrue();
+  }
+
+  @Test
+  void aDiskThatAUserAllocatedUnderTheRecordedNameStays() throws Exception {
+    wiring.runtime.store.write(NEW, VmConfig.empty().with("lock", "clone"));
+    Tree tree = new Tree(wiring.runtime.settings.nodes().getParent(), Tree.LIMIT);
+    new PreallocatedDisks(tree, (_, edit) -> edit.call()).add(NEW, DISK, UserId.parse("root@pam"));
+    look();
+    assertThat(isThere()).isTrue();
     assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
   }
 

@@ -15,6 +15,7 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 
 /** A base prefix makes a VM a user of that base, so it must be true. */
@@ -48,7 +49,8 @@ class BasePrefixTest {
 
   @Test
   void theRealBaseIsAccepted() throws Exception {
-    VolumeId clone = node.wiring().runtime.storages.link(VolumeId.parse(BASE), TENANT).id();
+    VolumeId clone =
+        node.wiring().runtime.storages.link(VolumeId.parse(BASE), TENANT, NameClaim.ANY).id();
     set("scsi1", clone.toString());
     assertThat(node.guests.config(TENANT).text()).contains("scsi1: " + BASE + "/900311/");
   }

@@ -28,6 +28,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.Content;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.DirectoryFiles;
 
@@ -269,7 +270,10 @@ class VolumeGuardTest {
   void aBaseWithLinkedClonesIsNotResized() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
     var unused =
-        node.wiring().runtime.storages.link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER);
+        node.wiring()
+            .runtime
+            .storages
+            .link(VolumeId.parse("alias:100/base-100-disk-0.raw"), OTHER, NameClaim.ANY);
     assertThatThrownBy(
             () ->
                 node.guests

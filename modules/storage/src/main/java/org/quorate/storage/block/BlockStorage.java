@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -17,6 +16,7 @@ import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeChanges;
@@ -206,25 +206,15 @@ public final class BlockStorage implements ImageStorage {
   }
 
   @Override
-  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
+  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim)
       throws IOException, InterruptedException {
     requireRaw(format);
-    return exclusion.alone(() -> made(vmid, next(vmid, format), size));
+    return exclusion.alone(() -> made(vmid, next(vmid, format, claim), size));
   }
 
-  private String next(VmId vmid, DiskFormat format) throws IOException {
-    Set<String> taken =
-        pool.takenNames().stream()
-            .map(
-                name ->
-                    name.replaceFirst("^(base|subvol|basevol)-", "vm-")
-                        .replaceFirst("\\.qcow2$", ""))
-            .collect(Collectors.toSet());
-    int number = 0;
-    while (taken.contains("vm-" + vmid + "-disk-" + number)) {
-      number++;
-    }
-    return (format == DiskFormat.SUBVOL ? "subvol-" : "vm-") + vmid + "-disk-" + number;
+  private String next(VmId vmid, DiskFormat format, NameClaim claim) throws IOException {
+    return DirectoryLayout.claimNext(vmid, format, pool.takenNames(), name -> id(name, ""), claim)
+        .name();
   }
 
   @Override
@@ -261,11 +251,12 @@ public final class BlockStorage implements ImageStorage {
   }
 
   @Override
-  public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
+  public Volume give(VolumeId disk, VmId to, NameClaim claim)
+      throws IOException, InterruptedException {
     refuseQcow2(disk, "reassign");
     return exclusion.alone(
         () -> {
-          String name = next(to, DirectoryLayout.format(disk));
+          String name = next(to, DirectoryLayout.format(disk), claim);
           Pool.Cut cut = pool.volume(name(disk)).orElseThrow(() -> absent(disk));
           pool.give(name(disk), to, name);
           return volume(id(name, cut.origin()), cut);
@@ -273,11 +264,12 @@ public final class BlockStorage implements ImageStorage {
   }
 
   @Override
-  public Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
+  public Volume link(VolumeId base, VmId vmid, NameClaim claim)
+      throws IOException, InterruptedException {
     refuseQcow2(base, "create a linked clone of");
     return exclusion.alone(
         () -> {
-          String name = next(vmid, DirectoryLayout.format(base));
+          String name = next(vmid, DirectoryLayout.format(base), claim);
           pool.clone(vmid, name(base), name);
           VolumeId made = id(name, name(base));
           return find(made).orElseThrow(() -> absent(made));

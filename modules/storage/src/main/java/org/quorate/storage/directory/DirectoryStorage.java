@@ -22,6 +22,7 @@ import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -89,35 +90,22 @@ public final class DirectoryStorage implements ImageStorage {
 
   /** Allocates an empty, sparse disk under the guest's next free disk name. */
   @Override
-  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size)
+  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim)
       throws IOException, InterruptedException {
     return format == DiskFormat.SUBVOL
-        ? nextDirectory(vmid, id -> tree(id).create())
-        : next(vmid, format, size, id -> file(id).makeEmpty(format, size));
+        ? nextDirectory(vmid, claim, id -> tree(id).create())
+        : next(vmid, format, size, claim, id -> file(id).makeEmpty(format, size));
   }
 
   private DirectoryVolume tree(VolumeId volume) {
     return new DirectoryVolume(plain(volume), sharesBlocks());
   }
 
-  /**
-   * @param making fails with {@link FileAlreadyExistsException} if the name is taken
-   */
-  private Volume nextDirectory(VmId vmid, Filling making) throws IOException, InterruptedException {
-    Path directory = directory(vmid);
-    for (int attempt = 0; attempt < ALLOCATE_ATTEMPTS; attempt++) {
-      int number = DirectoryLayout.nextDisk(vmid, names(directory));
-      VolumeId id =
-          new VolumeId(definition.id(), vmid + "/subvol-" + vmid + "-disk-" + number + ".subvol");
-      try {
-        making.fill(id);
-        Fsync.sync(images());
-        return new Volume(id, DiskFormat.SUBVOL, new DiskSize(0));
-      } catch (FileAlreadyExistsException takenByAnotherNode) {
-        continue;
-      }
-    }
-    throw new IOException("storage '" + definition.id() + "' has no free name for CT " + vmid);
+  private Volume nextDirectory(VmId vmid, NameClaim claim, Filling making)
+      throws IOException, InterruptedException {
+    VolumeId id = underNextName(vmid, DiskFormat.SUBVOL, claim, making);
+    Fsync.sync(images());
+    return new Volume(id, DiskFormat.SUBVOL, new DiskSize(0));
   }
 
   @Override
@@ -146,22 +134,33 @@ public final class DirectoryStorage implements ImageStorage {
     void fill(VolumeId id) throws IOException, InterruptedException;
   }
 
-  private Volume next(VmId vmid, DiskFormat format, DiskSize size, Filling filling)
+  private Volume next(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim, Filling filling)
       throws IOException, InterruptedException {
-    Path directory = directory(vmid);
-    for (int attempt = 0; attempt < ALLOCATE_ATTEMPTS; attempt++) {
-      int number = DirectoryLayout.nextDisk(vmid, names(directory));
+    return new Volume(underNextName(vmid, format, claim, id -> take(id, filling)), format, size);
+  }
+
+  /**
+   * @param making fails with {@link FileAlreadyExistsException} if the name is taken
+   */
+  private VolumeId underNextName(VmId vmid, DiskFormat format, NameClaim claim, Filling making)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; true; attempt++) {
       VolumeId id =
-          new VolumeId(
-              definition.id(), vmid + "/vm-" + vmid + "-disk-" + number + "." + format.word());
+          DirectoryLayout.claimNext(
+              vmid, format, names(directory(vmid)), name -> id(vmid, name, format), claim);
       try {
-        take(id, filling);
-        return new Volume(id, format, size);
+        making.fill(id);
+        return id;
       } catch (FileAlreadyExistsException takenByAnotherNode) {
-        continue;
+        if (attempt == ALLOCATE_ATTEMPTS) {
+          throw takenByAnotherNode;
+        }
       }
     }
-    throw new IOException("storage '" + definition.id() + "' has no free disk name for VM " + vmid);
+  }
+
+  private VolumeId id(VmId vmid, String name, DiskFormat format) {
+    return new VolumeId(definition.id(), vmid + "/" + name + "." + format.word());
   }
 
   @Override
@@ -172,7 +171,7 @@ public final class DirectoryStorage implements ImageStorage {
         throw new FileAlreadyExistsException(definition.id() + ":" + vmid + "/" + there);
       }
     }
-    VolumeId id = new VolumeId(definition.id(), vmid + "/" + name + "." + format.word());
+    VolumeId id = id(vmid, name, format);
     if (format == DiskFormat.SUBVOL) {
       tree(id).create();
       Fsync.sync(images());
@@ -267,38 +266,26 @@ public final class DirectoryStorage implements ImageStorage {
   }
 
   @Override
-  public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
+  public Volume give(VolumeId disk, VmId to, NameClaim claim)
+      throws IOException, InterruptedException {
     Volume now = find(disk).orElseThrow(() -> absent(disk));
-    VolumeId given;
-    if (disk.isSubvolume()) {
-      given =
-          nextDirectory(
-                  to,
-                  id -> {
-                    tree(id).hide();
-                    rename(disk, id);
-                  })
-              .id();
-    } else if (subvolume(disk).isPresent()) {
-      int number = DirectoryLayout.nextDisk(to, names(directory(to)));
-      given = new VolumeId(definition.id(), to + "/vm-" + to + "-disk-" + number + ".raw");
-      rename(disk, given);
-    } else {
-      given =
-          next(
-                  to,
-                  now.format(),
-                  now.size(),
-                  id ->
-                      Files.move(
-                          plain(disk),
-                          plain(id),
-                          StandardCopyOption.ATOMIC_MOVE,
-                          StandardCopyOption.REPLACE_EXISTING))
-              .id();
-    }
+    VolumeId given = underNextName(to, now.format(), claim, id -> moveToNewName(disk, id));
+    Fsync.sync(images());
     removeIfEmpty(plain(disk).resolveSibling(""));
     return listed(given).orElseThrow(() -> absent(given));
+  }
+
+  private void moveToNewName(VolumeId disk, VolumeId id) throws IOException {
+    if (disk.isSubvolume()) {
+      tree(id).hide();
+      rename(disk, id);
+    } else if (subvolume(disk).isPresent()) {
+      rename(disk, id);
+    } else {
+      Files.createFile(plain(id)); // rename(2) alone would replace another node's new disk
+      Files.move(plain(disk), plain(id), StandardCopyOption.ATOMIC_MOVE);
+      Fsync.syncName(plain(id));
+    }
   }
 
   /** The guest's directory is removed with its last disk. */
@@ -335,22 +322,24 @@ public final class DirectoryStorage implements ImageStorage {
   }
 
   @Override
-  public Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
+  public Volume link(VolumeId base, VmId vmid, NameClaim claim)
+      throws IOException, InterruptedException {
     Volume from = find(base).orElseThrow(() -> absent(base));
     if (base.isSubvolume()) {
       if (!tree(base).isSubvolume()) {
         throw new InvalidInput("'" + base + "' does not support linked clones: make a full clone");
       }
-      return nextDirectory(vmid, id -> tree(id).createFrom(tree(base)));
+      return nextDirectory(vmid, claim, id -> tree(id).createFrom(tree(base)));
     }
     if (sharesBlocks() && from.format() == DiskFormat.RAW) {
       // A reflink copy shares blocks, but neither file depends on the other.
-      return next(vmid, DiskFormat.RAW, from.size(), id -> file(id).share(path(base)));
+      return next(vmid, DiskFormat.RAW, from.size(), claim, id -> file(id).share(path(base)));
     }
     var checked = image(base);
     // A relative name stays valid wherever the storage is mounted.
     String behind = images().resolve("vm").relativize(path(base)).toString();
-    Volume made = next(vmid, DiskFormat.QCOW2, from.size(), id -> file(id).makeClone(behind, from));
+    Volume made =
+        next(vmid, DiskFormat.QCOW2, from.size(), claim, id -> file(id).makeClone(behind, from));
     VolumeId linked = new VolumeId(definition.id(), base.own().name() + "/" + made.id().name());
     return new Volume(linked, made.format(), made.size());
   }

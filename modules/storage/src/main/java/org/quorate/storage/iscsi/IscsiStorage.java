@@ -10,6 +10,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -140,7 +141,7 @@ public final class IscsiStorage implements ImageStorage {
   }
 
   @Override
-  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size) {
+  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim) {
     throw refused("create a LUN");
   }
 
@@ -155,7 +156,7 @@ public final class IscsiStorage implements ImageStorage {
   }
 
   @Override
-  public Volume link(VolumeId base, VmId vmid) {
+  public Volume link(VolumeId base, VmId vmid, NameClaim claim) {
     throw refused("create a LUN");
   }
 
@@ -184,7 +185,7 @@ public final class IscsiStorage implements ImageStorage {
   }
 
   @Override
-  public Volume give(VolumeId disk, VmId to) {
+  public Volume give(VolumeId disk, VmId to, NameClaim claim) {
     throw refused("rename the LUN");
   }
 

@@ -17,6 +17,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.QcowHeader;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
@@ -200,10 +201,16 @@ public final class NfsStorage implements ImageStorage {
     return new VolumeId(id, vmid + "/" + name + "." + format.word());
   }
 
-  private VolumeId takeNext(NfsExport export, VmId vmid, DiskFormat format) throws IOException {
+  private VolumeId takeNext(NfsExport export, VmId vmid, DiskFormat format, NameClaim claim)
+      throws IOException {
     for (int attempt = 1; true; attempt++) {
-      int number = DirectoryLayout.nextDisk(vmid, export.names(images() + "/" + vmid));
-      VolumeId volume = named(vmid, "vm-" + vmid + "-disk-" + number, format);
+      VolumeId volume =
+          DirectoryLayout.claimNext(
+              vmid,
+              format,
+              export.names(images() + "/" + vmid),
+              name -> named(vmid, name, format),
+              claim);
       try {
         export.create(layout.path(volume));
         return volume;
@@ -216,8 +223,9 @@ public final class NfsStorage implements ImageStorage {
   }
 
   @Override
-  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size) throws IOException {
-    return filled(there(export -> takeNext(export, vmid, format)), size);
+  public Volume allocate(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim)
+      throws IOException {
+    return filled(there(export -> takeNext(export, vmid, format, claim)), size);
   }
 
   @Override
@@ -294,7 +302,7 @@ public final class NfsStorage implements ImageStorage {
   }
 
   @Override
-  public Volume link(VolumeId base, VmId vmid) {
+  public Volume link(VolumeId base, VmId vmid, NameClaim claim) {
     throw unmounted("linked clones");
   }
 
@@ -314,12 +322,12 @@ public final class NfsStorage implements ImageStorage {
   }
 
   @Override
-  public Volume give(VolumeId disk, VmId to) throws IOException {
+  public Volume give(VolumeId disk, VmId to, NameClaim claim) throws IOException {
     DiskFormat format = existing(disk).format();
     return existing(
         there(
             export -> {
-              VolumeId given = takeNext(export, to, format);
+              VolumeId given = takeNext(export, to, format, claim);
               export.rename(layout.path(disk), layout.path(given));
               return given;
             }));

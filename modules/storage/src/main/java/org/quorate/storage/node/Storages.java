@@ -18,11 +18,13 @@ import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.Mount;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
@@ -43,6 +45,7 @@ import org.quorate.storage.iscsi.IscsiStorage;
 import org.quorate.storage.mount.Mounts;
 import org.quorate.storage.nfs.NfsStorage;
 import org.quorate.storage.usage.Aliases;
+import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.Reference;
 import org.quorate.storage.usage.VolumeUsage;
 
@@ -98,61 +101,27 @@ public final class Storages {
   }
 
   /** Allocates an empty disk for the guest under its next free name. */
-  public Volume allocate(StorageId storage, VmId vmid, DiskFormat format, DiskSize size)
+  public Volume allocate(
+      StorageId storage, VmId vmid, DiskFormat format, DiskSize size, NameClaim claim)
       throws IOException, InterruptedException {
     requireImages(storage);
-    VolumeUsage named = usage(vmid::equals);
-    return withUnreferencedName(storage(storage).allocate(vmid, format, size), vmid, named);
+    return storage(storage).allocate(vmid, format, size, unreferenced(vmid, claim));
   }
 
-  /** The id that {@link #allocate} would create now; empty if that is not known. */
-  public Optional<VolumeId> nextDisk(StorageId id, VmId vmid, DiskFormat format)
-      throws IOException {
-    requireImages(id);
-    List<String> taken = new ArrayList<>(reservedNames(id));
-    list(id).forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
-    if (!definition(id).isDirectory()) {
-      taken.replaceAll(name -> name.replaceFirst("^base-", "vm-"));
-    }
-    return missingDisk(id, vmid, "disk-" + DirectoryLayout.nextDisk(vmid, taken), format);
-  }
-
-  /** The id that {@link #seed} would create now; empty if it creates none. */
-  public Optional<VolumeId> nextSeed(StorageId id, VmId vmid, DiskFormat format)
-      throws IOException {
-    return missingDisk(id, vmid, "cloudinit", format);
-  }
-
-  /** The id that {@link #link} would create now, without its base; empty if that is not known. */
-  public Optional<VolumeId> nextLink(VolumeId base, VmId vmid) throws IOException {
-    boolean raw = linksContainerVolume(base);
-    return nextDisk(base.storage(), vmid, raw ? DiskFormat.RAW : DiskFormat.QCOW2);
-  }
-
-  private Optional<VolumeId> missingDisk(StorageId id, VmId vmid, String suffix, DiskFormat format)
-      throws IOException {
-    StorageDefinition definition = definition(id);
-    String name = "vm-" + vmid + "-" + suffix;
-    VolumeId disk =
-        new VolumeId(id, definition.isDirectory() ? vmid + "/" + name + "." + format.word() : name);
-    try {
-      return definition.offersLuns() || find(disk).isPresent()
-          ? Optional.empty()
-          : Optional.of(disk);
-    } catch (IOException damaged) { // it may exist, and must not prevent the allocation
-      return Optional.empty();
-    }
+  public Volume allocate(StorageId storage, VmId vmid, DiskFormat format, DiskSize size)
+      throws IOException, InterruptedException {
+    return allocate(storage, vmid, format, size, NameClaim.ANY);
   }
 
   /**
    * Allocates an empty container volume under the guest's next free name: a dataset on ZFS, a
    * directory for size 0, and otherwise a raw image without a file system.
    */
-  public Volume allocateForContainer(StorageId storage, VmId vmid, DiskSize size)
+  public Volume allocateForContainer(StorageId storage, VmId vmid, DiskSize size, NameClaim claim)
       throws IOException, InterruptedException {
-    DiskFormat format = containerFormat(storage, size);
-    VolumeUsage named = usage(vmid::equals);
-    return withUnreferencedName(storage(storage).allocate(vmid, format, size), vmid, named);
+    VolumeId id = nextContainerVolume(storage, vmid, size);
+    claimUnused(id, claim);
+    return createForContainer(id, size);
   }
 
   /** The id that a new container volume can have; neither a volume nor a reference has it now. */
@@ -162,7 +131,6 @@ public final class Storages {
     List<String> taken = new ArrayList<>(usage(vmid::equals).fileNames());
     storage.list().forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
     taken.addAll(storage.reservedNames());
-    taken.replaceAll(name -> name.replaceFirst("^base-", "vm-"));
     String name =
         (format == DiskFormat.SUBVOL ? "subvol-" : "vm-")
             + vmid
@@ -177,25 +145,19 @@ public final class Storages {
         id, definition(id).isDirectory() ? vmid + "/" + name + "." + format.word() : name);
   }
 
-  /**
-   * The id that {@link #create} will give a volume, so that it can be recorded first.
-   *
-   * @throws FileAlreadyExistsException when it exists
-   */
-  public VolumeId unusedId(StorageId storage, VmId vmid, String name, DiskFormat format)
-      throws IOException {
-    requireImages(storage);
-    if (definition(storage).offersLuns()) {
+  /** Claims a fixed name, which no volume may have. */
+  private void claimUnused(VolumeId id, NameClaim claim) throws IOException {
+    if (definition(id.storage()).offersLuns()) {
       throw new InvalidInput(
           "cannot create a volume on storage '"
-              + storage
+              + id.storage()
               + "', which only offers existing LUNs: choose another storage");
     }
-    VolumeId id = idOf(storage, vmid, name, format);
-    if (find(id).isPresent()) {
+    if (find(id).isPresent()
+        || reservedNames(id.storage()).contains(id.name())
+        || !claim.claim(id)) {
       throw new FileAlreadyExistsException(id.toString());
     }
-    return id;
   }
 
   /**
@@ -275,13 +237,13 @@ public final class Storages {
   }
 
   /** As {@link Storage#link}, for a container's volume. */
-  public Volume linkForContainer(VolumeId base, VmId vmid)
+  public Volume linkForContainer(VolumeId base, VmId vmid, NameClaim claim)
       throws IOException, InterruptedException {
     requireContainers(base.storage());
     if (!linksContainerVolume(base)) {
       throw new InvalidInput("'" + base + "' does not support linked clones: make a full clone");
     }
-    return storage(base.storage()).link(base, vmid);
+    return storage(base.storage()).link(base, vmid, unreferenced(vmid, claim));
   }
 
   /**
@@ -300,21 +262,9 @@ public final class Storages {
    * A storage picks an unused name, but the guest may still reference a missing volume of that
    * name, such as one left on a failed node. The new volume must not be mistaken for it.
    */
-  private Volume withUnreferencedName(Volume made, VmId vmid, VolumeUsage named)
-      throws IOException {
-    VolumeId id = made.id();
-    if (named.of(id).isEmpty()) {
-      return made;
-    }
-    Storage storage = storage(id.storage());
-    List<String> taken = new ArrayList<>(named.fileNames());
-    storage.list().forEach(volume -> taken.add(volume.id().name().replaceFirst(".*/", "")));
-    taken.addAll(storage.reservedNames());
-    String name =
-        id.name()
-            .replaceFirst(
-                "-disk-[0-9]+(?=(\\.\\w+)?$)", "-disk-" + DirectoryLayout.nextDisk(vmid, taken));
-    return storage.renamed(id, new VolumeId(id.storage(), name));
+  private NameClaim unreferenced(VmId vmid, NameClaim claim) throws IOException {
+    VolumeUsage named = usage(vmid::equals);
+    return id -> named.of(id).isEmpty() && claim.claim(id);
   }
 
   /**
@@ -327,6 +277,26 @@ public final class Storages {
       throws IOException, InterruptedException {
     requireImages(storage);
     return storage(storage).create(vmid, name, format, size);
+  }
+
+  public Volume create(
+      StorageId storage, VmId vmid, String name, DiskFormat format, DiskSize size, NameClaim claim)
+      throws IOException, InterruptedException {
+    requireImages(storage);
+    claimUnused(idOf(storage, vmid, name, format), claim);
+    return create(storage, vmid, name, format, size);
+  }
+
+  /** The guest's cloud-init volume; claimed and created only if it is missing. */
+  public Volume seed(
+      StorageId storage, VmId vmid, DiskFormat format, DiskSize size, NameClaim claim)
+      throws IOException, InterruptedException {
+    VolumeId id = idOf(storage, vmid, "vm-" + vmid + "-cloudinit", format);
+    requireImages(storage);
+    if (!definition(storage).offersLuns() && !mayExist(id)) {
+      claimUnused(id, claim);
+    }
+    return seed(storage, vmid, format, size);
   }
 
   /** The guest's cloud-init volume; created if missing. */
@@ -365,6 +335,20 @@ public final class Storages {
   /** Looks up the volume; empty if it does not exist. */
   public Optional<Volume> find(VolumeId volume) throws IOException {
     return storage(volume.storage()).find(volume);
+  }
+
+  /** Whether the volume exists, is damaged, or cannot be looked up. */
+  public boolean mayExist(VolumeId volume) {
+    try {
+      return find(volume).isPresent();
+    } catch (IOException unreadable) {
+      return true;
+    }
+  }
+
+  /** As {@link PreallocatedDisks#includes}. */
+  public boolean isPreallocated(VolumeId volume) throws IOException {
+    return PreallocatedDisks.includes(new Tree(etcPve, Tree.LIMIT), volume);
   }
 
   /** As {@link Storage#reservedNames}. */
@@ -559,6 +543,12 @@ public final class Storages {
     return storage(disk.storage()).toBase(disk);
   }
 
+  /** Converts a new disk, whose name as a base must be free. */
+  public Volume toBase(VolumeId disk, NameClaim claim) throws IOException {
+    claimUnused(disk.asBase(), claim);
+    return toBase(disk);
+  }
+
   /** As {@link Storage#toDisk}. */
   public Volume toDisk(VolumeId base) throws IOException {
     guard().requireRenamable(base);
@@ -566,17 +556,18 @@ public final class Storages {
   }
 
   /** As {@link Storage#give}. */
-  public Volume give(VolumeId disk, VmId to) throws IOException, InterruptedException {
+  public Volume give(VolumeId disk, VmId to, NameClaim claim)
+      throws IOException, InterruptedException {
     guard().require("reassign", disk, VolumeGuard.NO_EXEMPTION);
     new VolumeChains(this).require(VolumeChains.Operation.REASSIGN, disk);
-    VolumeUsage named = usage(to::equals);
-    return withUnreferencedName(storage(disk.storage()).give(disk, to), to, named);
+    return storage(disk.storage()).give(disk, to, unreferenced(to, claim));
   }
 
   /** As {@link Storage#link}. */
-  public Volume link(VolumeId base, VmId vmid) throws IOException, InterruptedException {
+  public Volume link(VolumeId base, VmId vmid, NameClaim claim)
+      throws IOException, InterruptedException {
     requireImages(base.storage());
-    return storage(base.storage()).link(base, vmid);
+    return storage(base.storage()).link(base, vmid, unreferenced(vmid, claim));
   }
 
   /** Renames a disk on its storage; succeeds if it already has the new name. */

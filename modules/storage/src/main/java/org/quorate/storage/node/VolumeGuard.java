@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
-import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -83,7 +82,7 @@ record VolumeGuard(Storages storages) {
   private Optional<String> refusal(VolumeId volume, Predicate<Reference> exempt)
       throws IOException {
     StorageDefinition definition = storages.definition(volume.storage());
-    Storage storage = storages.storage(definition); // mounts it, so that paths can be compared
+    var mounted = storages.storage(definition); // so that paths can be compared
     Optional<String> why =
         definition.holdsVolumes()
             ? storages
@@ -91,15 +90,7 @@ record VolumeGuard(Storages storages) {
                 .first(volume, exempt)
                 .map(user -> "it is in use as " + user + "; remove it from that VM first")
             : Optional.of(Storages.noImages(definition.id()));
-    return why.isPresent() && exists(storage, volume) ? why : Optional.empty();
-  }
-
-  private static boolean exists(Storage storage, VolumeId volume) {
-    try {
-      return storage.find(volume).isPresent();
-    } catch (IOException unreadable) {
-      return true;
-    }
+    return why.isPresent() && storages.mayExist(volume) ? why : Optional.empty();
   }
 
   /** As {@link Storages#need}. */

@@ -11,8 +11,9 @@ import org.quorate.model.tree.Tree;
 import org.quorate.storage.VolumeId;
 
 /**
- * Records who allocated a disk before its guest was created, as Packer does. A pool user may take a
- * VMID that has such disks of their own, but not one with disks orphaned by an earlier guest.
+ * Records who allocated a disk directly on a storage, as Packer does before it creates the guest.
+ * No recovery frees such a disk. A pool user may take a VMID that has such disks of their own, but
+ * not one with disks orphaned by an earlier guest.
  */
 public record PreallocatedDisks(Tree tree, FileLock lock) {
   /** Lines of {@code VMID VOLUME USER}, oldest first. */
@@ -34,6 +35,14 @@ public record PreallocatedDisks(Tree tree, FileLock lock) {
   /** Whether the user, or one of the user's tokens, allocated the disk. */
   public boolean isOwn(VmId vmid, VolumeId disk, UserId user) throws IOException {
     return lines().contains(line(vmid, disk, user));
+  }
+
+  /**
+   * Whether a user has allocated a disk of this name. The storage is ignored, because it may have
+   * several IDs.
+   */
+  public static boolean includes(Tree tree, VolumeId disk) throws IOException {
+    return tree.read(FILE).orElse("").contains(":" + disk.own().name() + " ");
   }
 
   /** Drops the records of a VMID whose guest now exists, or no longer does. */

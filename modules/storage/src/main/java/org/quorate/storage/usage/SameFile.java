@@ -3,16 +3,18 @@ package org.quorate.storage.usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.UUID;
 
 /** Checks whether two paths refer to the same file, through symbolic links and mounts. */
 final class SameFile {
   private SameFile() {}
 
-  /** False when one of them does not exist. */
+  /** Missing files are the same if their paths lead to one place. */
   static boolean test(Path file, Path other) throws IOException {
     if (!Files.exists(file) || !Files.exists(other)) {
-      return false;
+      return Objects.equals(file.getFileName(), other.getFileName())
+          && file.toFile().getCanonicalPath().equals(other.toFile().getCanonicalPath());
     }
     if (Files.isSameFile(file, other)) {
       return true;

@@ -24,6 +24,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.testing.Suite;
@@ -180,7 +181,7 @@ class SharedLvmTest {
   void anOutdatedDeviceBlocksNeitherANewVolumeNorARenamedOneUnlessItIsOpen() throws IOException {
     on(1, () -> allocate(FIRST));
     on(1, () -> write(FIRST, 1));
-    on(2, () -> storages.give(FIRST, new VmId(201)));
+    on(2, () -> storages.give(FIRST, new VmId(201), NameClaim.ANY));
     on(
         1,
         () -> {

@@ -21,6 +21,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -124,7 +125,8 @@ class VolumeUsageTest {
     assertThatThrownBy(() -> storages.free(DISK)).hasMessageContaining("of VM 101");
     assertThatThrownBy(() -> storages.freeReplaced(DISK, VM)).hasMessageContaining("of VM 101");
     assertThatThrownBy(() -> storages.freeWithGuest(DISK, VM)).hasMessageContaining("of VM 101");
-    assertThatThrownBy(() -> storages.give(DISK, new VmId(102))).hasMessageContaining("of VM 101");
+    assertThatThrownBy(() -> storages.give(DISK, new VmId(102), NameClaim.ANY))
+        .hasMessageContaining("of VM 101");
     assertThatThrownBy(() -> storages.toBase(DISK)).hasMessageContaining("of VM 101");
     assertThatThrownBy(() -> storages.renamed(DISK, renamed)).hasMessageContaining("of VM 101");
     assertThat(file).exists();

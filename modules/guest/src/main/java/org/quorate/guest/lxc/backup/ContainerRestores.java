@@ -228,7 +228,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
     List<MountPoint> fresh = new ArrayList<>();
     for (MountPoint mount : planned.mountPoints()) {
       if (mount.newVolume().isPresent()) {
-        MountPoint made = volumes.allocate(vmid, mount, planned.idMap(), allocated::add, progress);
+        MountPoint made = volumes.allocate(vmid, mount, planned.idMap(), allocated, progress);
         config = config.with(made);
         fresh.add(made);
         if (!plan.hasFilesOf(mount) && !plan.options().containsKey(mount.key())) {

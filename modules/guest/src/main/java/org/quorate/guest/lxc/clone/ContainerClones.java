@@ -128,7 +128,7 @@ public final class ContainerClones extends GuestClones<ContainerConfig> {
       throws IOException, InterruptedException {
     Request request = job.request();
     if (request.links(volume) && storages.linksContainerVolume(volume)) {
-      Volume linked = volumes.link(volume, request.vmid(), job.allocated()::add);
+      Volume linked = volumes.link(volume, request.vmid(), job.allocated());
       job.progress().line(key + ": '" + linked.id() + "' is a linked clone of '" + volume + "'");
       return linked;
     }
@@ -138,7 +138,7 @@ public final class ContainerClones extends GuestClones<ContainerConfig> {
         request.storage().orElse(volume.storage()),
         request.vmid(),
         job.bytesPerSecond(),
-        job.allocated()::add,
+        job.allocated(),
         job.progress());
   }
 

@@ -158,7 +158,7 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
             move.target(),
             move.vmid(),
             move.bytesPerSecond(),
-            allocated::add,
+            allocated,
             progress);
     attachCopy(move, config, old.id(), copy, allocated);
   }

@@ -159,7 +159,7 @@ public record ContainerChange(
             .ifPresent(value -> values.put(key, ContainerOption.normal(key, value)));
       }
       ContainerConfig queued =
-          queued(stored, change, edit.withAllocations(vmid, stored, values, fresh::add, progress));
+          queued(stored, change, edit.withAllocations(vmid, stored, values, fresh, progress));
       AppliedChanges applied =
           AppliedChanges.of(vmid, stored, queued, running ? immediate(queued) : due);
       if (moment != Moment.STARTING) { // after a failover, the storage may not be on this node

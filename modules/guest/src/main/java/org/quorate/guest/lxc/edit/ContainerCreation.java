@@ -72,7 +72,7 @@ public record ContainerCreation(
       try {
         ContainerConfig asked = configuration(plan.values);
         ContainerConfig allocated =
-            configuration(edit.withAllocations(vmid, asked, plan.values, made::add, progress));
+            configuration(edit.withAllocations(vmid, asked, plan.values, made, progress));
         ContainerConfig config = install(request, plan, allocated, progress);
         if (plan.replaced.isPresent()) {
           List<VolumeId> old = new ArrayList<>(removal.owned(vmid, plan.replaced.get()));

@@ -14,7 +14,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -93,7 +93,7 @@ public record ContainerEdit(
       VmId vmid,
       ContainerConfig config,
       Map<String, String> values,
-      NewDisks.Taker recorder,
+      VolumeRecorder recorder,
       Progress progress)
       throws IOException, InterruptedException {
     SortedMap<String, String> complete = new TreeMap<>(values);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -33,25 +33,25 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
       VmId vmid,
       DiskSize size,
       IdMap ids,
-      NewDisks.Taker recorder,
+      VolumeRecorder recorder,
       Progress progress)
       throws IOException, InterruptedException {
-    return create(reserve(storage, vmid, size, recorder, progress), size, ids, progress);
+    return initialize(
+        blank(storage, vmid, size, recorder, progress), ids.rootUid(), ids.rootGid(), progress);
   }
 
   /**
    * Replaces {@code STORAGE:SIZE} with a new volume; any other mount point is returned as it is.
    */
   public MountPoint allocate(
-      VmId vmid, MountPoint mount, IdMap ids, NewDisks.Taker recorder, Progress progress)
+      VmId vmid, MountPoint mount, IdMap ids, VolumeRecorder recorder, Progress progress)
       throws IOException, InterruptedException {
     MountPoint.NewVolume wanted = mount.newVolume().orElse(null);
     if (wanted == null) {
       return mount;
     }
-    VolumeId id = reserve(wanted.storage(), vmid, wanted.size(), recorder, progress);
-    Volume made =
-        create(id, wanted.size(), stored(mount, ids, 'u'), stored(mount, ids, 'g'), progress);
+    Volume blank = blank(wanted.storage(), vmid, wanted.size(), recorder, progress);
+    Volume made = initialize(blank, stored(mount, ids, 'u'), stored(mount, ids, 'g'), progress);
     return mount.allocated(made.id(), made.size());
   }
 
@@ -66,13 +66,13 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
         .orElse(host);
   }
 
-  VolumeId reserve(
-      StorageId storage, VmId vmid, DiskSize size, NewDisks.Taker recorder, Progress progress)
+  /** Allocates a volume without a file system. */
+  Volume blank(
+      StorageId storage, VmId vmid, DiskSize size, VolumeRecorder recorder, Progress progress)
       throws IOException, InterruptedException {
-    VolumeId id = storages.nextContainerVolume(storage, vmid, size);
+    storages.requireContainers(storage);
     GuestDisks.requireSpace(storages, storage, size, progress);
-    recorder.add(id);
-    return id;
+    return recorder.create(claim -> storages.allocateForContainer(storage, vmid, size, claim));
   }
 
   /**
@@ -82,12 +82,13 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
    */
   public Volume create(VolumeId id, DiskSize size, IdMap ids, Progress progress)
       throws IOException, InterruptedException {
-    return create(id, size, ids.rootUid(), ids.rootGid(), progress);
+    return initialize(
+        storages.createForContainer(id, size), ids.rootUid(), ids.rootGid(), progress);
   }
 
-  private Volume create(VolumeId id, DiskSize size, long uid, long gid, Progress progress)
+  private Volume initialize(Volume made, long uid, long gid, Progress progress)
       throws IOException, InterruptedException {
-    Volume made = storages.createForContainer(id, size);
+    VolumeId id = made.id();
     try {
       if (id.isSubvolume()) {
         giveDirectory(id, (int) uid, (int) gid, progress);
@@ -156,7 +157,7 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
       StorageId storage,
       VmId owner,
       long bytesPerSecond,
-      NewDisks.Taker recorder,
+      VolumeRecorder recorder,
       Progress progress)
       throws IOException, InterruptedException {
     return new VolumeCopy(this, storage, owner, bytesPerSecond, recorder, progress)
@@ -164,14 +165,10 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
   }
 
   /** Creates a linked clone of a template's volume. */
-  public Volume link(VolumeId base, VmId vmid, NewDisks.Taker recorder)
+  public Volume link(VolumeId base, VmId vmid, VolumeRecorder recorder)
       throws IOException, InterruptedException {
-    VolumeId expected = storages.nextContainerVolume(base.storage(), vmid, existing(base).size());
-    recorder.add(expected);
-    Volume made = storages.linkForContainer(base, vmid);
-    if (!made.id().equals(expected)) {
-      recorder.add(made.id());
-    }
+    var exists = existing(base);
+    Volume made = recorder.create(claim -> storages.linkForContainer(base, vmid, claim));
     clearCopiedMark(made.id());
     return made;
   }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.volume.DiskCopy;
-import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -31,7 +31,7 @@ record VolumeCopy(
     StorageId storage,
     VmId owner,
     long bytesPerSecond,
-    NewDisks.Taker recorder,
+    VolumeRecorder recorder,
     Progress progress) {
   private static final long GIB = 1L << 30;
   private static final long KIB = 1 << 10;
@@ -57,8 +57,8 @@ record VolumeCopy(
   private Volume blocks(Volume source, Optional<String> snapshot)
       throws IOException, InterruptedException {
     try (VolumeSnapshots.RawImage image = open(source, snapshot)) {
-      VolumeId id = volumes.reserve(storage, owner, image.size(), recorder, progress);
-      Volume made = storages().createForContainer(id, image.size());
+      Volume made = volumes.blank(storage, owner, image.size(), recorder, progress);
+      VolumeId id = made.id();
       progress.line("copying '" + source.id() + "' to '" + id + "', " + image.size());
       List<String> arguments = new ArrayList<>(List.of("-p", "-n", "-f", "raw", "-O", "raw"));
       if (bytesPerSecond > 0) {

@@ -27,6 +27,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 
 /** Which volumes may be changed, and by whom. Nothing is mounted. */
@@ -212,7 +213,8 @@ class VolumeRulesTest {
 
   @Test
   void aRescanFindsUnreferencedVolumesAndSizes() throws Exception {
-    VolumeId directory = node.storages.allocateForContainer(SECOND, CT, NO_SIZE).id();
+    VolumeId directory =
+        node.storages.allocateForContainer(SECOND, CT, NO_SIZE, NameClaim.ANY).id();
     node.storages.grow(VolumeId.parse(DATA), DiskSize.parse("2M"), false);
     node.configure(OTHER, "lock: backup\n");
 
@@ -231,7 +233,7 @@ class VolumeRulesTest {
     VmId vm = new VmId(900_402);
     Guests guests = new Guests(node.vms);
     guests.creation().create(vm, Map.of(), node);
-    VolumeId directory = node.storages.allocateForContainer(STORE, vm, NO_SIZE).id();
+    VolumeId directory = node.storages.allocateForContainer(STORE, vm, NO_SIZE, NameClaim.ANY).id();
 
     guests.disks().rescan(Optional.of(vm), false, node);
     assertThat(guests.config(vm).text()).doesNotContain("subvol");
@@ -246,7 +248,8 @@ class VolumeRulesTest {
   @Test
   void theVolumesOfAnIdIncludeDirectoriesAndStoragesOnlyForContainers() throws Exception {
     node.addStorage("dir: roots\n\tpath " + node.path("roots") + "\n\tcontent rootdir");
-    VolumeId image = node.storages.allocateForContainer(new StorageId("roots"), CT, SIZE).id();
+    VolumeId image =
+        node.storages.allocateForContainer(new StorageId("roots"), CT, SIZE, NameClaim.ANY).id();
     Guests guests = new Guests(node.vms);
 
     for (GuestDriver driver : List.of(guests.driver(), guests.containers().driver())) {

@@ -19,6 +19,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.NoQuorumException;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 
 class ContainerRemovalTest {
@@ -107,7 +108,7 @@ class ContainerRemovalTest {
     String base = "store:900300/base-900300-disk-2.raw";
     node.image(base);
     node.existing("template: 1\nmp1: " + base + ",mp=/base\n");
-    node.wiring.node.storages().link(VolumeId.parse(base), new VmId(900_301));
+    node.wiring.node.storages().link(VolumeId.parse(base), new VmId(900_301), NameClaim.ANY);
     assertThatThrownBy(() -> destroy(false)).hasMessageContaining("linked clones (CT 900301)");
     assertThatThrownBy(
             () -> node.wiring.edit.changes.set(CT, ConfigChange.delete("template"), node))

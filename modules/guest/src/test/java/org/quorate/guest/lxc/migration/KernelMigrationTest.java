@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.model.NodeName;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.NeedsZfs;
 import org.quorate.testing.Suite;
@@ -53,7 +54,10 @@ class KernelMigrationTest extends ContainerNodes {
     MountPoint root = MountPoint.parse("rootfs", storage + ":0.03125");
     configure(
         "rootfs: "
-            + wiring(NODE1).volumes.allocate(CT, root, IdMap.PRIVILEGED, volume -> {}, this));
+            + wiring(NODE1)
+                .volumes
+                .allocate(
+                    CT, root, IdMap.PRIVILEGED, creation -> creation.run(NameClaim.ANY), this));
     write(NODE1, "first");
   }
 

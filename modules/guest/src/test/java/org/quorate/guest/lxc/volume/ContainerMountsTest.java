@@ -31,6 +31,7 @@ import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.container.VolumeRelease;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
@@ -158,10 +159,12 @@ class ContainerMountsTest {
             CT,
             DiskSize.parse("16M"),
             IdMap.UNPRIVILEGED,
-            id -> {
-              assertThat(node.allocated(CT)).isEmpty();
-              recorded.add(id);
-            },
+            creation ->
+                creation.run(
+                    id -> {
+                      assertThat(node.allocated(CT)).isEmpty();
+                      return recorded.add(id);
+                    }),
             node);
 
     assertThat(recorded).containsExactly(made.id());
@@ -291,7 +294,8 @@ class ContainerMountsTest {
   @Test
   void anImageWithoutAFileSystemIsNamedAndLeavesNothing() throws Exception {
     Volume blank =
-        node.storages.allocateForContainer(new StorageId("store"), CT, DiskSize.parse("4M"));
+        node.storages.allocateForContainer(
+            new StorageId("store"), CT, DiskSize.parse("4M"), NameClaim.ANY);
     node.create(CT, "rootfs: store:0.03", "mp0: " + blank.id() + ",mp=/data");
 
     assertThatThrownBy(() -> node.mount(CT))
@@ -365,10 +369,13 @@ class ContainerMountsTest {
     StorageId second = new StorageId("second");
 
     assertThatThrownBy(
-            () -> node.volumes.copy(source, Optional.empty(), second, OTHER, 0, _ -> {}, node))
+            () ->
+                node.volumes.copy(
+                    source, Optional.empty(), second, OTHER, 0, VolumeNode.UNRECORDED, node))
         .hasMessageContaining("already mounted");
     node.mounts.release(CT);
-    Volume made = node.volumes.copy(source, Optional.empty(), second, OTHER, 0, _ -> {}, node);
+    Volume made =
+        node.volumes.copy(source, Optional.empty(), second, OTHER, 0, VolumeNode.UNRECORDED, node);
 
     Path copy = node.storages.path(made.id());
     assertThat(Files.getAttribute(copy, "unix:uid")).isEqualTo(100_000);

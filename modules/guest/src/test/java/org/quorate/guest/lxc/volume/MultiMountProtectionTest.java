@@ -237,7 +237,7 @@ class MultiMountProtectionTest {
             new StorageId("second"),
             OTHER,
             0,
-            _ -> {},
+            VolumeNode.UNRECORDED,
             node);
 
     assertThat(mark().isSet()).isTrue();

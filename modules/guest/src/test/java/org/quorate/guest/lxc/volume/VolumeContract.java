@@ -147,7 +147,9 @@ abstract class VolumeContract {
         node.mounts.mount(CT, "backup", volume, Access.snapshot("first"), node)) {
       assertThat(tree.root().resolve("file")).hasContent("first");
     }
-    Volume copy = node.volumes.copy(volume, Optional.of("first"), TESTED, OTHER, 0, _ -> {}, node);
+    Volume copy =
+        node.volumes.copy(
+            volume, Optional.of("first"), TESTED, OTHER, 0, VolumeNode.UNRECORDED, node);
     node.create(OTHER, "rootfs: " + copy.id());
     assertThat(node.read(OTHER, "file")).isEqualTo("first");
     assertThat(file).hasContent("second");
@@ -171,7 +173,7 @@ abstract class VolumeContract {
     VolumeId base = node.storages.toBase(volume).id();
     node.configure(CT, "rootfs: " + base + "\ntemplate: 1\nunprivileged: 1\n");
 
-    node.create(OTHER, "rootfs: " + node.volumes.link(base, OTHER, _ -> {}).id());
+    node.create(OTHER, "rootfs: " + node.volumes.link(base, OTHER, VolumeNode.UNRECORDED).id());
 
     assertThat(node.read(OTHER, "file")).isEqualTo("base");
     node.write(OTHER, "file", "clone");

@@ -20,12 +20,14 @@ import org.quorate.guest.lxc.driver.ContainerWiring;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.tree.Quorum;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -34,6 +36,7 @@ import org.quorate.storage.node.Storages;
  * second}. It logs to itself. Closing it releases everything, and checks that nothing is left.
  */
 public final class VolumeNode implements Progress, AutoCloseable {
+  static final VolumeRecorder UNRECORDED = creation -> creation.run(NameClaim.ANY);
   public static final VmId CT = new VmId(900_400);
   public static final VmId OTHER = new VmId(900_401);
 
@@ -92,7 +95,7 @@ public final class VolumeNode implements Progress, AutoCloseable {
       throws IOException, InterruptedException {
     ContainerConfig config = ContainerConfig.parse("unprivileged: 1\n" + String.join("\n", lines));
     for (MountPoint mount : config.mountPoints()) {
-      config = config.with(volumes.allocate(vmid, mount, config.idMap(), _ -> {}, this));
+      config = config.with(volumes.allocate(vmid, mount, config.idMap(), UNRECORDED, this));
     }
     configure(vmid, config.text());
     return config;
