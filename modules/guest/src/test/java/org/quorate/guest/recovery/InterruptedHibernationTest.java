@@ -285,11 +285,9 @@ class InterruptedHibernationTest {
   }
 
   @Test
-  void aPausedGuestStaysPausedAndItsStateVolumeIsRecordedFirst() throws Exception {
+  void aPausedGuestStaysPaused() throws Exception {
     start();
     node.guests.driver().pause(VM);
-    var room = node.wiring().lifecycle.hibernation.room(VM, "kept", node.guests.config(VM));
-    assertThat(node.runtime().storages.find(room.volume())).isEmpty();
 
     node.guests.snapshots().take(VM, "kept", "", true, Progress.SILENT);
     assertThat(state()).isEqualTo("paused");

@@ -27,6 +27,7 @@ import org.quorate.guest.recovery.Restarts;
 import org.quorate.model.NodeName;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.process.Program;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Patience;
@@ -40,7 +41,12 @@ class RestartMigrationTest extends ContainerNodes {
     MountPoint root =
         wiring(NODE1)
             .volumes
-            .allocate(CT, MountPoint.parse("rootfs", rootfs), config.idMap(), volume -> {}, this);
+            .allocate(
+                CT,
+                MountPoint.parse("rootfs", rootfs),
+                config.idMap(),
+                creation -> creation.run(NameClaim.ANY),
+                this);
     config = config.with(root);
     try (MountedTree tree =
         wiring(NODE1).mounts.mount(CT, "test", root.volume().orElseThrow(), Access.WRITE, this)) {
