@@ -102,7 +102,6 @@ public final class PendingRestart implements AutoCloseable {
 
   /** Cancels the guest's restarts. A failure is only logged: it must not prevent a stop. */
   public static void cancel(Journal journal, VmId vmid) {
-
     try {
       for (Operation operation : journal.list(KIND)) {
         if (operation.subject().startsWith(vmid + ".")) {

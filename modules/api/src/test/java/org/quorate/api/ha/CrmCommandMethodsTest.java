@@ -297,4 +297,24 @@ class CrmCommandMethodsTest extends HaStory {
         ServiceId.parse("vm:100"), () -> observations.incrementAndGet() < 3, Progress.SILENT);
     assertThat(observations).hasValue(3);
   }
+
+  @Test
+  void aFrozenGuestMayRebootOnceItsNodeIsKnownToBeDisarmed() throws IOException {
+    HaGuestRules rules = new HaGuestRules(GuestType.VM, commands);
+    VmId vm = new VmId(100);
+    manage("100");
+    write("ha/manager_status", status("freeze"));
+    assertThatThrownBy(() -> rules.requireMayStartHere(vm, _ -> true))
+        .hasMessageContaining("not in state 'started'");
+    write(
+        "ha/manager_status",
+        "{\"disarm\":{\"mode\":\"freeze\",\"state\":\"disarmed\"},"
+            + status("freeze").substring(1));
+    assertThatThrownBy(() -> rules.requireMayStartHere(vm, _ -> false))
+        .hasMessageContaining("no lease");
+    write(
+        "nodes/node1/lrm_status",
+        "{\"state\":\"wait_for_agent_lock\",\"mode\":\"disarm\",\"timestamp\":1,\"results\":{},\"unguarded\":1}");
+    rules.requireMayStartHere(vm, _ -> false);
+  }
 }

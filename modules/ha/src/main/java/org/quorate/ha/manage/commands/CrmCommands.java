@@ -73,9 +73,11 @@ public final class CrmCommands implements HaRequests {
 
   @Override
   public boolean wantsRunningHere(ServiceId sid) throws IOException {
-    ServiceRecord record = resources.files().managerStatus().services().get(sid);
+    ManagerStatus status = resources.files().managerStatus();
+    ServiceRecord record = status.services().get(sid);
     return record != null
-        && record.state() == ServiceState.STARTED
+        && (record.state() == ServiceState.STARTED
+            || (record.state() == ServiceState.FREEZE && status.disarm() != null))
         && record.node().equals(cluster.info().node());
   }
 

@@ -66,7 +66,7 @@ public final class HaGuestRules {
     } else if (!ha.wantsRunningHere(sid)) {
       throw new Refused(
           refusal + "and not in state 'started' on this node: see 'ha-manager status'");
-    } else if (!protectedHere.test(sid)) {
+    } else if (!protectedHere.test(sid) && ha.obstacle(sid).isPresent()) {
       throw new Refused(
           refusal + "and this node has no lease or armed watchdog: see 'ha-manager status'");
     }

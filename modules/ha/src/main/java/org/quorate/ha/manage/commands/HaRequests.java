@@ -42,7 +42,10 @@ public interface HaRequests {
    */
   boolean steered(ServiceId sid) throws IOException;
 
-  /** Whether the HA manager wants a guest that it controls to run on this node. */
+  /**
+   * Whether the HA manager wants a guest that it controls to run on this node, or has frozen it
+   * here by disarming.
+   */
   default boolean wantsRunningHere(ServiceId sid) throws IOException {
     return false;
   }
