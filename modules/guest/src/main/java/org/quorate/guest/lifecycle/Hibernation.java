@@ -44,6 +44,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.local.LocalSocket;
 import org.quorate.model.process.Program;
@@ -277,15 +278,16 @@ public final class Hibernation {
   public void keep(VmId vmid, StateVolume room, Disks disks, Progress progress)
       throws IOException, InterruptedException {
     guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
-    boolean runs = dropStalePauseMark(vmid);
+    if (!dropStalePauseMark(vmid) && !runState(processes, vmid).equals("io-error")) {
+      // Whatever has paused the guest, it stays paused.
+      DurableFile.writeUnsynced(processes.pauseMark(vmid), "");
+    }
     var stopped = processes.blocks(vmid).execute("stop", Map.of());
     try {
       disks.run();
       save(vmid, room, progress);
     } finally {
-      if (runs || Files.exists(processes.pauseMark(vmid))) {
-        restoreRunState(vmid);
-      }
+      restoreRunState(vmid);
     }
   }
 

@@ -3,6 +3,7 @@ package org.quorate.guest.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +14,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.Progress;
@@ -83,5 +87,33 @@ class RunningSnapshotsTest {
     journal.write(beforeTheStart.getFirst());
     assertThat(new Restarts(node.guests).recover()).isTrue();
     assertThat(state()).isEqualTo("running");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPausedGuestsDisksAreUsableAfterItsMemoryWasSaved(boolean byMonitor) throws Exception {
+    if (byMonitor) {
+      node.guests.machines().monitor(VM, "stop");
+    } else {
+      node.guests.driver().pause(VM);
+    }
+    node.guests.snapshots().take(VM, "first", "", true, Progress.SILENT);
+    node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
+    assertThat(state()).isEqualTo("paused");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"paused", "running"})
+  void theRecoveryOfASnapshotRestoresTheRunState(String before) throws Exception {
+    if (before.equals("paused")) {
+      node.guests.driver().pause(VM);
+    }
+    node.guests.snapshots().take(VM, "half", "", Progress.SILENT);
+    node.runtime().processes.blocks(VM).execute("stop", Map.of());
+    Files.writeString(
+        node.file(VM), "lock: snapshot\n" + node.guests.config(VM).text() + "snapstate: prepare\n");
+    NextDaemon.recoverOnce(node.wiring().recovery, (vmid, what) -> {});
+    assertThat(state()).isEqualTo(before);
+    assertThat(disk.has("half")).isFalse();
   }
 }
