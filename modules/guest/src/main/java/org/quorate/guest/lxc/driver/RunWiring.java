@@ -72,7 +72,7 @@ public final class RunWiring {
     live = new LiveChanges(store, processes, launcher);
     ExitCleanup exits =
         new ExitCleanup(GuestType.CONTAINER, locker(node, vmid -> {}), cleanup::settle);
-    exitWatcher = () -> cleanup.ended(node.locks()).forEach(exits::begin);
+    exitWatcher = () -> cleanup.unsettled(node.locks()).forEach(exits::begin);
   }
 
   private static GuestLocker locker(SharedWithVms node, GuestLocker.Takeover first) {

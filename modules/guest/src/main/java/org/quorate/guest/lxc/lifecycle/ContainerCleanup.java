@@ -72,26 +72,39 @@ public record ContainerCleanup(
     return active;
   }
 
-  /** The containers that await their cleanup; a locked one may only be starting. */
-  public SortedSet<VmId> ended(GuestLocks locks) throws IOException {
-    SortedSet<VmId> ended = new TreeSet<>();
+  /** The containers that await {@link #settle}; a locked one may only be starting. */
+  public SortedSet<VmId> unsettled(GuestLocks locks) throws IOException {
+    SortedSet<VmId> due = new TreeSet<>();
     for (VmId vmid : active()) {
-      if (!processes.isRunning(vmid) && locks.holder(vmid).isEmpty()) {
-        ended.add(vmid);
+      if ((!processes.isRunning(vmid) || isStartIncomplete(vmid)) && locks.holder(vmid).isEmpty()) {
+        due.add(vmid);
       }
     }
-    return ended;
+    return due;
   }
 
   boolean isActive(VmId vmid) {
     return Files.exists(marker(vmid, ACTIVE));
   }
 
-  /** Cleans up if the container has ended by itself, so that an operation finds it stopped. */
+  /**
+   * Cleans up if the container has ended by itself, so that an operation finds it stopped.
+   * Completes a start whose daemon died after the launch.
+   */
   public void settle(VmId vmid) throws IOException, InterruptedException {
     if (isActive(vmid) && !processes.isRunning(vmid)) {
       end(vmid, new LoggedProgress(GuestType.CONTAINER, vmid));
+    } else if (isActive(vmid) && isStartIncomplete(vmid)) {
+      started(vmid);
+      runHook(vmid, HookScript.Phase.POST_START, new LoggedProgress(GuestType.CONTAINER, vmid));
     }
+  }
+
+  /** A start that was undone has lost its LXC configuration, even if processes are left. */
+  private boolean isStartIncomplete(VmId vmid) throws IOException {
+    return Files.notExists(marker(vmid, STARTED))
+        && Files.exists(processes.paths().lxcConfig(vmid))
+        && processes.files(vmid).lastInitPid() != 0;
   }
 
   /**

@@ -136,4 +136,15 @@ class KilledDaemonTest {
     host.driver.start(CT, StartOptions.DEFAULT, host);
     assertThat(host.phases()).hasContent("pre-start\npre-start\npost-start");
   }
+
+  @Test
+  void theNextDaemonRunsTheHooksOfAStartThatWasNotCompleted() throws Exception {
+    host.driver.start(CT, StartOptions.DEFAULT, host);
+    Files.delete(host.wiring.run.processes.paths().runFile(CT, "started"));
+    Files.writeString(host.phases(), "pre-start\n");
+    host.wiring.run.exitWatcher.run();
+    await().untilAsserted(() -> assertThat(host.phases()).hasContent("pre-start\npost-start"));
+    host.driver.stop(CT, false, host);
+    assertThat(host.phases()).hasContent("pre-start\npost-start\npre-stop\npost-stop");
+  }
 }
