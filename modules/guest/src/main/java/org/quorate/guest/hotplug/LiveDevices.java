@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.quorate.guest.config.Hotplug;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.config.DriveKeys;
@@ -32,7 +33,7 @@ public record LiveDevices(
 
   /**
    * The current options that hotplug has outdated, with the value that is in effect; empty for an
-   * option that is not. A device that was added to the file by hand is left to the next start.
+   * option that is not. What was changed in the file by hand is left to the next start.
    */
   public SortedMap<String, Optional<String>> differences(VmConfig config) {
     SortedMap<String, String> now = config.values();
@@ -46,17 +47,25 @@ public record LiveDevices(
       }
     }
     if (Hotplug.of(config.get("hotplug")).contains(Hotplug.CPU)
+        && (config.pending().concerns("vcpus") || hasLost("cpu"))
         && processorSlots == HotplugPlanner.processors(now)
         && processors != HotplugPlanner.whole(now, "vcpus", processorSlots)) {
       boolean wanted = processors == HotplugPlanner.whole(next, "vcpus", processorSlots);
       actual.put(
           "vcpus", Optional.ofNullable(wanted ? next.get("vcpus") : String.valueOf(processors)));
     }
-    if (known.contains("dimm0") && mebibytes != HotplugPlanner.mebibytes(now)) {
+    if (known.contains("dimm0")
+        && (config.pending().concerns("memory") || hasLost("dimm"))
+        && mebibytes != HotplugPlanner.mebibytes(now)) {
       boolean wanted = mebibytes == HotplugPlanner.mebibytes(next);
       actual.put(
           "memory", Optional.ofNullable(wanted ? next.get("memory") : String.valueOf(mebibytes)));
     }
     return actual;
+  }
+
+  private boolean hasLost(String kind) {
+    return Stream.concat(known.stream(), unplugging.stream())
+        .anyMatch(id -> id.startsWith(kind) && !present.contains(id));
   }
 }

@@ -36,6 +36,9 @@ public final class QemuOutput {
   /** Each file's size at its last {@link #trim}, until {@link #remove}. */
   private final Map<VmId, Long> trimmedAt = new ConcurrentHashMap<>();
 
+  /** Each file's size when {@link #trim} last saw its QEMU alive, until {@link #remove}. */
+  private final Map<VmId, Long> survived = new ConcurrentHashMap<>();
+
   public QemuOutput(RunFiles files) {
     this.files = files;
   }
@@ -58,6 +61,7 @@ public final class QemuOutput {
     try (FileChannel file =
         FileChannel.open(file(vmid), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       long size = file.size();
+      survived.put(vmid, size);
       if (size - trimmedAt.getOrDefault(vmid, 0L) > MAX_BYTES) {
         ByteBuffer tail = tail(file, size);
         file.truncate(0).write(tail, size - TAIL_BYTES);
@@ -87,7 +91,13 @@ public final class QemuOutput {
     return line.contains(SHUTDOWN) || line.contains("terminating on signal");
   }
 
+  /** Whether QEMU was seen alive after its last message, which thus was not fatal. */
+  public boolean survivedLastLine(VmId vmid) {
+    return file(vmid).toFile().length() == survived.getOrDefault(vmid, 0L);
+  }
+
   public void remove(VmId vmid) throws IOException {
+    survived.remove(vmid);
     trimmedAt.remove(vmid);
     Files.deleteIfExists(file(vmid));
   }

@@ -8,8 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.Net;
+import org.quorate.guest.config.Throttle;
 import org.quorate.guest.hotplug.DeviceDiff;
 import org.quorate.guest.hotplug.HotplugStep;
 import org.quorate.guest.hotplug.qmp.DeviceInventory;
@@ -21,6 +23,7 @@ import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.CdImages;
@@ -30,9 +33,13 @@ import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies changes to a running guest. */
 public final class HotPlug {
+  private static final Logger log = LoggerFactory.getLogger(HotPlug.class);
+
   private final Storages storages;
   private final Taps taps;
   private final QemuProcesses processes;
@@ -176,6 +183,17 @@ public final class HotPlug {
       throw new Refused("the running VM already has a device '" + key + "'");
     }
     processes.tryRecordDisks(vmid);
+    for (Drive drive : Drive.in(then)) {
+      Throttle limits = Throttle.of(drive.properties());
+      if (drive.key().equals(key) && limits.limits() && drive.volume().isPresent()) {
+        try {
+          new DeviceUpdater(qmp).speed(key, limits);
+        } catch (QmpException rejected) {
+          // The guest has the disk, so it must become a current option all the same.
+          log.warn("VM {}: {} has no I/O limits: {}", vmid, key, rejected.getMessage());
+        }
+      }
+    }
     for (Net card : Net.in(then)) {
       if (card.linkDown() && key.equals("net" + card.index())) {
         new DeviceUpdater(qmp).link(card.index(), false);

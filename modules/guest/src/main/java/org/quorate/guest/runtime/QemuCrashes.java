@@ -67,7 +67,10 @@ public final class QemuCrashes {
   private void report(VmId vmid, boolean signalled) {
     Optional<List<String>> kept = output.lastLines(vmid);
     List<String> lines = kept.orElse(List.of());
-    if (!signalled && (lines.isEmpty() || lines.stream().anyMatch(QemuOutput::isShutdown))) {
+    if (!signalled
+        && (lines.isEmpty()
+            || output.survivedLastLine(vmid)
+            || lines.stream().anyMatch(QemuOutput::isShutdown))) {
       return;
     }
     String unknown =

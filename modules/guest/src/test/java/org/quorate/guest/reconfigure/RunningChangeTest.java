@@ -30,11 +30,13 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.guest.watch.CrashReporter;
 import org.quorate.guest.watch.PauseReporter;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.writes.WriteRecorder;
+import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
@@ -195,11 +197,11 @@ class RunningChangeTest {
     assertThat(guests.config(VM).pending().deletes()).containsExactly("net0");
   }
 
-  private void theDiskIsSlow() throws Exception {
+  private void theDiskIsSlow(String drive) throws Exception {
     JsonNode inserted =
         ask("query-block", Map.of())
             .valueStream()
-            .filter(block -> block.path("qdev").asString("").contains("virtio0"))
+            .filter(block -> block.path("qdev").asString("").contains(drive))
             .findFirst()
             .orElseThrow()
             .path("inserted");
@@ -243,7 +245,7 @@ class RunningChangeTest {
   void speedLinkAndBootOrderChangeAtOnce() throws Exception {
     String disk = guests.config(VM).get("virtio0").orElseThrow();
     set("virtio0", disk + ",mbps=2,iops_rd=50");
-    theDiskIsSlow();
+    theDiskIsSlow("virtio0");
     set("net0", guests.config(VM).get("net0").orElseThrow() + ",link_down=1");
     set("boot", "order=net0;ide2");
     assertThat(guests.config(VM).pending().isEmpty()).isTrue();
@@ -260,7 +262,7 @@ class RunningChangeTest {
     }
     guests.driver().stop(VM, false, Progress.SILENT);
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-    theDiskIsSlow();
+    theDiskIsSlow("virtio0");
   }
 
   @Test
@@ -500,5 +502,74 @@ class RunningChangeTest {
     Files.move(images.resolve("vm-100-disk-1.raw"), images.resolve("vm-100-disk-2.raw"));
     Files.move(images.resolve("vm-100-disk-0.raw"), images.resolve("vm-100-disk-1.raw"));
     assertThat(open.mismatch(VM, drive)).isEmpty();
+  }
+
+  @Test
+  void aHotPluggedDiskHasItsLimits() throws Exception {
+    set("virtio1", "store:0.01,mbps=2,iops_rd=50");
+    theDiskIsSlow("virtio1");
+  }
+
+  @Test
+  void aFileThatWasEditedByHandIsNotRewritten() throws Exception {
+    restartWith(
+        Map.of(
+            "hotplug",
+            "disk,cpu,memory",
+            "cores",
+            "2",
+            "vcpus",
+            "1",
+            "machine",
+            "q35",
+            "sata0",
+            "store:0.01",
+            "usb0",
+            "host=ffff:ffff",
+            "args",
+            "-device pvpanic,id=own"));
+    set("memory", "144");
+    var edited =
+        guests
+            .config(VM)
+            .with("vcpus", "2")
+            .with("memory", "512")
+            .with("sata1", "none,media=cdrom")
+            .without("net0");
+    guests.configs().write(VM, edited);
+    guests.devices().poll();
+    assertThat(guests.config(VM).text()).isEqualTo(edited.text());
+  }
+
+  /** As with a watchdog's poweroff, QEMU logs no shutdown request. */
+  @Test
+  void anEarlierMessageDoesNotMakeAnExitACrash() throws Exception {
+    List<String> crashes = new CopyOnWriteArrayList<>();
+    guests.crashes().reportTo((vmid, summary, lines) -> crashes.add(summary));
+    restartWith(Map.of("reboot", "0"));
+    monitor("trace-event qemu_system_powerdown_request on");
+    monitor("system_powerdown");
+    guests.pauses().poll(new PauseReporter(told::add, told::add));
+    var orClosed = catchThrowable(() -> monitor("system_reset"));
+    restartOnceEnded();
+    assertThat(crashes).isEmpty();
+  }
+
+  @Test
+  void aCrashBecomesAFailedTask() throws Exception {
+    List<String> seen = new CopyOnWriteArrayList<>();
+    Tasks tasks =
+        (type, id, user, body) -> {
+          seen.add(type + " " + id + ": " + catchThrowable(() -> body.run(progress)).getMessage());
+          return null;
+        };
+    guests.crashes().reportTo(new CrashReporter(tasks, seen::add));
+    monitor("trace-event qemu_system_powerdown_request on");
+    monitor("system_powerdown");
+    qemu().destroyForcibly();
+    await().atMost(LIMIT).until(() -> seen.size() == 2);
+    assertThat(seen.getFirst()).startsWith("VM 100: QEMU crashed or was killed");
+    assertThat(seen.getLast()).isEqualTo("qmcrash 100: " + seen.getFirst());
+    assertThat(told).anyMatch(line -> line.contains("powerdown_request"));
   }
 }

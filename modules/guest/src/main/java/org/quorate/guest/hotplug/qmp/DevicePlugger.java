@@ -241,6 +241,7 @@ public final class DevicePlugger {
           .properties()
           .forEach(
               p -> line.append(',').append(p.getKey()).append('=').append(p.getValue().asInt()));
+      mark(Mark.PLUGGED, "cpu" + next);
       monitor(line.toString());
     }
     for (int last = slots.size() - 1; last >= wanted; last--) {
