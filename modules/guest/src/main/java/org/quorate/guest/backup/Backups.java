@@ -40,6 +40,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.PendingDisks;
 import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
@@ -106,8 +107,8 @@ public final class Backups {
     this.activeVolumes = activeVolumes;
   }
 
-  /** A disk that is included in the backup. */
-  private record Disk(String key, Volume volume, Image image, boolean seen) {}
+  /** A disk that is included in the backup. No QEMU has a pending one open. */
+  private record Disk(String key, Volume volume, Image image, boolean seen, boolean pending) {}
 
   /**
    * Backs up a guest's configuration and a point-in-time copy of its disks.
@@ -225,15 +226,16 @@ public final class Backups {
    * Snapshots are omitted: they are stored inside the disks, and only the current state is backed
    * up.
    */
-  private static String saved(VmConfig config) {
+  private static VmConfig saved(VmId vmid, VmConfig config) {
     SortedMap<String, String> values = new TreeMap<>(config.values());
+    values.putAll(PendingDisks.of(vmid, config));
     values.remove("parent");
-    return VmConfig.empty().withValues(values).withDescription(config.description()).text();
+    return VmConfig.empty().withValues(values).withDescription(config.description());
   }
 
-  private List<Disk> disks(VmConfig config, Progress progress) throws IOException {
+  private List<Disk> disks(VmId vmid, VmConfig config, Progress progress) throws IOException {
     List<Disk> disks = new ArrayList<>();
-    for (Drive drive : Drive.in(config.values())) {
+    for (Drive drive : Drive.in(saved(vmid, config).values())) {
       if (drive.cdrom() || drive.isSeed()) {
         continue;
       }
@@ -248,7 +250,13 @@ public final class Backups {
               .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
       new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
-      disks.add(new Disk(drive.key(), volume, storages.open(id), drive.bus().isVisibleToGuest()));
+      disks.add(
+          new Disk(
+              drive.key(),
+              volume,
+              storages.open(id),
+              drive.bus().isVisibleToGuest(),
+              config.get(drive.key()).isEmpty()));
     }
     return disks;
   }
@@ -256,7 +264,7 @@ public final class Backups {
   private void save(
       VmId vmid, VmConfig config, BackupOptions request, Target target, Progress progress)
       throws IOException, InterruptedException {
-    List<Disk> disks = disks(config, progress);
+    List<Disk> disks = disks(vmid, config, progress);
     Optional<BackupOptions.Restart> restart = request.restart();
     if (restart.isPresent() && processes.findUnlessEnded(vmid).isEmpty()) {
       Optional<String> obstacle = restartObstacle(config, disks, target);
@@ -265,7 +273,7 @@ public final class Backups {
       } else if (saveRestarted(vmid, config, disks, restart.get(), target)) {
         return;
       } else {
-        disks = disks(config, Progress.SILENT); // a failed start deactivates the volumes
+        disks = disks(vmid, config, Progress.SILENT); // a failed start deactivates the volumes
       }
     }
     if (processes.findUnlessEnded(vmid).isPresent()) {
@@ -285,7 +293,7 @@ public final class Backups {
       for (Disk disk : disks) {
         sources.add(opened(daemon, disk, disk.image()));
       }
-      target.output().write(saved(config), sources);
+      target.output().write(saved(vmid, config).text(), sources);
     }
   }
 
@@ -375,12 +383,15 @@ public final class Backups {
         for (Disk disk : disks) {
           String key = disk.key();
           String copy = requireNonNull(aside.get(key)).path().toString();
-          sources.add(
-              disk.seen()
-                  ? new BackupOutput.Source(key, disk.volume(), blocks, taken.node(key))
-                  : opened(daemon, disk, disk.image().copiedTo(copy)));
+          if (disk.pending()) {
+            sources.add(opened(daemon, disk, disk.image()));
+          } else if (disk.seen()) {
+            sources.add(new BackupOutput.Source(key, disk.volume(), blocks, taken.node(key)));
+          } else {
+            sources.add(opened(daemon, disk, disk.image().copiedTo(copy)));
+          }
         }
-        target.output().write(saved(config), sources);
+        target.output().write(saved(vmid, config).text(), sources);
       } catch (IOException failed) {
         throw taken.explain(failed);
       }
@@ -410,7 +421,7 @@ public final class Backups {
       List<Disk> disks, Map<String, PartialFile> aside) {
     SortedMap<String, PointInTimeView.Drive> drives = new TreeMap<>();
     for (Disk disk : disks) {
-      if (disk.seen()) {
+      if (disk.seen() && !disk.pending()) {
         drives.put(
             disk.key(),
             new PointInTimeView.Drive(

@@ -27,9 +27,13 @@ public final class FleecingSpace {
     return Math.min(MAX_RESERVE_BYTES, totalBytes / RESERVE_DIVISOR);
   }
 
-  /** Whether a guest could overwrite a tenth of its disks, which is ample for a boot. */
+  /**
+   * Whether an archive of full disks fits while the guest overwrites a tenth of them, which is
+   * ample for a boot.
+   */
   public static boolean sufficesForBoot(FileStore store, long diskBytes) throws IOException {
-    return store.getUsableSpace() - reserveBytes(store.getTotalSpace()) >= diskBytes / 10;
+    return store.getUsableSpace() - reserveBytes(store.getTotalSpace())
+        >= diskBytes + diskBytes / 10;
   }
 
   /**

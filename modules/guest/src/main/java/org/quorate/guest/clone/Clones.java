@@ -20,6 +20,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.PendingDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -40,6 +41,7 @@ public final class Clones extends GuestClones<VmConfig> {
   public static final OperationKind TEMPLATE_CONVERSION =
       GuestTemplates.kind("template-conversion");
 
+  private final VmConfigStore store;
   private final QemuProcesses processes;
   private final DiskSnapshots diskSnapshots;
   private final DiskCopy diskCopy;
@@ -59,6 +61,7 @@ public final class Clones extends GuestClones<VmConfig> {
       RunningSource runningSource,
       NewDisks.Factory newDisksFactory) {
     super(guestSettings, store, storages, locker);
+    this.store = store;
     this.processes = processes;
     this.diskSnapshots = diskSnapshots;
     this.diskCopy = diskCopy;
@@ -118,6 +121,9 @@ public final class Clones extends GuestClones<VmConfig> {
   protected VmConfig copy(VmConfig source, CloneJob job) throws IOException, InterruptedException {
     VmId vmid = job.original();
     Request request = job.request();
+    if (request.snapshot().isEmpty()) {
+      PendingDisks.reportOmitted(vmid, store.require(vmid), job.progress());
+    }
     DiskCopy copies = diskCopy.limitedTo(job.bytesPerSecond());
     SortedMap<String, String> values = new TreeMap<>(source.values());
     boolean running = request.snapshot().isEmpty() && processes.findUnlessEnded(vmid).isPresent();

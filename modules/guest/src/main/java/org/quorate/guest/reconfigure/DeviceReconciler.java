@@ -179,7 +179,7 @@ public record DeviceReconciler(
         progress.warn(
             key
                 + ": ejected by the guest OS, and pending until the next start of the VM"
-                + (closed.isPresent() ? "; backups and replication omit it meanwhile" : ""));
+                + (closed.isPresent() ? "; snapshots and clones omit it meanwhile" : ""));
       }
     }
     return replugged;

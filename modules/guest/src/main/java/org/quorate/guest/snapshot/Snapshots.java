@@ -16,6 +16,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.PendingDisks;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -76,6 +77,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
       throws IOException, InterruptedException {
     VmId vmid = draft.vmid();
     boolean memory = draft.memory() && processes.find(vmid).isPresent();
+    PendingDisks.reportOmitted(vmid, config, progress);
     borrowed.prepare(vmid, config, memory, progress);
     Uninterruptible.Action take = () -> disks.take(vmid, volumes(draft.options()), draft.name());
     if (!memory) {

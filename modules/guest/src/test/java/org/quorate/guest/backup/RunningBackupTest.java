@@ -495,7 +495,7 @@ class RunningBackupTest {
                   throw new IOException("once");
                 }
               });
-      case "space" -> targets.tmpfs(dir.resolve("store/dump"), 8);
+      case "space" -> targets.tmpfs(dir.resolve("store/dump"), 64);
       default -> {}
     }
     BackupLog log =
@@ -519,5 +519,35 @@ class RunningBackupTest {
     assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
     node.restore(archive, COPY);
     node.io(COPY, "scsi0", "read -P 1 0 1M");
+  }
+
+  @Test
+  void aDiskThatTheGuestHasEjectedIsStillBackedUp() throws Exception {
+    create(Map.of("scsi0", "store:0.004,format=qcow2", "virtio1", "store:0.004"));
+    node.io(VM, "virtio1", "write -P 1 0 1M");
+    Path ejected = node.file(VM, "virtio1");
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    node.guests.machines().monitor(VM, "o /w 0xae10 0");
+    node.guests.machines().monitor(VM, "o /w 0xae08 0x800"); // ACPI: eject PCI slot 11
+    for (Path archive :
+        List.of(node.backUp(VM), node.backUpAsVma(VM, "store", "0", Progress.SILENT))) {
+      node.restore(archive, COPY);
+      node.io(COPY, "virtio1", "read -P 1 0 1M");
+    }
+    assertThat(node.guests.config(VM).pending().values()).containsKey("virtio1");
+
+    BackupLog log = new BackupLog();
+    Optional<String> same = Optional.empty();
+    node.guests
+        .clones()
+        .clone(
+            VM,
+            new GuestClones.Request(
+                new VmId(900_136), same, same, same, Optional.empty(), Optional.empty(), true),
+            log);
+    node.guests.snapshots().take(VM, "without", "", log);
+    assertThat(log.lines).filteredOn(line -> line.startsWith("WARN: virtio1")).hasSize(2);
+    node.guests.snapshots().rollback(VM, "without", log);
+    assertThat(node.option(VM, "unused0")).endsWith(ejected.getFileName().toString());
   }
 }

@@ -195,4 +195,17 @@ class ReplicationTest extends ReplicatedGuest {
       throw new IllegalStateException(failed);
     }
   }
+
+  @Test
+  void aDiskThatTheGuestHasEjectedIsStillReplicated() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    copy(source, NODE2);
+    write(source, "-P 6 3M 64k");
+    source.machines().monitor(VM, "o /w 0xae10 0");
+    source.machines().monitor(VM, "o /w 0xae08 0x800"); // ACPI: eject PCI slot 11
+    copy(source, NODE2);
+    assertThat(source.config(VM).pending().values()).containsKey("virtio1");
+    reads(NODE2, "-P 5 1M 1M", "-P 6 3M 64k");
+  }
 }
