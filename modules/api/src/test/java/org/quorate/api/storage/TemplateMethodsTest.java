@@ -231,7 +231,7 @@ class TemplateMethodsTest {
   @Test
   void refusalsSayWhatToDo() throws Exception {
     catalog.refresh();
-    assertThat(update()).contains("pveam mirror add");
+    assertThat(update()).contains("pveam mirror add", "mmdebstrap");
     assertThat(client.send("POST", MIRRORS, "id=a&url=" + url("/")).body())
         .contains("needs the key");
     assertThat(client.send("POST", MIRRORS, "id=a&keyring=AAAA&url=" + url("/")).body())

@@ -20,7 +20,8 @@ final class TemplateText {
     if (Rows.of(answer).isEmpty()) {
       session
           .err()
-          .println("No templates found. Check 'pveam mirror list', and run 'pveam update'.");
+          .println(
+              "No templates found. Run 'pveam update'; without a mirror, it shows how to build a template.");
     }
     return 0;
   }

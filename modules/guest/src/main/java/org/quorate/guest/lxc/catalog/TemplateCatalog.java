@@ -34,6 +34,13 @@ import org.quorate.storage.transfer.FileTransfers;
 
 /** The templates of all mirrors, as this node knows them. */
 public final class TemplateCatalog {
+  /** The commands are those of the container guide. */
+  private static final String WITHOUT_MIRROR =
+      "To build a Debian 13 template instead, install mmdebstrap and zstd, and run"
+          + " 'mkdir -p /var/lib/vz/template/cache && mmdebstrap"
+          + " --include=ca-certificates,dbus,openssh-server trixie"
+          + " /var/lib/vz/template/cache/debian-13.tar.zst'";
+
   /** Mirrors replace their templates every few weeks. */
   public static final Duration REFRESH_INTERVAL = Duration.ofDays(1);
 
@@ -104,7 +111,8 @@ public final class TemplateCatalog {
     List<Mirror> all = mirrors.list(log::warn);
     if (all.isEmpty()) {
       throw new Refused(
-          "no template mirror is configured: add one with 'pveam mirror add NAME URL --keyring FILE'");
+          "no template mirror is configured: add one with 'pveam mirror add NAME URL --keyring FILE'. "
+              + WITHOUT_MIRROR);
     }
     return all;
   }
