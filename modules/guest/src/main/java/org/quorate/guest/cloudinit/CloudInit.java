@@ -28,15 +28,24 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
 /** Manages the cloud-init drive, from which a guest reads its settings at its first boot. */
 public final class CloudInit {
+  /** The medium of a running VM is being replaced. The subject is the VM ID. */
+  public static final OperationKind KIND = OperationKind.untilReboot("cloudinit-update", "ejected");
+
   private static final Pattern READ =
       Pattern.compile(
           "ci(user|password|type|custom|upgrade)|ipconfig[0-9]+|nameserver|searchdomain|sshkeys"
@@ -52,6 +61,7 @@ public final class CloudInit {
   private final GuestLocker locker;
   private final QemuProcesses processes;
   private final ActiveVolumes activeVolumes;
+  private final Journal journal;
 
   public CloudInit(
       GuestSettings settings,
@@ -60,7 +70,8 @@ public final class CloudInit {
       RunFiles runFiles,
       GuestLocker locker,
       QemuProcesses processes,
-      ActiveVolumes activeVolumes) {
+      ActiveVolumes activeVolumes,
+      Journal journal) {
     this.settings = settings;
     this.store = store;
     this.nodeStorages = nodeStorages;
@@ -68,6 +79,7 @@ public final class CloudInit {
     this.locker = locker;
     this.processes = processes;
     this.activeVolumes = activeVolumes;
+    this.journal = journal;
   }
 
   /**
@@ -128,8 +140,7 @@ public final class CloudInit {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
-      List<Drive> drives = Drive.seen(config.values()).stream().filter(Drive::isSeed).toList();
-      if (drives.isEmpty()) {
+      if (drives(config).isEmpty()) {
         throw new Refused(
             "VM " + vmid + " has no cloud-init drive: add one with --ide2 STORAGE:cloudinit");
       }
@@ -141,19 +152,56 @@ public final class CloudInit {
         }
         return;
       }
-      try (QmpClient qmp = processes.qmp(vmid)) {
-        DeviceUpdater qemu = new DeviceUpdater(qmp);
-        for (Drive drive : drives) {
-          qemu.medium(drive.key(), Optional.empty());
-        }
+      var valid = seed(vmid, config); // a refusal changes nothing
+      try (RunningOperation running = journal.begin(KIND.of(vmid.toString()))) {
+        replaceMedium(vmid, config);
+        running.finish();
+      }
+    }
+  }
+
+  /** Recovers {@link #KIND}: repeats the update, since the drive may be empty or half written. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject());
+    try (GuestLocks.Held held = locker.lock(vmid)) {
+      if (processes.find(vmid).isEmpty()) {
+        return Outcome.DONE; // the next start writes the drive
+      }
+      VmConfig config = store.require(vmid);
+      if (config.get("lock").isPresent()) {
+        return Outcome.RETRY;
+      }
+      try {
+        replaceMedium(vmid, config);
+        progress.line("its cloud-init drive was regenerated");
+      } catch (Refused | InvalidInput refused) {
+        progress.warn("cannot regenerate its cloud-init drive: " + refused.getMessage());
+      }
+      return Outcome.DONE;
+    }
+  }
+
+  /** The medium is inserted again even if it cannot be rewritten. */
+  private void replaceMedium(VmId vmid, VmConfig config) throws IOException, InterruptedException {
+    try (QmpClient qmp = processes.qmp(vmid)) {
+      DeviceUpdater qemu = new DeviceUpdater(qmp);
+      for (Drive drive : drives(config)) {
+        qemu.medium(drive.key(), Optional.empty());
+      }
+      try {
         write(vmid, config);
-        for (Drive drive : drives) {
-          VolumeId volume = drive.volume().orElseThrow();
-          qemu.medium(drive.key(), Optional.of(nodeStorages.image(volume)));
+        note(vmid, config);
+      } finally {
+        for (Drive drive : drives(config)) {
+          qemu.medium(drive.key(), Optional.of(nodeStorages.image(drive.volume().orElseThrow())));
         }
       }
-      note(vmid, config);
     }
+  }
+
+  private static List<Drive> drives(VmConfig config) {
+    return Drive.seen(config.values()).stream().filter(Drive::isSeed).toList();
   }
 
   /** Allocates the drive if this node lacks it, as after a failover: it is not replicated. */
@@ -187,7 +235,7 @@ public final class CloudInit {
   public void note(VmId vmid, VmConfig config) throws IOException {
     Path file = Path.of(runFiles.seed(vmid));
     Files.deleteIfExists(file);
-    if (Drive.seen(config.values()).stream().anyMatch(Drive::isSeed)) {
+    if (!drives(config).isEmpty()) {
       // The content includes a password hash.
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
