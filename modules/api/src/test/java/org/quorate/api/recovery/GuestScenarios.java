@@ -22,6 +22,7 @@ import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
+import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
 import org.quorate.guest.disk.Reassignment;
@@ -147,7 +148,8 @@ final class GuestScenarios {
         departure(),
         replica(),
         reattach(),
-        freeze(),
+        ofDepartedGuest(GuestFreeze.KIND),
+        ofDepartedGuest(CloudInit.KIND),
         hibernation(),
         // QEMU has ended too. InterruptedHibernationTest covers one that still exists.
         staged(
@@ -567,13 +569,13 @@ final class GuestScenarios {
         });
   }
 
-  /** The guest has stopped and left. GuestFreezeTest covers a guest that still runs. */
-  private static CrashScenario freeze() {
+  /** The guest has stopped and left. GuestFreezeTest and CloudInitTest cover one that runs. */
+  private static CrashScenario ofDepartedGuest(OperationKind kind) {
     return staged(
-        GuestFreeze.KIND,
+        kind,
         (node, phase) -> {
           node.configure(PEER, VM, UNLOCKED);
-          node.journal.write(GuestFreeze.KIND.of(VM.toString()));
+          node.journal.write(kind.of(VM.toString()));
         },
         GuestScenarios::isOnPeerOnly);
   }

@@ -2,6 +2,7 @@ package org.quorate.guest.edit;
 
 import java.util.Collection;
 import java.util.SortedMap;
+import org.quorate.guest.config.SeedController;
 import org.quorate.guest.qemu.UnsupportedOptions;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -29,5 +30,6 @@ public final class OptionWarnings {
         progress.line(String.valueOf(unreadable.getMessage()));
       }
     }
+    SeedController.warnings(values, set).forEach(progress::line);
   }
 }

@@ -20,6 +20,7 @@ import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Memory;
+import org.quorate.guest.config.SeedController;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.edit.GuestEdit;
@@ -308,6 +309,7 @@ public final class GuestStart {
     // Logged as plain lines: clients treat a task that ends with warnings as failed.
     launch.warnings().forEach(warning -> progress.line("WARN: " + warning));
     sharedDiskCheck.of(vmid, current).forEach(shared -> progress.line("WARN: " + shared));
+    SeedController.warnings(run.values(), run.values().keySet()).forEach(progress::line);
     taps.requireBridges(launch.taps());
     HostResources.require(launch.needs());
     return new Prepared(run, state, launch);

@@ -10,6 +10,7 @@ import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
+import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.disk.Disks;
 import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
@@ -56,6 +57,7 @@ public record GuestRecovery(
     StartRecovery starts,
     Backups backups,
     GuestFreeze freeze,
+    CloudInit cloudInit,
     MigrationRecovery migrations,
     OrphanedMigrationDisks migrationDisks,
     VmDepartures departures,
@@ -112,6 +114,7 @@ public record GuestRecovery(
     journal.register(GuestStart.KIND, barrier.before(reports.of(starts)));
     journal.register(Backups.KIND, barrier.before(reports.of(backups::recover)));
     journal.register(GuestFreeze.KIND, freeze::recover);
+    journal.register(CloudInit.KIND, barrier.before(reports.of(cloudInit::recover)));
     journal.register(
         MigrationRecords.INCOMING, (operation, log) -> migrations.recoverIncoming(operation));
     journal.register(MigrationRecords.OUTGOING, migrations::recoverOutgoing);

@@ -77,7 +77,8 @@ public final class ConfigurationWiring {
             runtime.runFiles,
             runtime.locker,
             runtime.processes,
-            runtime.activeVolumes);
+            runtime.activeVolumes,
+            runtime.journal);
     guestCreation =
         new GuestCreation(
             runtime.store, runtime.probe, runtime.locker, volumes.newDisksFactory, guestEdit);

@@ -63,7 +63,7 @@ public final class GuestWiring {
     copies = new CopyWiring(runtime, volumes, lifecycle);
     replicating = new ReplicationWiring(runtime, volumes);
     migration = new MigrationWiring(runtime, volumes, configuration, lifecycle, replicating);
-    recovery = RecoveryWiring.build(runtime, volumes, lifecycle, copies, migration);
+    recovery = RecoveryWiring.build(runtime, volumes, configuration, lifecycle, copies, migration);
     containers =
         new ContainerWiring(
             new SharedWithVms(

@@ -16,6 +16,7 @@ final class RecoveryWiring {
   static GuestRecovery build(
       RuntimeWiring runtime,
       VolumeWiring volumes,
+      ConfigurationWiring configuration,
       LifecycleWiring lifecycle,
       CopyWiring copies,
       MigrationWiring migration) {
@@ -77,6 +78,7 @@ final class RecoveryWiring {
             lifecycle.guestStart),
         copies.backups,
         runtime.guestFreeze,
+        configuration.cloudInit,
         migrations,
         migration.orphanedMigrationDisks,
         migration.offlineMigration.departures(),
