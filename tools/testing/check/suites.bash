@@ -188,6 +188,13 @@ suite_disk_moves() {
   tagged disk-moves
 }
 
+suite_debian_guests() {
+  prepare lab containers debian-guests
+  stage "a Debian cloud image" bin/debian-guest # the tests' own hosts have no network to the outside
+  stage "the template of the container guide" bin/guide-template
+  tagged debian-guests
+}
+
 suite_rbd_host() {
   prepare lab ceph
   stage "the storage contract on a real RBD pool" test_classes \

@@ -83,6 +83,9 @@ public final class Suite {
   /** Disk moves of running guests in a lab, under faults. */
   public static final String DISK_MOVES = "disk-moves";
 
+  /** A Debian VM and a Debian container that write records, in a lab. */
+  public static final String DEBIAN_GUESTS = "debian-guests";
+
   /** Real Ceph. */
   public static final String CEPH = "ceph";
 
