@@ -46,7 +46,6 @@ class ApiBoundaryTest {
           "storage.ExportedImage",
           // Rules that depend on the caller.
           "overview.ResourceVisibility",
-          "reserve.GrowingCalls",
           "reserve.ReserveQuotas",
           // Ports of other modules that are implemented by requests to other nodes.
           "bulk.RemoteShutdown",

@@ -6,6 +6,7 @@ package org.quorate.api;
  * @param path the template after {@code /api2/json}: {@code /nodes/{node}/qemu/{vmid}/config}
  * @param description one sentence for the documents
  * @param parameters what may be given besides the path's variables
+ * @param growth whether its calls need free space in /etc/pve
  */
 public record Method(
     Verb verb,
@@ -14,7 +15,28 @@ public record Method(
     Parameters parameters,
     Permission permission,
     Target target,
-    Handler handler) {
+    Handler handler,
+    Growth growth) {
+  /** Which calls create a guest configuration, or can add more than a few lines to one. */
+  public enum Growth {
+    NEVER,
+    /** Those that set an option, and do not only delete or revert some. */
+    WHEN_SETTING,
+    ALWAYS
+  }
+
+  /** A method that needs no free space. */
+  public Method(
+      Verb verb,
+      String path,
+      String description,
+      Parameters parameters,
+      Permission permission,
+      Target target,
+      Handler handler) {
+    this(verb, path, description, parameters, permission, target, handler, Growth.NEVER);
+  }
+
   /**
    * A method below {@code /nodes/{node}} is answered by that node, any other by the receiving node.
    */
@@ -33,5 +55,9 @@ public record Method(
         permission,
         path.startsWith("/nodes/{node}/") ? Target.NAMED_NODE : Target.ANY_NODE,
         handler);
+  }
+
+  public Method growing(Growth when) {
+    return new Method(verb, path, description, parameters, permission, target, handler, when);
   }
 }

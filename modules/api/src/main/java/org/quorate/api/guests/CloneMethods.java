@@ -54,12 +54,13 @@ public record CloneMethods<C extends EditableConfig<C>>(
     String disks = isVm() ? "disks" : "volumes";
     return List.of(
         new Method(
-            Verb.POST,
-            path + "/clone",
-            "Clone a " + guest + ". A template gets a linked clone by default.",
-            cloneParameters(guest, disks),
-            mayClone,
-            this::copy),
+                Verb.POST,
+                path + "/clone",
+                "Clone a " + guest + ". A template gets a linked clone by default.",
+                cloneParameters(guest, disks),
+                mayClone,
+                this::copy)
+            .growing(Method.Growth.ALWAYS),
         new Method(
             Verb.POST,
             path + "/template",

@@ -76,12 +76,13 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
             Permission.on("/vms/{vmid}", "VM.Audit"),
             call -> SnapshotRows.of(configs.require(call.vmid()), driver.running(call.vmid()))),
         new Method(
-            Verb.POST,
-            all,
-            "Create a snapshot of the " + guest + "'s " + disk + "s and configuration.",
-            take.build(),
-            MAY_TAKE,
-            call -> task(call, "qmsnapshot", "vzsnapshot", log -> take(call, log))),
+                Verb.POST,
+                all,
+                "Create a snapshot of the " + guest + "'s " + disk + "s and configuration.",
+                take.build(),
+                MAY_TAKE,
+                call -> task(call, "qmsnapshot", "vzsnapshot", log -> take(call, log)))
+            .growing(Method.Growth.ALWAYS),
         new Method(
             Verb.DELETE,
             one,
@@ -103,23 +104,25 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
             Permission.anyOn("/vms/{vmid}", "VM.Snapshot", "VM.Snapshot.Rollback", "VM.Audit"),
             call -> json.apply(configs.require(call.vmid()), call.path(NAME))),
         new Method(
-            Verb.PUT,
-            one + "/config",
-            "Update a snapshot's description.",
-            described(Parameters.builder()).build(),
-            MAY_TAKE,
-            this::describe),
+                Verb.PUT,
+                one + "/config",
+                "Update a snapshot's description.",
+                described(Parameters.builder()).build(),
+                MAY_TAKE,
+                this::describe)
+            .growing(Method.Growth.ALWAYS),
         new Method(
-            Verb.POST,
-            one + "/rollback",
-            isVm()
-                ? "Roll the VM back to a snapshot. If the snapshot includes RAM, the VM resumes from it."
-                : "Stop the container and roll it back to a snapshot.",
-            Parameters.builder()
-                .optional("start", Type.BOOLEAN, "Start the " + guest + " after the rollback")
-                .build(),
-            mayRollBack,
-            call -> task(call, "qmrollback", "vzrollback", log -> rollback(call, log))));
+                Verb.POST,
+                one + "/rollback",
+                isVm()
+                    ? "Roll the VM back to a snapshot. If the snapshot includes RAM, the VM resumes from it."
+                    : "Stop the container and roll it back to a snapshot.",
+                Parameters.builder()
+                    .optional("start", Type.BOOLEAN, "Start the " + guest + " after the rollback")
+                    .build(),
+                mayRollBack,
+                call -> task(call, "qmrollback", "vzrollback", log -> rollback(call, log)))
+            .growing(Method.Growth.ALWAYS));
     return methods;
   }
 

@@ -153,29 +153,31 @@ public final class ContainerMethods implements MethodSet {
   private List<Method> changes() {
     return List.of(
         new Method(
-            Verb.PUT,
-            CONTAINER + "/config",
-            "Update the container's configuration.",
-            ContainerParameters.declare(
-                    ContainerParameters.skiplock(ContainerParameters.digest(Parameters.builder())))
-                .optional("delete", Type.LIST, "Settings to delete")
-                .optional("revert", Type.LIST, "Pending changes to revert")
-                .build(),
-            Permission.anyOn(
-                    PATH,
-                    "VM.Config.Disk",
-                    "VM.Config.CPU",
-                    "VM.Config.Memory",
-                    "VM.Config.Network",
-                    "VM.Config.Options")
-                .and(
-                    SKIPLOCK,
-                    Permission.guarded(
-                        OptionRights.TEXT,
-                        call ->
-                            OptionRights.of(call)
-                                .requireChange(containers.config(call.vmid()), wanted(call)))),
-            this::change),
+                Verb.PUT,
+                CONTAINER + "/config",
+                "Update the container's configuration.",
+                ContainerParameters.declare(
+                        ContainerParameters.skiplock(
+                            ContainerParameters.digest(Parameters.builder())))
+                    .optional("delete", Type.LIST, "Settings to delete")
+                    .optional("revert", Type.LIST, "Pending changes to revert")
+                    .build(),
+                Permission.anyOn(
+                        PATH,
+                        "VM.Config.Disk",
+                        "VM.Config.CPU",
+                        "VM.Config.Memory",
+                        "VM.Config.Network",
+                        "VM.Config.Options")
+                    .and(
+                        SKIPLOCK,
+                        Permission.guarded(
+                            OptionRights.TEXT,
+                            call ->
+                                OptionRights.of(call)
+                                    .requireChange(containers.config(call.vmid()), wanted(call)))),
+                this::change)
+            .growing(Method.Growth.WHEN_SETTING),
         new Method(
             Verb.DELETE,
             CONTAINER,

@@ -31,12 +31,13 @@ record CreationMethods(
   public List<Method> methods() {
     return List.of(
         new Method(
-            Verb.POST,
-            ContainerParameters.CONTAINERS,
-            "Create a container, or restore it from a backup.",
-            CreationParameters.declare(),
-            rights().create(),
-            call -> CreationParameters.isRestore(call) ? restore(call) : create(call)));
+                Verb.POST,
+                ContainerParameters.CONTAINERS,
+                "Create a container, or restore it from a backup.",
+                CreationParameters.declare(),
+                rights().create(),
+                call -> CreationParameters.isRestore(call) ? restore(call) : create(call))
+            .growing(Method.Growth.ALWAYS));
   }
 
   private CreationRights rights() {

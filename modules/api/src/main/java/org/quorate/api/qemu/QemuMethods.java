@@ -40,7 +40,6 @@ import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
-import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -209,53 +208,58 @@ public final class QemuMethods implements MethodSet {
   private List<Method> changing() {
     return List.of(
         new Method(
-            Verb.POST,
-            GUESTS,
-            "Create a VM.",
-            GuestOptions.declare(
-                    FirstStart.declare(
-                            BandwidthLimit.declare(
-                                PoolParameters.declare(Parameters.builder(), "VM")),
-                            "VM")
-                        .required("vmid", Type.VMID, "ID of the VM")
-                        .optional("archive", Type.text(1024), "Backup to restore")
-                        .optional("force", Type.BOOLEAN, "Overwrite an existing VM with this ID")
-                        .optional("storage", Type.STORAGE, "Target storage for the restored disks")
-                        .optional(
-                            "unique",
-                            Type.BOOLEAN,
-                            "Generate new unique addresses, such as MAC addresses, for the restored VM")
-                        .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
-                        .noEffect(
-                            "live-restore",
-                            Type.BOOLEAN,
-                            "a VM can start only after its disks are fully restored; use 'start'")
-                        .requires("force", "archive")
-                        .requires("unique", "archive"))
-                .build(),
-            new CreationRights(guests, registrations).create(),
-            this::create),
+                Verb.POST,
+                GUESTS,
+                "Create a VM.",
+                GuestOptions.declare(
+                        FirstStart.declare(
+                                BandwidthLimit.declare(
+                                    PoolParameters.declare(Parameters.builder(), "VM")),
+                                "VM")
+                            .required("vmid", Type.VMID, "ID of the VM")
+                            .optional("archive", Type.text(1024), "Backup to restore")
+                            .optional(
+                                "force", Type.BOOLEAN, "Overwrite an existing VM with this ID")
+                            .optional(
+                                "storage", Type.STORAGE, "Target storage for the restored disks")
+                            .optional(
+                                "unique",
+                                Type.BOOLEAN,
+                                "Generate new unique addresses, such as MAC addresses, for the restored VM")
+                            .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
+                            .noEffect(
+                                "live-restore",
+                                Type.BOOLEAN,
+                                "a VM can start only after its disks are fully restored; use 'start'")
+                            .requires("force", "archive")
+                            .requires("unique", "archive"))
+                    .build(),
+                new CreationRights(guests, registrations).create(),
+                this::create)
+            .growing(Method.Growth.ALWAYS),
         new Method(
-            Verb.PUT,
-            CONFIG,
-            "Update the VM's configuration synchronously.",
-            change().build(),
-            new GuestRights(guests).change(),
-            this::changeNow),
+                Verb.PUT,
+                CONFIG,
+                "Update the VM's configuration synchronously.",
+                change().build(),
+                new GuestRights(guests).change(),
+                this::changeNow)
+            .growing(Method.Growth.WHEN_SETTING),
         new Method(
-            Verb.POST,
-            CONFIG,
-            "Update the VM's configuration asynchronously, in a task.",
-            change()
-                .optional(
-                    "background_delay",
-                    Type.integer(1, MAX_DELAY_SECONDS),
-                    "Time in seconds to wait for the task; if the task finishes in time, the call"
-                        + " returns null instead of the task ID")
-                .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
-                .build(),
-            new GuestRights(guests).change(),
-            this::changeInTask),
+                Verb.POST,
+                CONFIG,
+                "Update the VM's configuration asynchronously, in a task.",
+                change()
+                    .optional(
+                        "background_delay",
+                        Type.integer(1, MAX_DELAY_SECONDS),
+                        "Time in seconds to wait for the task; if the task finishes in time, the call"
+                            + " returns null instead of the task ID")
+                    .noEffect("import-working-storage", Type.STORAGE, WITHOUT_EFFECT)
+                    .build(),
+                new GuestRights(guests).change(),
+                this::changeInTask)
+            .growing(Method.Growth.WHEN_SETTING),
         new Method(
             Verb.DELETE,
             GUEST,
@@ -335,11 +339,7 @@ public final class QemuMethods implements MethodSet {
   private Object config(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
     if (call.optional("snapshot").isPresent()) {
-      String name = call.string("snapshot");
-      return GuestOptions.json(
-          config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)),
-          config.snapshotDescription(name),
-          config);
+      return GuestOptions.snapshot(config, call.string("snapshot"));
     }
     SortedMap<String, String> values = new TreeMap<>(config.values());
     if (!call.flag("current", false)) {

@@ -1,6 +1,7 @@
 package org.quorate.api.reserve;
 
 import java.io.IOException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -14,6 +15,10 @@ import org.quorate.model.tree.TreeReserve;
 /** Applies {@link FileReserve} and {@link TreeReserve} to every method that changes something. */
 public final class ReserveQuotas implements Quotas {
   private static final String POOLS_FILE = "user.cfg";
+
+  /** The parameters of a configuration change that set nothing. */
+  private static final Set<String> REMOVING =
+      Set.of("delete", "revert", "digest", "force", "background_delay");
 
   /** Reads the free space of /etc/pve. */
   @FunctionalInterface
@@ -53,7 +58,7 @@ public final class ReserveQuotas implements Quotas {
   }
 
   private @Nullable Object withFreeSpace(Method method, Call call) throws Exception {
-    if (GrowingCalls.includes(method, call)) {
+    if (!call.isRoot() && grows(method, call)) {
       TreeReserve.require(meter.read());
       // A new guest joins its pool last, when a refusal would leave it without an owner.
       if (call.optional("pool").isPresent()) {
@@ -61,5 +66,13 @@ public final class ReserveQuotas implements Quotas {
       }
     }
     return method.handler().answer(call);
+  }
+
+  private static boolean grows(Method method, Call call) {
+    return switch (method.growth()) {
+      case NEVER -> false;
+      case WHEN_SETTING -> !REMOVING.containsAll(call.all().keySet());
+      case ALWAYS -> true;
+    };
   }
 }

@@ -66,12 +66,13 @@ class TreeReserveTest {
               .map(
                   one ->
                       new Method(
-                          one.verb(),
-                          one.path(),
-                          one.description(),
-                          one.parameters(),
-                          Permission.anyUser(),
-                          call -> "done"))
+                              one.verb(),
+                              one.path(),
+                              one.description(),
+                              one.parameters(),
+                              Permission.anyUser(),
+                              call -> "done")
+                          .growing(one.growth()))
               .toList();
     }
   }
@@ -131,6 +132,21 @@ class TreeReserveTest {
   })
   void deletingAndRunningStayPossible(Verb verb, String path, String form) {
     assertThat(call(FULL_OF_BYTES, "anna@pve", verb, path, form)).isEqualTo("done");
+  }
+
+  @Test
+  void bothGuestTypesMarkTheSameMethods() {
+    Map<String, Method.Growth> vms = growing("/nodes/{node}/qemu");
+    assertThat(vms.remove("POST /{vmid}/config")).as("only VMs have it").isNotNull();
+    assertThat(growing("/nodes/{node}/lxc")).isNotEmpty().isEqualTo(vms);
+  }
+
+  private static Map<String, Method.Growth> growing(String prefix) {
+    return methods.stream()
+        .filter(one -> one.path().startsWith(prefix) && one.growth() != Method.Growth.NEVER)
+        .collect(
+            Collectors.toMap(
+                one -> one.verb() + " " + one.path().substring(prefix.length()), Method::growth));
   }
 
   @Test
