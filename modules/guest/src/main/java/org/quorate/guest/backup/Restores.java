@@ -158,11 +158,6 @@ public final class Restores extends GuestRestores<VmConfig> {
   }
 
   @Override
-  protected RecordedVolumes<VmConfig> reserve(VmId vmid) throws IOException, InterruptedException {
-    return vms.newDisks().ofNew(vmid, "create", vmid);
-  }
-
-  @Override
   protected void deleteSnapshot(VmId vmid, VolumeId volume, String name)
       throws IOException, InterruptedException {
     diskSnapshots.delete(vmid, new TreeMap<>(Map.of("disk", volume)), name);
@@ -172,9 +167,7 @@ public final class Restores extends GuestRestores<VmConfig> {
   protected void finish(VmId vmid, VmConfig config, Progress progress)
       throws IOException, InterruptedException {
     try {
-      if (config.isTemplate()) {
-        clones.makeTemplate(vmid, config.without("lock"), progress);
-      }
+      clones.templates().resume(vmid, config, progress);
     } finally {
       activeVolumes.release(vmid);
     }

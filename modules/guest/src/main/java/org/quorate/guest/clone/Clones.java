@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Smbios;
@@ -17,23 +16,20 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.snapshot.SnapshotTree;
 import org.quorate.guest.vmfiles.GuestSettings;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
-import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.PendingDisks;
+import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
-import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeChains.Operation;
 
 /** Clones VMs, also while they run. */
@@ -46,28 +42,19 @@ public final class Clones extends GuestClones<VmConfig> {
   private final DiskSnapshots diskSnapshots;
   private final DiskCopy diskCopy;
   private final RunningSource runningSource;
-  private final NewDisks.Factory newDisksFactory;
   private final VmTemplates templates;
 
   public Clones(
-      GuestSettings guestSettings,
-      VmConfigStore store,
-      Storages storages,
-      GuestLocker locker,
-      QemuProcesses processes,
+      QemuVolumes vms,
       DiskSnapshots diskSnapshots,
-      Journal journal,
       DiskCopy diskCopy,
-      RunningSource runningSource,
-      NewDisks.Factory newDisksFactory) {
-    super(guestSettings, store, storages, locker);
-    this.store = store;
-    this.processes = processes;
+      RunningSource runningSource) {
+    super(vms);
+    this.processes = vms.processes();
     this.diskSnapshots = diskSnapshots;
     this.diskCopy = diskCopy;
     this.runningSource = runningSource;
-    this.newDisksFactory = newDisksFactory;
-    this.templates = new VmTemplates(store, storages, locker, journal, processes);
+    this.templates = new VmTemplates(vms);
   }
 
   @Override
@@ -110,11 +97,6 @@ public final class Clones extends GuestClones<VmConfig> {
         requireReachable(drive.key(), moved.orElse(drive.volume().get().storage()), request);
       }
     }
-  }
-
-  @Override
-  protected NewDisks reserve(VmId clone, VmId original) throws IOException, InterruptedException {
-    return newDisksFactory.ofNew(clone, "clone", original);
   }
 
   @Override
@@ -239,11 +221,5 @@ public final class Clones extends GuestClones<VmConfig> {
   /** As {@link GuestTemplates#convert}. */
   public void template(VmId vmid, Progress progress) throws IOException, InterruptedException {
     templates.convert(vmid, progress);
-  }
-
-  /** Converts a restored VM. Call with its lock held. */
-  public void makeTemplate(VmId vmid, VmConfig config, Progress progress)
-      throws IOException, InterruptedException {
-    templates.complete(vmid, config, progress);
   }
 }

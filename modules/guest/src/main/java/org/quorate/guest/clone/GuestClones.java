@@ -9,14 +9,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.snapshot.SnapshotTree;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -42,14 +41,13 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
   protected final GuestSettings settings;
   protected final Storages storages;
   private final ConfigStore<C> store;
-  private final GuestLocker locker;
+  private final GuestVolumes<C> guests;
 
-  protected GuestClones(
-      GuestSettings settings, ConfigStore<C> store, Storages storages, GuestLocker locker) {
-    this.settings = settings;
-    this.store = store;
-    this.storages = storages;
-    this.locker = locker;
+  protected GuestClones(GuestVolumes<C> guests) {
+    this.guests = guests;
+    settings = guests.context().settings();
+    store = guests.store();
+    storages = guests.storages();
   }
 
   /**
@@ -106,10 +104,6 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
   /** Makes the checks that depend on the type of guest. */
   protected abstract void requireClonable(VmId vmid, C source, Request request) throws IOException;
 
-  /** Reserves the clone's ID. */
-  protected abstract RecordedVolumes<C> reserve(VmId clone, VmId original)
-      throws IOException, InterruptedException;
-
   /** Creates the clone's volumes and identity, and returns its configuration. */
   protected abstract C copy(C source, CloneJob job) throws IOException, InterruptedException;
 
@@ -131,8 +125,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
    * @return the part of the source's configuration that is copied
    */
   public C check(VmId vmid, Request request) throws IOException {
-    C config = store.require(vmid);
-    ConfigLock.requireUnlocked(vmid, config, false);
+    C config = guests.unlocked(vmid, Optional.empty(), false);
     if (store.everywhere().containsKey(request.vmid())) {
       throw taken(request.vmid());
     }
@@ -191,12 +184,12 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       Uninterruptible.Action rights,
       Progress progress)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = guests.locker().lock(vmid)) {
       C source = check(vmid, request);
       rights.run();
       RecordedVolumes<C> allocated;
       try {
-        allocated = reserve(request.vmid(), vmid);
+        allocated = guests.reserve(request.vmid(), vmid);
       } catch (FileAlreadyExistsException meanwhile) {
         throw taken(request.vmid());
       }

@@ -6,19 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.EditableConfig;
+import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.process.Uninterruptible;
-import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -37,20 +36,13 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
   private final OperationKind kind;
   private final ConfigStore<C> store;
   private final Storages storages;
-  private final GuestLocker locker;
-  private final Journal journal;
+  private final GuestVolumes<C> guests;
 
-  protected GuestTemplates(
-      OperationKind kind,
-      ConfigStore<C> store,
-      Storages storages,
-      GuestLocker locker,
-      Journal journal) {
+  protected GuestTemplates(OperationKind kind, GuestVolumes<C> guests) {
     this.kind = kind;
-    this.store = store;
-    this.storages = storages;
-    this.locker = locker;
-    this.journal = journal;
+    this.guests = guests;
+    store = guests.store();
+    storages = guests.storages();
   }
 
   /** Refuses a running guest. */
@@ -72,8 +64,7 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
 
   /** Refuses what {@link #convert} would refuse, without doing anything. */
   public void check(VmId vmid) throws IOException, InterruptedException {
-    C config = store.require(vmid);
-    ConfigLock.requireUnlocked(vmid, config, false);
+    C config = guests.unlocked(vmid, Optional.empty(), false);
     requireStopped(vmid);
     if (!config.snapshots().isEmpty()) {
       throw new Refused(
@@ -87,9 +78,9 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
 
   /** Converts a stopped guest. For an existing template, converts the volumes added since. */
   public void convert(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = guests.locker().lock(vmid)) {
       check(vmid);
-      try (TrackedOperation tracked = journal.track(kind.of(vmid.toString()))) {
+      try (TrackedOperation tracked = guests.context().journal().track(kind.of(vmid.toString()))) {
         complete(vmid, store.require(vmid), progress);
       }
     }
@@ -107,15 +98,22 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
     return begun ? Optional.of(kind.of(vmid.toString())) : Optional.empty();
   }
 
-  /** Completes an interrupted conversion. Call with quorum and the guest's lock. */
-  public void recover(VmId vmid, C config, Progress progress)
+  /** Completes an interrupted conversion. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    return guests.recoverLocked(operation, (vmid, config) -> resume(vmid, config, progress));
+  }
+
+  /** Completes a conversion if it has {@link #begun}. Call with the guest's lock held. */
+  public void resume(VmId vmid, C config, Progress progress)
       throws IOException, InterruptedException {
     if (detect(kind, vmid, config).isPresent()) {
       complete(vmid, config.without(LOCK), progress);
     }
   }
 
-  void complete(VmId vmid, C config, Progress progress) throws IOException, InterruptedException {
+  private void complete(VmId vmid, C config, Progress progress)
+      throws IOException, InterruptedException {
     requireReleased(vmid);
     List<VolumeId> volumes = new ArrayList<>();
     for (VolumeId volume : unconverted(vmid, config)) {

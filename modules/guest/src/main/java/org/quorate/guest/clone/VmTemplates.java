@@ -2,36 +2,27 @@ package org.quorate.guest.clone;
 
 import java.io.IOException;
 import java.util.stream.Stream;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
-import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.operations.journal.Journal;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
 /** Converts VMs to templates. */
 final class VmTemplates extends GuestTemplates<VmConfig> {
-  private final QemuProcesses processes;
+  private final QemuVolumes vms;
 
-  VmTemplates(
-      VmConfigStore store,
-      Storages storages,
-      GuestLocker locker,
-      Journal journal,
-      QemuProcesses processes) {
-    super(Clones.TEMPLATE_CONVERSION, store, storages, locker, journal);
-    this.processes = processes;
+  VmTemplates(QemuVolumes vms) {
+    super(Clones.TEMPLATE_CONVERSION, vms);
+    this.vms = vms;
   }
 
   @Override
   protected void requireStopped(VmId vmid) throws IOException, InterruptedException {
-    if (processes.findUnlessEnded(vmid).isPresent()) {
+    if (vms.isRunning(vmid)) {
       throw new Refused("VM " + vmid + " is running: shut it down to convert it to a template");
     }
   }

@@ -52,7 +52,8 @@ public record GuestRecovery(
     Reassignment reassignment,
     Disks disks,
     Restores restores,
-    InterruptedChanges changes,
+    Snapshots snapshots,
+    Clones clones,
     HibernationRecovery hibernations,
     StartRecovery starts,
     Backups backups,
@@ -108,8 +109,9 @@ public record GuestRecovery(
     journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
     journal.register(Disks.RESIZE, barrier.before(reports.of(disks::recoverResize)));
     journal.register(Restores.KIND, barrier.before(reports.of(restores::recover)));
-    journal.register(Snapshots.KIND, barrier.before(reports.of(changes::recover)));
-    journal.register(Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(changes::recover)));
+    journal.register(Snapshots.KIND, barrier.before(reports.of(snapshots::recover)));
+    journal.register(
+        Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(clones.templates()::recover)));
     journal.register(Hibernation.KIND, afterHelpers(barrier.before(reports.of(hibernations))));
     journal.register(GuestStart.KIND, barrier.before(reports.of(starts)));
     journal.register(Backups.KIND, barrier.before(reports.of(backups::recover)));

@@ -68,9 +68,6 @@ public abstract class GuestRestores<C extends GuestConfig> {
    */
   public record Restored<C>(C config, Set<VolumeId> replaced) {}
 
-  /** Reserves the ID of a new guest. */
-  protected abstract RecordedVolumes<C> reserve(VmId vmid) throws IOException, InterruptedException;
-
   /** Succeeds if the snapshot does not exist. */
   protected abstract void deleteSnapshot(VmId vmid, VolumeId volume, String name)
       throws IOException, InterruptedException;
@@ -188,7 +185,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
 
   private RecordedVolumes<C> reserveFree(VmId vmid) throws IOException, InterruptedException {
     try {
-      return reserve(vmid);
+      return guests.reserve(vmid, vmid);
     } catch (FileAlreadyExistsException meanwhile) {
       throw new Refused(guests.label(vmid) + " already exists: choose another VMID");
     }

@@ -15,7 +15,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.ConfigStore;
@@ -24,8 +23,8 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.config.EditableConfig;
+import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
-import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
@@ -36,6 +35,7 @@ import org.quorate.model.replication.LocalDisks;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeChains;
@@ -63,21 +63,15 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
   private final GuestLocker locker;
   private final Journal journal;
   private final StorageSnapshots snapshots;
-  private final Function<VmId, RecordedVolumes<C>> allocations;
+  private final GuestVolumes<C> guests;
 
-  protected GuestSnapshots(
-      OperationKind kind,
-      ConfigStore<C> store,
-      GuestLocker locker,
-      Journal journal,
-      StorageSnapshots snapshots,
-      Function<VmId, RecordedVolumes<C>> allocations) {
+  protected GuestSnapshots(OperationKind kind, GuestVolumes<C> guests, StorageSnapshots snapshots) {
     this.kind = kind;
-    this.store = store;
-    this.locker = locker;
-    this.journal = journal;
+    this.guests = guests;
     this.snapshots = snapshots;
-    this.allocations = allocations;
+    store = guests.store();
+    locker = guests.locker();
+    journal = guests.context().journal();
   }
 
   /**
@@ -159,9 +153,8 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
       throws IOException, InterruptedException {
     requireValidName(name);
     try (GuestLocks.Held held = locker.lock(vmid);
-        RecordedVolumes<C> fresh = allocations.apply(vmid)) {
-      C config = store.require(vmid);
-      ConfigLock.requireUnlocked(vmid, config, false);
+        RecordedVolumes<C> fresh = guests.record(vmid)) {
+      C config = guests.unlocked(vmid, Optional.empty(), false);
       if (config.snapshot(name).isPresent()) {
         throw new Refused(
             store.type().label(vmid) + " already has a snapshot '" + name + "': delete it first");
@@ -189,7 +182,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
         store.writeWithRetry(vmid, withState(begun, name, "").with(SnapshotTree.PARENT, name));
         fresh.keep();
       }
-      String count = volumes.size() + " " + noun() + (volumes.size() == 1 ? "" : "s");
+      String count = volumes.size() + " " + guests.noun() + (volumes.size() == 1 ? "" : "s");
       progress.line("created snapshot '" + name + "' of " + count);
     }
   }
@@ -209,8 +202,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
   public void describe(VmId vmid, String name, String description)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      C config = store.require(vmid);
-      ConfigLock.requireUnlocked(vmid, config, false);
+      C config = guests.unlocked(vmid, Optional.empty(), false);
       var exists = SnapshotTree.require(vmid, config, name);
       store.write(vmid, config.edited(file -> file.withSnapshotDescription(name, description)));
     }
@@ -272,7 +264,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     var rollback = new DiskRollback(snapshots, back.values(), name, isRollingBack(found, name));
     rollback.prepare();
     begin(vmid, config, name, ROLLBACK);
-    RecordedVolumes<C> fresh = allocations.apply(vmid);
+    RecordedVolumes<C> fresh = guests.record(vmid);
     boolean done = false;
     try (fresh) {
       changed = withMemory(vmid, changed, name, fresh, progress);
@@ -304,7 +296,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
       if (force && config.get(LOCK).isEmpty() && isRollingBack(config, name)) {
         progress.warn(
             "the rollback was abandoned, and the %ss may be a mix of two states. The safety snapshot '%s' is kept until the next rollback"
-                .formatted(noun(), DiskRollback.SAFETY));
+                .formatted(guests.noun(), DiskRollback.SAFETY));
       } else {
         ConfigLock.requireUnlocked(vmid, config, false);
       }
@@ -326,7 +318,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     SortedSet<VolumeId> freed = new TreeSet<>();
     C without = without(vmid, config, name, freed);
     C result = withState(config, name, DELETE);
-    try (RecordedVolumes<C> gone = allocations.apply(vmid)) {
+    try (RecordedVolumes<C> gone = guests.record(vmid)) {
       gone.replace(freed);
       begin(vmid, config, name, DELETE);
       try {
@@ -367,10 +359,6 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     store.write(vmid, withState(config, name, phase).with(LOCK, requireNonNull(LOCKS.get(phase))));
   }
 
-  private String noun() {
-    return store.type() == GuestType.VM ? "disk" : "volume";
-  }
-
   /** The operation that has left this configuration locked, if it is one of these. */
   public static Optional<Operation> detect(OperationKind kind, VmId vmid, GuestConfig config) {
     return interrupted(config)
@@ -385,11 +373,13 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
         .findFirst();
   }
 
-  /**
-   * Deletes an incomplete snapshot, or completes a rollback or a deletion. Call with quorum and the
-   * guest's lock.
-   */
-  public void recover(VmId vmid, C config, Progress progress)
+  /** Deletes an incomplete snapshot, or completes a rollback or a deletion. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    return guests.recoverLocked(operation, (vmid, config) -> resume(vmid, config, progress));
+  }
+
+  private void resume(VmId vmid, C config, Progress progress)
       throws IOException, InterruptedException {
     Optional<String> name = interrupted(config);
     if (name.isEmpty()) {

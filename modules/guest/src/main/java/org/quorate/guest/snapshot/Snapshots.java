@@ -6,26 +6,22 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
-import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
-import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.PendingDisks;
+import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.process.Uninterruptible;
-import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
 /** The snapshots of VMs, which can include their memory. */
 public final class Snapshots extends GuestSnapshots<VmConfig> {
@@ -42,19 +38,14 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
   private final GuestStop stop;
 
   public Snapshots(
-      VmConfigStore store,
-      Storages storages,
-      GuestLocker locker,
-      QemuProcesses processes,
+      QemuVolumes vms,
       Hibernation hibernation,
       GuestFreeze freeze,
       DiskSnapshots disks,
-      NewDisks.Factory newDisksFactory,
-      Journal journal,
       GuestStop stop) {
-    super(KIND, store, locker, journal, disks, newDisksFactory::of);
-    this.borrowed = new BorrowedDisks(storages);
-    this.processes = processes;
+    super(KIND, vms, disks);
+    this.borrowed = new BorrowedDisks(vms.storages());
+    this.processes = vms.processes();
     this.hibernation = hibernation;
     this.freeze = freeze;
     this.disks = disks;

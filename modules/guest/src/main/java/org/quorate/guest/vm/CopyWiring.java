@@ -26,35 +26,24 @@ public final class CopyWiring {
             runtime.activeVolumes);
     clones =
         new Clones(
-            runtime.settings,
-            runtime.store,
-            runtime.storages,
-            runtime.locker,
-            runtime.processes,
+            volumes.vms,
             volumes.diskSnapshots,
-            runtime.journal,
             volumes.diskCopy,
             new RunningSource(
                 runtime.settings,
                 runtime.storages,
                 runtime.processes,
                 runtime.guestFreeze,
-                volumes.pointInTimeDisksFactory),
-            volumes.newDisksFactory);
+                volumes.pointInTimeDisksFactory));
     restores =
         new Restores(
             volumes.vms, clones, volumes.diskSnapshots, runtime.activeVolumes, volumes.diskCopy);
     snapshots =
         new Snapshots(
-            runtime.store,
-            runtime.storages,
-            runtime.locker,
-            runtime.processes,
+            volumes.vms,
             lifecycle.hibernation,
             runtime.guestFreeze,
             volumes.diskSnapshots,
-            volumes.newDisksFactory,
-            runtime.journal,
             lifecycle.guestStop);
   }
 }

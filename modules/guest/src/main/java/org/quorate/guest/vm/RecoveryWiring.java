@@ -4,7 +4,6 @@ import org.quorate.guest.lifecycle.HibernationRecovery;
 import org.quorate.guest.lifecycle.StartRecovery;
 import org.quorate.guest.migration.live.MigrationRecovery;
 import org.quorate.guest.recovery.GuestRecovery;
-import org.quorate.guest.recovery.InterruptedChanges;
 import org.quorate.guest.recovery.OrphanedAllocations;
 import org.quorate.guest.recovery.Reattach;
 import org.quorate.guest.recovery.StorageRecovery;
@@ -60,8 +59,8 @@ final class RecoveryWiring {
         volumes.reassignment,
         volumes.disks,
         copies.restores,
-        new InterruptedChanges(
-            runtime.store, runtime.locks, runtime.cluster, copies.snapshots, copies.clones),
+        copies.snapshots,
+        copies.clones,
         new HibernationRecovery(
             runtime.store,
             runtime.locks,

@@ -45,6 +45,14 @@ public interface GuestVolumes<C extends GuestConfig> {
   /** Begins the record of an existing guest's new volumes. */
   RecordedVolumes<C> record(VmId vmid);
 
+  /**
+   * Reserves the ID of a new guest, and begins the record of its volumes.
+   *
+   * @param subject the guest that the task is about: the new one, or a clone's source
+   * @throws java.nio.file.FileAlreadyExistsException if a guest has the ID
+   */
+  RecordedVolumes<C> reserve(VmId vmid, VmId subject) throws IOException, InterruptedException;
+
   /** The volumes with the guest's ID that the storages have. */
   List<VolumeId> stored(VmId vmid) throws IOException;
 
@@ -98,19 +106,30 @@ public interface GuestVolumes<C extends GuestConfig> {
     void run(VmId vmid, C config) throws IOException, InterruptedException;
   }
 
-  /**
-   * Recovers a record with the detail {@code vmid}, once there is quorum and no other operation has
-   * the guest. A guest that has left this node is skipped.
-   */
+  /** As {@link #recoverLocked}, but it also waits until the configuration has no lock. */
   default Outcome recover(Operation operation, Completion<C> completion)
       throws IOException, InterruptedException {
-    VmId vmid = VmId.parse(operation.detail("vmid"));
+    return recover(operation, false, completion);
+  }
+
+  /**
+   * Recovers a record whose subject starts with a guest's ID, once there is quorum and no other
+   * operation has the guest. A guest that has left this node is skipped.
+   */
+  default Outcome recoverLocked(Operation operation, Completion<C> completion)
+      throws IOException, InterruptedException {
+    return recover(operation, true, completion);
+  }
+
+  private Outcome recover(Operation operation, boolean ignoreLock, Completion<C> completion)
+      throws IOException, InterruptedException {
+    VmId vmid = VmId.parse(operation.subject().split("\\.", 2)[0]);
     try (GuestLocks.Held held = locks().take(vmid, Duration.ZERO)) {
       if (held == null || !quorate().getAsBoolean()) {
         return Outcome.RETRY;
       }
       Optional<C> config = store().read(vmid);
-      if (config.flatMap(one -> one.get("lock")).isPresent()) {
+      if (!ignoreLock && config.flatMap(one -> one.get("lock")).isPresent()) {
         return Outcome.RETRY;
       }
       if (config.isPresent()) {

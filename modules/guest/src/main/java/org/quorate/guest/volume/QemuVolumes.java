@@ -43,6 +43,12 @@ public record QemuVolumes(
   }
 
   @Override
+  public RecordedVolumes<VmConfig> reserve(VmId vmid, VmId subject)
+      throws IOException, InterruptedException {
+    return newDisks.ofNew(vmid, vmid.equals(subject) ? "create" : "clone", subject);
+  }
+
+  @Override
   public List<VolumeId> stored(VmId vmid) throws IOException {
     return storages().of(vmid);
   }

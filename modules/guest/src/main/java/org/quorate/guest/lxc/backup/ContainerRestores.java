@@ -184,12 +184,6 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
   }
 
   @Override
-  protected RecordedVolumes<ContainerConfig> reserve(VmId vmid)
-      throws IOException, InterruptedException {
-    return node.newVolumes().ofNew(vmid, "create", vmid);
-  }
-
-  @Override
   protected void deleteSnapshot(VmId vmid, VolumeId volume, String name) throws IOException {
     snapshots.delete(volume, name);
   }
@@ -197,7 +191,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
   @Override
   protected void finish(VmId vmid, ContainerConfig config, Progress progress)
       throws IOException, InterruptedException {
-    templates.recover(vmid, config, progress);
+    templates.resume(vmid, config, progress);
   }
 
   private static void warn(Path archive, RestorePlan plan, Progress progress) throws IOException {

@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerOption;
 import org.quorate.guest.lxc.config.MountPoint;
-import org.quorate.guest.lxc.edit.NewVolumes;
-import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.setup.GuestSetup;
 import org.quorate.guest.lxc.snapshot.SnapshotSections;
@@ -18,13 +16,11 @@ import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.lxc.volume.MountedTree;
-import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
 /**
  * Clones stopped containers and snapshots. A clone gets new SSH host keys and a new machine ID, and
@@ -32,24 +28,14 @@ import org.quorate.storage.node.Storages;
  */
 public final class ContainerClones extends GuestClones<ContainerConfig> {
   private final ContainerProcesses processes;
-  private final NewVolumes.Factory newVolumes;
   private final ContainerVolumes volumes;
   private final ContainerMounts mounts;
 
-  public ContainerClones(
-      GuestSettings settings,
-      ContainerStore store,
-      Storages storages,
-      GuestLocker locker,
-      ContainerProcesses processes,
-      NewVolumes.Factory newVolumes,
-      ContainerVolumes volumes,
-      ContainerMounts mounts) {
-    super(settings, store, storages, locker);
-    this.processes = processes;
-    this.newVolumes = newVolumes;
+  public ContainerClones(LxcVolumes node, ContainerVolumes volumes) {
+    super(node);
     this.volumes = volumes;
-    this.mounts = mounts;
+    processes = node.processes();
+    mounts = node.mounts();
   }
 
   @Override
@@ -96,11 +82,6 @@ public final class ContainerClones extends GuestClones<ContainerConfig> {
                 .formatted(mount.key(), request.target().get()));
       }
     }
-  }
-
-  @Override
-  protected NewVolumes reserve(VmId clone, VmId original) throws IOException, InterruptedException {
-    return newVolumes.ofNew(clone, "create", original);
   }
 
   @Override

@@ -4,19 +4,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.clone.GuestTemplates;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
-import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.VmId;
-import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
-import org.quorate.storage.node.Storages;
 
 /** Converts containers to templates. */
 public final class ContainerTemplates extends GuestTemplates<ContainerConfig> {
@@ -25,16 +22,10 @@ public final class ContainerTemplates extends GuestTemplates<ContainerConfig> {
   private final ContainerProcesses processes;
   private final ContainerMounts mounts;
 
-  public ContainerTemplates(
-      ContainerStore store,
-      Storages storages,
-      GuestLocker locker,
-      Journal journal,
-      ContainerProcesses processes,
-      ContainerMounts mounts) {
-    super(KIND, store, storages, locker, journal);
-    this.processes = processes;
-    this.mounts = mounts;
+  public ContainerTemplates(LxcVolumes node) {
+    super(KIND, node);
+    processes = node.processes();
+    mounts = node.mounts();
   }
 
   @Override

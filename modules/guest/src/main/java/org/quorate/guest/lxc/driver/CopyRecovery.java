@@ -4,15 +4,12 @@ import java.io.IOException;
 import org.quorate.guest.clone.GuestTemplates;
 import org.quorate.guest.lxc.backup.BackupCleanup;
 import org.quorate.guest.lxc.clone.ContainerTemplates;
-import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
-import org.quorate.guest.recovery.ConfigRecovery;
 import org.quorate.guest.snapshot.GuestSnapshots;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
-import org.quorate.operations.journal.Recovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +30,8 @@ record CopyRecovery(SharedWithVms node, ContainerStore store, CopyWiring copies)
       log.warn(
           "cannot check the containers for interrupted operations: {}", unreadable.getMessage());
     }
-    journal.register(ContainerSnapshots.KIND, locked(copies.snapshots::recover));
-    journal.register(ContainerTemplates.KIND, locked(copies.templates::recover));
+    journal.register(ContainerSnapshots.KIND, copies.snapshots::recover);
+    journal.register(ContainerTemplates.KIND, copies.templates::recover);
     journal.register(BackupCleanup.KIND, copies.backupCleanup::recover);
   }
 
@@ -52,9 +49,5 @@ record CopyRecovery(SharedWithVms node, ContainerStore store, CopyWiring copies)
       log.warn(
           "CT {}: cannot check for an interrupted operation: {}", vmid, unreadable.getMessage());
     }
-  }
-
-  private Recovery locked(ConfigRecovery.Step<ContainerConfig> step) {
-    return new ConfigRecovery<>(store, node.locks(), node.cluster(), step);
   }
 }

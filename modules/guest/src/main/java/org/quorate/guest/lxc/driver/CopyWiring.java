@@ -6,7 +6,6 @@ import org.quorate.guest.lxc.backup.ContainerRestores;
 import org.quorate.guest.lxc.clone.ContainerClones;
 import org.quorate.guest.lxc.clone.ContainerTemplates;
 import org.quorate.guest.lxc.edit.LxcVolumes;
-import org.quorate.guest.lxc.edit.NewVolumes;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
@@ -33,25 +32,13 @@ public final class CopyWiring {
       ContainerMounts mounts,
       ContainerVolumes volumes,
       LxcVolumes containers) {
-    NewVolumes.Factory newVolumes = containers.newVolumes();
     Storages storages = node.storages();
     Journal journal = node.journal();
     freeze = new ContainerFreeze(run.processes, mounts, journal);
     SnapshotVolumes snapshotVolumes = new SnapshotVolumes(storages, freeze);
-    snapshots =
-        new ContainerSnapshots(
-            store, run.locker, journal, snapshotVolumes, run.stop, mounts, volumes, newVolumes);
-    clones =
-        new ContainerClones(
-            node.settings(),
-            store,
-            storages,
-            run.locker,
-            run.processes,
-            newVolumes,
-            volumes,
-            mounts);
-    templates = new ContainerTemplates(store, storages, run.locker, journal, run.processes, mounts);
+    snapshots = new ContainerSnapshots(containers, snapshotVolumes, run.stop, volumes);
+    clones = new ContainerClones(containers, volumes);
+    templates = new ContainerTemplates(containers);
     backupCleanup = new BackupCleanup(store, run.locker, node.cluster(), mounts, snapshotVolumes);
     backups =
         new ContainerBackups(

@@ -51,6 +51,12 @@ public record LxcVolumes(
   }
 
   @Override
+  public RecordedVolumes<ContainerConfig> reserve(VmId vmid, VmId subject)
+      throws IOException, InterruptedException {
+    return newVolumes.ofNew(vmid, "create", subject);
+  }
+
+  @Override
   public List<VolumeId> stored(VmId vmid) throws IOException {
     return storages().containerVolumes(vmid, _ -> true);
   }

@@ -3,10 +3,8 @@ package org.quorate.guest.lxc.snapshot;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.quorate.guest.GuestLocker;
 import org.quorate.guest.lxc.config.ContainerConfig;
-import org.quorate.guest.lxc.edit.NewVolumes;
-import org.quorate.guest.lxc.files.ContainerStore;
+import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.lifecycle.ContainerStop;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
@@ -16,7 +14,6 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
-import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.VolumeId;
 
@@ -30,18 +27,14 @@ public final class ContainerSnapshots extends GuestSnapshots<ContainerConfig> {
   private final ContainerVolumes fileSystems;
 
   public ContainerSnapshots(
-      ContainerStore store,
-      GuestLocker locker,
-      Journal journal,
+      LxcVolumes node,
       SnapshotVolumes snapshots,
       ContainerStop stop,
-      ContainerMounts mounts,
-      ContainerVolumes fileSystems,
-      NewVolumes.Factory newVolumes) {
-    super(KIND, store, locker, journal, snapshots, newVolumes::of);
+      ContainerVolumes fileSystems) {
+    super(KIND, node, snapshots);
     this.snapshots = snapshots;
     this.stop = stop;
-    this.mounts = mounts;
+    this.mounts = node.mounts();
     this.fileSystems = fileSystems;
   }
 
