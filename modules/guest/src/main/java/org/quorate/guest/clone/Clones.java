@@ -35,7 +35,8 @@ import org.quorate.storage.node.VolumeChains.Operation;
 /** Clones VMs, also while they run. */
 public final class Clones extends GuestClones<VmConfig> {
   public static final OperationKind TEMPLATE_CONVERSION =
-      GuestTemplates.kind("template-conversion");
+      OperationKind.persistent("template-conversion", "converting")
+          .retriedEvery(GuestTemplates.RETRY_INTERVAL);
 
   private final VmConfigStore store;
   private final QemuProcesses processes;

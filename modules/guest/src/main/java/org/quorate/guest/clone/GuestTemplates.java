@@ -30,6 +30,8 @@ import org.quorate.storage.node.VolumeChains;
  * @param <C> the configuration of the type of guest
  */
 public abstract class GuestTemplates<C extends EditableConfig<C>> {
+  protected static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
   private static final String LOCK = "lock";
   private static final String CREATE = "create";
 
@@ -38,6 +40,10 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
   private final Storages storages;
   private final GuestVolumes<C> guests;
 
+  /**
+   * @param kind its subject is the guest's ID; the state is in the configuration: see {@link
+   *     #begun}
+   */
   protected GuestTemplates(OperationKind kind, GuestVolumes<C> guests) {
     this.kind = kind;
     this.guests = guests;
@@ -56,11 +62,6 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
 
   /** The configuration with a volume replaced in all current and pending options. */
   protected abstract C renamed(C config, VolumeId old, Volume base);
-
-  /** The subject is the guest's ID. The state is in the configuration: see {@link #begun}. */
-  protected static OperationKind kind(String name) {
-    return OperationKind.persistent(name, "converting").retriedEvery(Duration.ofSeconds(10));
-  }
 
   /** Refuses what {@link #convert} would refuse, without doing anything. */
   public void check(VmId vmid) throws IOException, InterruptedException {

@@ -48,6 +48,8 @@ import org.quorate.storage.node.VolumeChains;
  * @param <C> the configuration of the type of guest
  */
 public abstract class GuestSnapshots<C extends EditableConfig<C>> {
+  protected static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{1,39}");
   private static final String LOCK = "lock";
 
@@ -65,6 +67,9 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
   private final StorageSnapshots snapshots;
   private final GuestVolumes<C> guests;
 
+  /**
+   * @param kind its subject is the guest's ID, and its phases are the values of snapstate
+   */
   protected GuestSnapshots(OperationKind kind, GuestVolumes<C> guests, StorageSnapshots snapshots) {
     this.kind = kind;
     this.guests = guests;
@@ -119,14 +124,6 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
    * @param freed receives the volumes that are freed with it
    */
   protected abstract C without(VmId vmid, C config, String name, SortedSet<VolumeId> freed);
-
-  /**
-   * The subject is the guest's ID. The state is in the configuration; the phases are its snapstate.
-   */
-  protected static OperationKind kind(String name) {
-    return OperationKind.persistent(name, PREPARE, ROLLBACK, DELETE)
-        .retriedEvery(Duration.ofSeconds(10));
-  }
 
   /** Whether all volumes of the guest can have snapshots. */
   public boolean areSupported(VmId vmid) throws IOException {

@@ -25,7 +25,9 @@ import org.quorate.storage.VolumeId;
 
 /** The snapshots of VMs, which can include their memory. */
 public final class Snapshots extends GuestSnapshots<VmConfig> {
-  public static final OperationKind KIND = kind("snapshot");
+  public static final OperationKind KIND =
+      OperationKind.persistent("snapshot", "prepare", "rollback", "delete")
+          .retriedEvery(RETRY_INTERVAL);
 
   /** Names the volume with the guest's memory. */
   private static final String MEMORY = "vmstate";

@@ -17,7 +17,8 @@ import org.quorate.storage.VolumeId;
 
 /** Converts containers to templates. */
 public final class ContainerTemplates extends GuestTemplates<ContainerConfig> {
-  public static final OperationKind KIND = kind("container-template");
+  public static final OperationKind KIND =
+      OperationKind.persistent("container-template", "converting").retriedEvery(RETRY_INTERVAL);
 
   private final ContainerProcesses processes;
   private final ContainerMounts mounts;

@@ -19,7 +19,9 @@ import org.quorate.storage.VolumeId;
 
 /** The snapshots of containers. Bind mounts and devices are left out, and no memory is saved. */
 public final class ContainerSnapshots extends GuestSnapshots<ContainerConfig> {
-  public static final OperationKind KIND = kind("container-snapshot");
+  public static final OperationKind KIND =
+      OperationKind.persistent("container-snapshot", "prepare", "rollback", "delete")
+          .retriedEvery(RETRY_INTERVAL);
 
   private final SnapshotVolumes snapshots;
   private final ContainerStop stop;
