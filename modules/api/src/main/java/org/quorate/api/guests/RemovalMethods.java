@@ -7,6 +7,7 @@ import org.quorate.guest.lifecycle.GuestRemoval;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 
 /** The handler that destroys a guest, and removes it from HA, its pool and its jobs. */
 public record RemovalMethods(
@@ -21,8 +22,7 @@ public record RemovalMethods(
   /**
    * @param check makes the refusals that clients expect in the answer instead of the task
    */
-  public Object destroy(
-      Call call, String taskType, GuestRemoval.BeforeRemoval check, Removal removal)
+  public Object destroy(Call call, String taskType, Uninterruptible.Action check, Removal removal)
       throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     boolean unreferenced = call.flag("destroy-unreferenced-disks", false);
@@ -34,9 +34,21 @@ public record RemovalMethods(
     return GuestTasks.start(
         call,
         taskType,
-        log -> {
-          removal.destroy(unreferenced, () -> ha.leave(vmid, purge, log), log);
-          registrations.remove(configs.type(), vmid, purge, log);
-        });
+        log -> removal.destroy(unreferenced, deregistration(vmid, purge, log), log));
+  }
+
+  private GuestRemoval.BeforeRemoval deregistration(VmId vmid, boolean purge, Progress log) {
+    return new GuestRemoval.BeforeRemoval() {
+      @Override
+      public void run() throws IOException, InterruptedException {
+        ha.leave(vmid, purge, log);
+      }
+
+      /** Otherwise the next guest with this ID would inherit what an interruption leaves. */
+      @Override
+      public void beforeIdIsFree() throws InterruptedException {
+        registrations.remove(configs.type(), vmid, purge, log);
+      }
+    };
   }
 }

@@ -811,4 +811,23 @@ class QemuMethodsTest {
         .as(Seeds.replay(getClass()))
         .isEmpty();
   }
+
+  @Test
+  void aDestroyedGuestsIdIsNotFreeWhileItHasPermissions() throws IOException {
+    create(Map.of());
+    Files.writeString(dir.resolve("pve/user.cfg"), "acl:1:/vms/100:a@pve:PVEVMUser:\n");
+    GuestRegistrations interrupted =
+        new GuestRegistrations(
+            new Tree(dir.resolve("pve"), Tree.LIMIT),
+            (file, edit) -> {
+              throw new InterruptedException();
+            });
+    new MethodTable(List.of(new QemuMethods(guests, ha, _ -> true, () -> "", interrupted)))
+        .answer(Verb.DELETE, GUESTS + "/100", Map.of(), tasks);
+    assertThat(guests.configs().local()).hasSize(1);
+
+    call(Verb.DELETE, GUESTS + "/100", Map.of());
+    assertThat(guests.configs().local()).isEmpty();
+    assertThat(dir.resolve("pve/user.cfg")).isEmptyFile();
+  }
 }

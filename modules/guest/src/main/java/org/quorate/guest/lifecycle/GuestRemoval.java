@@ -31,6 +31,9 @@ public abstract class GuestRemoval<C extends GuestConfig> {
   @FunctionalInterface
   public interface BeforeRemoval {
     void run() throws IOException, InterruptedException;
+
+    /** Runs after the volumes are freed, while the configuration still reserves the guest's ID. */
+    default void beforeIdIsFree() throws InterruptedException {}
   }
 
   /** Refuses a running guest, with a message that clients compare. */
@@ -93,6 +96,7 @@ public abstract class GuestRemoval<C extends GuestConfig> {
           progress.warn("cannot free '" + volume + "': " + unusable.getMessage());
         }
       }
+      first.beforeIdIsFree();
       guests.store().delete(vmid);
       removeHostFiles(vmid, progress);
     }

@@ -6,7 +6,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
 /**
- * Removes a destroyed guest from the cluster's files. The guest is already gone, so a file that
+ * Removes a destroyed guest from the cluster's files. Its disks are already gone, so a file that
  * cannot be changed is only reported.
  */
 public record GuestEntries(Tree tree, FileLock lock, GuestType type, VmId vmid, Progress log) {
