@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
@@ -82,15 +81,15 @@ public record RestartRecovery(
     if (journal.find(GuestStart.KIND, vmid.toString()).isPresent()) {
       return Outcome.RETRY; // its QEMU may never run
     }
+    if (driver.option(vmid, "lock").filter(ConfigLock.ROLLBACK::equals).isPresent()) {
+      return Outcome.RETRY; // the rollback's recovery may still have to stop it
+    }
     if (driver.running(vmid)) { // it may still be shutting down
       return isOverdue(operation) ? Outcome.DONE : Outcome.RETRY;
     }
     if (journal.find(Reattach.KIND, vmid.toString()).isPresent()
         || !journal.list(StorageDaemon.KIND).isEmpty()
-        || driver
-            .option(vmid, "lock")
-            .filter(Set.of(ConfigLock.BACKUP, ConfigLock.ROLLBACK)::contains)
-            .isPresent()) {
+        || driver.option(vmid, "lock").filter(ConfigLock.BACKUP::equals).isPresent()) {
       return Outcome.RETRY;
     }
     String guest = driver.type().label(vmid);

@@ -61,7 +61,20 @@ public final class DiskRollback {
     return mixed;
   }
 
-  /** Deletes what other rollbacks left. Call before the configuration records this one. */
+  /** Whether a disk has the safety snapshot of an earlier attempt. The guest may still run. */
+  boolean hasLeftovers() throws IOException, InterruptedException {
+    for (VolumeId volume : reversible) {
+      if (has(volume, SAFETY)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Deletes what other rollbacks left. With {@link #hasLeftovers}, call it before the configuration
+   * records this one.
+   */
   public void prepare() throws IOException, InterruptedException {
     if (!resumed || (!reversible.isEmpty() && !has(reversible.getFirst(), SAFETY))) {
       deleteSafety(reversible);

@@ -257,10 +257,8 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     SortedMap<String, VolumeId> back = volumes(SnapshotTree.require(vmid, config, name));
     snapshots.requireRollback(vmid, back, name);
     C changed = rolledBack(vmid, config, name, progress);
-    stop(vmid, progress);
     var rollback = new DiskRollback(snapshots, back.values(), name, isRollingBack(found, name));
-    rollback.prepare();
-    begin(vmid, config, name, ROLLBACK);
+    stopAndBegin(vmid, config, name, rollback, progress);
     RecordedVolumes<C> fresh = guests.record(vmid);
     boolean done = false;
     try (fresh) {
@@ -279,6 +277,30 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
       fresh.end(done);
     }
     progress.line("rolled back " + store.type().label(vmid) + " to snapshot '" + name + "'");
+  }
+
+  /**
+   * Records the rollback before the stop, so that an interruption cannot leave the guest merely
+   * stopped. Leftover safety snapshots prevent that: the recovery would take them for its own.
+   */
+  private void stopAndBegin(
+      VmId vmid, C config, String name, DiskRollback rollback, Progress progress)
+      throws IOException, InterruptedException {
+    if (rollback.isMixed() || !guests.isRunning(vmid) || rollback.hasLeftovers()) {
+      stop(vmid, progress);
+      rollback.prepare();
+      begin(vmid, config, name, ROLLBACK);
+      return;
+    }
+
+    begin(vmid, config, name, ROLLBACK);
+    try {
+      stop(vmid, progress);
+      rollback.prepare();
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      store.writeWithRetry(vmid, config);
+      throw failed;
+    }
   }
 
   /**

@@ -280,4 +280,22 @@ class ClonesTest {
     assertThat(disk("store", "101")).doesNotExist();
     assertThat(node.guests.config(VM).text()).isEqualTo(before);
   }
+
+  @Test
+  void aFailedConversionAlsoRevertsWhatAnInterruptedOneConverted(@TempDir Path own)
+      throws Exception {
+    VmId vmid = new VmId(900_149);
+    StoppedGuests host = new StoppedGuests(own);
+    host.create(vmid, Map.of("scsi0", "store:0.01", "scsi1", "store:0.01", "scsi2", "store:0.01"));
+    String before = host.guests.config(vmid).text();
+    Path images = own.resolve("store/images/900149");
+    Files.delete(images.resolve("vm-900149-disk-1.raw"));
+    Files.move(images.resolve("vm-900149-disk-2.raw"), images.resolve("base-900149-disk-2.raw"));
+
+    assertThatThrownBy(() -> host.guests.clones().template(vmid, Progress.SILENT))
+        .hasMessageContaining("disk-1");
+    assertThat(images.toFile().list())
+        .containsExactlyInAnyOrder("vm-900149-disk-0.raw", "vm-900149-disk-2.raw");
+    assertThat(host.guests.config(vmid).text()).isEqualTo(before);
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.quorate.guest.GuestDiskContent.assertHolds;
 import static org.quorate.guest.GuestDiskContent.write;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,12 +24,16 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
+import org.quorate.testing.Suite;
 
 /** A rollback that fails or is interrupted keeps the lock and the state before it. */
 class UnfinishedRollbackTest {
@@ -43,9 +49,30 @@ class UnfinishedRollbackTest {
   private StoppedGuests node;
   private List<VolumeId> volumes;
 
+  /** Set by tests: runs once, after a configuration with a lock was written. */
+  private Uninterruptible.Action afterLocking = () -> {};
+
+  private VmConfigStore store(Path nodes, NodeName name) {
+    return new VmConfigStore(nodes, name) {
+      @Override
+      public void write(VmId vmid, VmConfig config) throws IOException {
+        super.write(vmid, config);
+        if (config.get("lock").isPresent()) {
+          Uninterruptible.Action once = afterLocking;
+          afterLocking = () -> {};
+          try {
+            once.run();
+          } catch (InterruptedException stopped) {
+            throw new IOException(stopped);
+          }
+        }
+      }
+    };
+  }
+
   /** Two disks that held THEN at snapshot 'first' and hold NOW. */
   private void guest(String firstDisk) throws Exception {
-    node = new StoppedGuests(dir);
+    node = new StoppedGuests(dir, this::store);
     node.create(VM, Map.of("memory", "16", "scsi0", firstDisk, "scsi1", RAW));
     volumes = List.copyOf(DiskSnapshots.disks(config().values()).values());
     fill(THEN);
@@ -224,6 +251,38 @@ class UnfinishedRollbackTest {
         .hasStackTraceContaining("ReflinkSnapshots.take");
     assertThat(snapshots(0).has("half")).isFalse();
     assertThat(config().text()).isEqualTo(before);
+  }
+
+  @Test
+  void aFailedSnapshotThatCannotBeDeletedStaysListed() throws Exception {
+    guest(RAW);
+    Path obstacle = file(1).resolveSibling("snap_vm-900140-disk-1_half.raw/obstacle");
+    afterLocking = () -> Files.createDirectories(obstacle);
+    assertThatThrownBy(() -> node.guests.snapshots().take(VM, "half", "", Progress.SILENT))
+        .isInstanceOf(IOException.class);
+    assertThat(snapshots(0).has("half")).isFalse();
+    assertThat(config().text()).contains("[half]", "snapstate: delete").doesNotContain("lock:");
+
+    Files.delete(obstacle);
+    node.guests.snapshots().delete(VM, "half", false, Progress.SILENT);
+    assertThat(config().snapshots()).containsExactly("first");
+    assertThat(snapshots(1).has("half")).isFalse();
+  }
+
+  @Test
+  @Tag(Suite.STORAGE)
+  void aRollbackIsRecordedBeforeItStopsTheGuest() throws Exception {
+    guest(QCOW2);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    afterLocking =
+        () -> {
+          throw new AssertionError("killed");
+        };
+    assertThatThrownBy(this::rollback).hasMessage("killed");
+    assertThat(node.guests.driver().running(VM)).isTrue();
+
+    nextDaemon();
+    assertEndedAt(THEN);
   }
 
   @Test
