@@ -107,6 +107,7 @@ final class GuestWiring {
   void schedule(Runnable statusChanged) {
     Scheduler scheduler = node.scheduler();
     ClusterLog log = node.clusterLog();
+    new GuestRegistrations(node.tree(), node.lock()).registerRecovery(guests);
     new MisplacedGuestAlarm(GuestType.VM, node.name(), log::error)
         .watch(scheduler, guests.misplaced()::find);
     new MisplacedGuestAlarm(GuestType.CONTAINER, node.name(), log::error)

@@ -129,10 +129,14 @@ public record CloneMethods<C extends EditableConfig<C>>(
     return GuestTasks.start(
         call,
         isVm() ? "qmclone" : "vzclone",
-        log -> {
-          clones.clone(vmid, request, limit, () -> RepeatedRights.require(call, mayClone), log);
-          registrations.add(configs.type(), pool, log);
-        });
+        log ->
+            clones.clone(
+                vmid,
+                request,
+                limit,
+                () -> RepeatedRights.require(call, mayClone),
+                registrations.ofClone(pool),
+                log));
   }
 
   private void requireMember(NodeName node) {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -26,7 +27,9 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
+import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Quorum;
+import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.storage.DiskSize;
@@ -101,6 +104,7 @@ final class GuestNode implements Cluster {
     idle.close();
     guests.recovery().start(idle, (vmid, what) -> findings.add(vmid + ": " + what));
     guests.containers().supervise(idle);
+    registrations((file, edit) -> edit.call()).registerRecovery(guests);
     journal.register(
         PendingRestart.KIND,
         new RestartRecovery(
@@ -110,6 +114,10 @@ final class GuestNode implements Cluster {
             this,
             _ -> false,
             InstantSource.system()));
+  }
+
+  GuestRegistrations registrations(FileLock lock) {
+    return new GuestRegistrations(new Tree(root.resolve("pve"), Tree.LIMIT), lock);
   }
 
   Path configFile(NodeName node, VmId vmid) {

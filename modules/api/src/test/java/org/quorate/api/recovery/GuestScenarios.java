@@ -16,12 +16,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.quorate.access.pool.PoolPlacement;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
 import org.quorate.guest.blocks.StorageDaemon;
 import org.quorate.guest.clone.Clones;
+import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
@@ -139,6 +141,7 @@ final class GuestScenarios {
         containerRestore(),
         snapshot(),
         template(),
+        clonePlacement(),
         backup(),
         incoming(),
         outgoing(),
@@ -404,6 +407,45 @@ final class GuestScenarios {
           assertThat(node.guests.config(VM).text()).contains("template: 1", "base-900210-disk-0");
           assertThat(node.images(VM)).containsExactly("base-900210-disk-0.qcow2");
         });
+  }
+
+  /** The daemon dies before user.cfg is edited. A second record names a guest that is no clone. */
+  private static CrashScenario clonePlacement() {
+    Crash crash =
+        (directory, phase) -> {
+          GuestNode node = new GuestNode(directory.resolve("running"));
+          Path crashed = directory.resolve("crash");
+          node.configure(HERE, VM, "memory: 16\n");
+          Files.writeString(node.root.resolve("pve/user.cfg"), "pool:web::::\n");
+          node.journal.write(
+              GuestClones.PLACEMENT.of(VM + ".1").with("digest", "0").with("pool", "web"));
+          var request =
+              new GuestClones.Request(
+                  OTHER,
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  true,
+                  Optional.of(PEER));
+          var registration =
+              node.registrations(
+                      (file, edit) -> {
+                        copy(node.root, crashed);
+                        edit.call();
+                      })
+                  .ofClone(new PoolPlacement(OTHER, Optional.of("web"), true, Optional.of(7L)));
+          node.guests.clones().clone(VM, request, 0, () -> {}, registration, Progress.SILENT);
+          return crashed;
+        };
+    Step verify =
+        (node, phase) -> {
+          assertThat(node.configFile(PEER, OTHER)).exists();
+          assertThat(node.root.resolve("pve/user.cfg")).content().contains("pool:web::900211:");
+          assertThat(node.root.resolve("pve/priv/vmid-claims/900211")).hasContent("7");
+        };
+    return new Scenario(GuestClones.PLACEMENT, crash, verify, false);
   }
 
   private static CrashScenario backup() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
@@ -24,6 +25,10 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
@@ -36,6 +41,12 @@ import org.quorate.storage.node.Storages;
  * @param <C> the configuration of the type of guest
  */
 public abstract class GuestClones<C extends EditableConfig<C>> {
+  /** For both types of guest. The subject is the clone's ID and a random one. */
+  public static final OperationKind PLACEMENT =
+      OperationKind.persistent("clone-placement", "placing");
+
+  private static final String DIGEST = "digest";
+  private static final String TARGET = "node";
   private static final SecureRandom RANDOM = new SecureRandom();
 
   protected final GuestSettings settings;
@@ -90,6 +101,20 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
           && snapshot.isEmpty()
           && volume.isBase();
     }
+  }
+
+  /** Adds a complete clone to its pool. It may be repeated. */
+  @FunctionalInterface
+  public interface Registry {
+    void add(GuestType type, VmId clone, Map<String, String> details, Progress progress)
+        throws IOException;
+  }
+
+  /**
+   * @param details kept in the journal for the registry
+   */
+  public record Registration(Registry registry, Map<String, String> details) {
+    public static final Registration NONE = new Registration((_, _, _, _) -> {}, Map.of());
   }
 
   /** The guest's options, now or at a snapshot, as a configuration of their own. */
@@ -168,7 +193,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
   /** Clones without a bandwidth limit, for a caller who has all rights. */
   public void clone(VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
-    clone(vmid, request, 0, () -> {}, progress);
+    clone(vmid, request, 0, () -> {}, Registration.NONE, progress);
   }
 
   /**
@@ -182,6 +207,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       Request request,
       long bytesPerSecond,
       Uninterruptible.Action rights,
+      Registration registration,
       Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = guests.locker().lock(vmid)) {
@@ -195,22 +221,62 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       }
       boolean done = false;
       try {
-        allocated.name(
-            copy(source, new CloneJob(vmid, request, bytesPerSecond, allocated, progress)));
-        done = true;
-        allocated.keep();
+        C made = copy(source, new CloneJob(vmid, request, bytesPerSecond, allocated, progress));
+        Operation record = placement(request, made, registration);
+        try (GuestLocks.Held clone = guests.locker().lock(request.vmid());
+            TrackedOperation tracked = guests.context().journal().track(record)) {
+          allocated.name(made);
+          done = true;
+          allocated.keep();
+          progress.line(guests.label(request.vmid()) + " is a clone of " + guests.label(vmid));
+          place(request.vmid(), record, registration.registry(), progress);
+        }
       } finally {
         if (!done) {
           allocated.undoEvenIfCancelled();
         }
       }
-      progress.line(
-          store.type().label(request.vmid()) + " is a clone of " + store.type().label(vmid));
-      if (request.target().isPresent()) {
-        store.handOver(request.vmid(), request.target().get());
-        progress.line("the clone is on node '" + request.target().get() + "'");
-      }
     }
+  }
+
+  private Operation placement(Request request, C made, Registration registration) {
+    Operation record =
+        PLACEMENT.of(request.vmid() + "." + UUID.randomUUID()).with(DIGEST, made.digest());
+    for (Map.Entry<String, String> detail : registration.details().entrySet()) {
+      record = record.with(detail.getKey(), detail.getValue());
+    }
+    return request.target().isPresent() ? record.with(TARGET, request.target().get()) : record;
+  }
+
+  /** The handover is last, because the recovery acts only on a guest of this node. */
+  private void place(VmId clone, Operation record, Registry registry, Progress progress)
+      throws IOException {
+    registry.add(store.type(), clone, record.details(), progress);
+    String target = record.details().get(TARGET);
+    if (target != null && guests.isRunning(clone)) {
+      progress.warn("the clone is running on this node: migrate it to node '" + target + "'");
+    } else if (target != null) {
+      store.handOver(clone, new NodeName(target));
+      progress.line("the clone is on node '" + target + "'");
+    }
+  }
+
+  /**
+   * Recovers {@link #PLACEMENT} for this type of guest. A guest with another configuration may be
+   * someone else's, which the pool's users must not get.
+   */
+  public Outcome recover(Operation record, Registry registry, Progress progress)
+      throws IOException, InterruptedException {
+    return guests.recoverLocked(
+        record,
+        (clone, config) -> {
+          if (config.digest().equals(record.detail(DIGEST))) {
+            place(clone, record, registry, progress);
+          } else if (config.get("lock").isEmpty()) {
+            progress.warn(
+                guests.label(clone) + " has changed since this task: check its pool and its node");
+          }
+        });
   }
 
   /** A new address with the cluster's prefix. */

@@ -244,7 +244,10 @@ class RunningCloneTest {
     FutureTask<Boolean> task =
         new FutureTask<>(
             () -> {
-              node.guests.clones().clone(VM, request, 1024, () -> {}, Progress.SILENT);
+              node.guests
+                  .clones()
+                  .clone(
+                      VM, request, 1024, () -> {}, GuestClones.Registration.NONE, Progress.SILENT);
               return true;
             });
     Thread worker = Thread.ofPlatform().start(task);
