@@ -104,6 +104,7 @@ final class GuestNode implements Cluster {
     idle.close();
     guests.recovery().start(idle, (vmid, what) -> findings.add(vmid + ": " + what));
     guests.containers().supervise(idle);
+    guests.devices().start(idle, findings::add);
     registrations((file, edit) -> edit.call()).registerRecovery(guests);
     journal.register(
         PendingRestart.KIND,

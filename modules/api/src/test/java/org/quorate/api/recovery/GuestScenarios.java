@@ -43,6 +43,7 @@ import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.migration.nodes.DiskRequest;
+import org.quorate.guest.reconfigure.DeviceReconciler;
 import org.quorate.guest.recovery.Reattach;
 import org.quorate.guest.recovery.StorageRecovery;
 import org.quorate.guest.replication.Replica;
@@ -159,6 +160,16 @@ final class GuestScenarios {
             GuestStart.KIND,
             (node, phase) -> node.journal.write(GuestStart.KIND.of(VM.toString())),
             (node, phase) -> assertThat(node.guests.driver().running(VM)).isFalse()),
+        // RunningChangeTest covers a QEMU that still exists.
+        staged(
+            DeviceReconciler.KIND,
+            (node, phase) -> {
+              node.configure(HERE, VM, "memory: 16\n\n[PENDING]\ntablet: 0\n");
+              node.journal.write(
+                  DeviceReconciler.KIND.of(VM.toString()).with("pid", 1).with("options", "tablet"));
+            },
+            (node, phase) ->
+                assertThat(node.guests.config(VM).pending().concerns("tablet")).isTrue()),
         blockHelper(),
         storage());
   }

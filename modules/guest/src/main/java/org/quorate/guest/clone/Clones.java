@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Smbios;
@@ -38,7 +39,7 @@ public final class Clones extends GuestClones<VmConfig> {
       OperationKind.persistent("template-conversion", "converting")
           .retriedEvery(GuestTemplates.RETRY_INTERVAL);
 
-  private final VmConfigStore store;
+  private final ConfigStore<VmConfig> store;
   private final QemuProcesses processes;
   private final DiskSnapshots diskSnapshots;
   private final DiskCopy diskCopy;
@@ -51,6 +52,7 @@ public final class Clones extends GuestClones<VmConfig> {
       DiskCopy diskCopy,
       RunningSource runningSource) {
     super(vms);
+    this.store = vms.store();
     this.processes = vms.processes();
     this.diskSnapshots = diskSnapshots;
     this.diskCopy = diskCopy;

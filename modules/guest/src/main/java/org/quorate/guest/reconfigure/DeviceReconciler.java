@@ -51,7 +51,7 @@ public record DeviceReconciler(
   /**
    * The subject is the VM ID; the record names QEMU's PID and the options that are being applied.
    */
-  static final OperationKind KIND = OperationKind.untilReboot("hotplug", "applying");
+  public static final OperationKind KIND = OperationKind.untilReboot("hotplug", "applying");
 
   /** A hung QEMU delays every operation on its guest by this. */
   private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);

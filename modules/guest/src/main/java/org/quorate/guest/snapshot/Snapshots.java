@@ -69,7 +69,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
       Draft draft, VmConfig config, RecordedVolumes<VmConfig> allocated, Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = draft.vmid();
-    boolean memory = draft.memory() && processes.find(vmid).isPresent();
+    boolean memory = processes.findUnlessEnded(vmid).isPresent() && draft.memory();
     PendingDisks.reportOmitted(vmid, config, progress);
     borrowed.prepare(vmid, config, memory, progress);
     Uninterruptible.Action take = () -> disks.take(vmid, volumes(draft.options()), draft.name());
