@@ -93,6 +93,7 @@ class ContainerClonesTest extends WithCopyNode {
                     () -> {
                       throw new Refused(RootOnly.inConfig(node.config(CT)).toString());
                     },
+                    GuestClones.Registration.NONE,
                     node))
         .hasMessage("[mp1 (a bind mount)]");
     assertThat(node.containers.configs().local()).containsExactly(CT);
