@@ -130,13 +130,14 @@ class CodingRulesTest {
           Map.entry("MissingProgram", "a program or its command"),
           Map.entry("SpaceMonitor", "a file system of the kernel"),
           Map.entry("TemporaryCopy", "a file system of the kernel"),
-          Map.entry("SyncViews", "a file system of the kernel"),
+          Map.entry("CopyAdmission", "a file system of the kernel"),
           Map.entry("VolumeAttachment", "a file system of the kernel"),
           Map.entry("FileSystemKind", "a file system of the kernel"),
           Map.entry("Mappings", "a kind of resource mapping"),
           Map.entry("MappingConstraints", "a kind of resource mapping"),
           Map.entry("MappingFile", "a kind of resource mapping"),
           Map.entry("TlsDirectory", "an option of QEMU"),
+          Map.entry("ImageName", "an option of QEMU"),
           Map.entry("GuestImages", "an option of QEMU"),
           Map.entry("Recordings", "a message's direction"));
 
