@@ -24,6 +24,7 @@ import org.quorate.storage.download.AddressGuard;
 import org.quorate.storage.node.NewDirectories;
 import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.PreallocatedDisks;
 import org.quorate.storage.usage.VolumeOwners;
 
 /** Builds the storages of this node and the management of Ceph. */
@@ -94,7 +95,8 @@ final class StorageWiring {
         new CephMethods(ceph, StorageMethods.storageFile(node.tree(), node.lock())),
         new TemplateMethods(mirrors, templates),
         new VerifyMethods(storages),
-        new ImportMethods(storages, guests, owners::user));
+        new ImportMethods(
+            storages, guests, owners::user, new PreallocatedDisks(node.tree(), node.lock())));
   }
 
   void start() {

@@ -17,7 +17,6 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.model.ObjectKind;
-import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
@@ -220,12 +219,10 @@ final class ContentMethods implements MethodSet {
         typed.isEmpty()
             ? storages.allocate(storage, vmid, format, bytes)
             : storages.create(storage, vmid, VolumeName.of(vmid, typed), format, bytes);
-    try {
+    if (call.may("/vms/" + vmid, "VM.Allocate", "VM.Config.Disk")) {
+      earlyDisks.tryAdd(vmid, made.id(), call.user());
+    } else {
       earlyDisks.add(vmid, made.id(), call.user());
-    } catch (Refused unrecorded) { // an administrator can allocate without quorum
-      if (!call.may("/vms/" + vmid, "VM.Allocate", "VM.Config.Disk")) {
-        throw unrecorded;
-      }
     }
     return made.id().toString();
   }

@@ -22,14 +22,18 @@ import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.OvaArchive;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeUses;
+import org.quorate.storage.usage.PreallocatedDisks;
 
 /** The methods for copying volumes and reading the import metadata of other products' guests. */
 public final class ImportMethods implements MethodSet {
   private final Storages storages;
   private final Guests guests;
   private final VolumeCopy copies;
+  private final PreallocatedDisks earlyDisks;
 
-  public ImportMethods(Storages storages, Guests guests, VolumeUses uses) {
+  public ImportMethods(
+      Storages storages, Guests guests, VolumeUses uses, PreallocatedDisks earlyDisks) {
+    this.earlyDisks = earlyDisks;
     this.storages = storages;
     this.guests = guests;
     this.copies =
@@ -81,6 +85,7 @@ public final class ImportMethods implements MethodSet {
           "To copy a volume to another node, use a shared storage or migrate its guest.");
     }
     copies.check(from, to);
+    to.owner().ifPresent(owner -> earlyDisks.tryAdd(owner, to, call.user()));
     return call.tasks()
         .start(
             "imgcopy",

@@ -23,7 +23,9 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
+import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
+import org.quorate.storage.usage.PreallocatedDisks;
 
 /** Tests importing volumes and inspecting the descriptors of other products. */
 class ImportMethodsTest {
@@ -54,7 +56,11 @@ class ImportMethodsTest {
         new MethodTable(
             List.of(
                 new ImportMethods(
-                    storages, guests, disk -> disk.owner().filter(new VmId(100)::equals))));
+                    storages,
+                    guests,
+                    disk -> disk.owner().filter(new VmId(100)::equals),
+                    new PreallocatedDisks(
+                        new Tree(dir.resolve("pve"), Tree.LIMIT), (_, edit) -> edit.call()))));
   }
 
   private @Nullable Object copy(String volume, String target) {

@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.VolumeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records who allocated a disk directly on a storage, as Packer does before it creates the guest.
@@ -16,6 +20,8 @@ import org.quorate.storage.VolumeId;
  * not one with disks orphaned by an earlier guest.
  */
 public record PreallocatedDisks(Tree tree, FileLock lock) {
+  private static final Logger LOG = LoggerFactory.getLogger(PreallocatedDisks.class);
+
   /** Lines of {@code VMID VOLUME USER}, oldest first. */
   private static final String FILE = "priv/quorate-early-disks.cfg";
 
@@ -32,17 +38,29 @@ public record PreallocatedDisks(Tree tree, FileLock lock) {
         });
   }
 
+  /** As {@link #add}, for an administrator, who can allocate without quorum. */
+  public void tryAdd(VmId vmid, VolumeId disk, UserId user) {
+    try {
+      add(vmid, disk, user);
+    } catch (Refused unrecorded) {
+      LOG.warn("cannot record who allocated '{}': {}", disk, unrecorded.getMessage());
+    }
+  }
+
   /** Whether the user, or one of the user's tokens, allocated the disk. */
   public boolean isOwn(VmId vmid, VolumeId disk, UserId user) throws IOException {
     return lines().contains(line(vmid, disk, user));
   }
 
   /**
-   * Whether a user has allocated a disk of this name. The storage is ignored, because it may have
-   * several IDs.
+   * Whether a user has allocated a disk of this name, in any format. The storage is ignored,
+   * because it may have several IDs.
    */
   public static boolean includes(Tree tree, VolumeId disk) throws IOException {
-    return tree.read(FILE).orElse("").contains(":" + disk.own().name() + " ");
+    String name = disk.name().replaceFirst(".*/", "").replaceFirst("\\.(raw|qcow2)$", "");
+    return Pattern.compile("[:/]" + Pattern.quote(name) + "[. ]")
+        .matcher(tree.read(FILE).orElse(""))
+        .find();
   }
 
   /** Drops the records of a VMID whose guest now exists, or no longer does. */
