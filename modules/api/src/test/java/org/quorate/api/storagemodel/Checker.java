@@ -258,7 +258,11 @@ record Checker(Model model, Observation seen, Statistics statistics) {
             && seen.localDisks(file).equals(seen.replicatedDisks(file))
             && !file.isTemplate()
             && !file.uses(Storage.BOTH);
-    if (replicable && !guest.replicas.isEmpty() && seen.cluster().nodesOn().size() == 3) {
+    boolean forecast = seen.cluster().ha().isEmpty() || (guest.managed && guest.running);
+    if (forecast
+        && replicable
+        && !guest.replicas.isEmpty()
+        && seen.cluster().nodesOn().size() == 3) {
       String newest = guest.replicas.getLast();
       statistics.require(
           Invariant.NEWEST_REPLICA,

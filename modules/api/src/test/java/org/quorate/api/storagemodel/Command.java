@@ -114,6 +114,11 @@ record Command(
         .orElse(choose(question, 100) < percent);
   }
 
+  /** A choice that only a script makes. */
+  boolean asks(String choice) {
+    return chance(choice, 0);
+  }
+
   <T> T pick(String question, Collection<T> from) {
     return List.copyOf(from).get(choose(question, from.size()));
   }

@@ -32,6 +32,8 @@ final class CopyOperations {
             .allMatch(
                 volume ->
                     volume.name().endsWith(".qcow2")
+                        || volume.storage() == Storage.TANK
+                            && c.cluster().kind() == StorageKind.BTRFS
                         || !c.isContainer()
                             && !volume.name().endsWith(".raw")
                             && c.cluster().kind() != StorageKind.LVM);
@@ -72,12 +74,17 @@ final class CopyOperations {
     boolean newest = List.copyOf(c.guest().snapshots.keySet()).getLast().equals(name);
     Set<Integer> restored =
         snapshot.disks().values().stream().map(Model.Disk::id).collect(Collectors.toSet());
-    return c.qm("rollback %d " + name, Verb.POST, "/snapshot/" + name + "/rollback", options())
+    boolean start = c.command().asks("start");
+    return c.qm(
+            "rollback %d " + name,
+            Verb.POST,
+            "/snapshot/" + name + "/rollback",
+            start ? options("start", true) : options())
         .onAttempt(c.invalidateReplicas())
         .effect(
             c.change(
                 guest -> {
-                  guest.running = snapshot.memory();
+                  guest.running = snapshot.memory() || start || (guest.managed && guest.running);
                   guest.memory = snapshot.remembered();
                   guest.unused.addAll(guest.disks.values());
                   guest.unused.removeIf(disk -> restored.contains(disk.id()));
@@ -125,14 +132,16 @@ final class CopyOperations {
   }
 
   static Optional<Plan> backup(Context c) {
-    return backup(c, options());
+    return backup(c, c.command().asks("suspend") ? options("mode", "suspend") : options());
   }
 
-  /** Whether or not it is interrupted, the guest runs afterwards. */
+  /** Whether or not it is interrupted, the guest runs afterwards. HA guests are not shut down. */
   static Optional<Plan> backupInModeStop(Context c) {
     return backup(c, options("mode", "stop"))
         .filter(_ -> c.guest().running)
-        .map(plan -> plan.effect(c.change(guest -> guest.memory = 0)));
+        .map(
+            plan ->
+                plan.effect(c.change(guest -> guest.memory = guest.managed ? guest.memory : 0)));
   }
 
   private static Optional<Plan> backup(Context c, Map<String, String> options) {
@@ -216,6 +225,12 @@ final class CopyOperations {
         || replace && (c.guest().running || c.guest().hibernated)) {
       return Optional.empty();
     }
+    return restore(c, node).planned();
+  }
+
+  static Plan restore(Context c, String node) {
+    boolean replace = c.guest() != null;
+    boolean start = c.command().asks("start");
     int index = c.command().choose("archive", c.model().archives.size());
     Model.Archive archive = c.model().archives.get(index);
     boolean container = archive.isOfContainer();
@@ -225,16 +240,19 @@ final class CopyOperations {
             ? options("vmid", c.vmid(), "ostemplate", volume, "restore", true)
             : options("vmid", c.vmid(), "archive", volume);
     options.putAll(options("storage", c.command().storage(), "force", replace));
+    if (start) {
+      options.put("start", "1");
+    }
     String line = (container ? "pct restore" : "qmrestore") + " ARCHIVE" + index + " " + c.vmid();
     return c.call(node, line, Verb.POST, "/nodes/" + node + (container ? "/lxc" : "/qemu"), options)
         .onAttempt(replace ? c.invalidateReplicas() : model -> {})
         .effect(model -> model.create(c.vmid(), node, archive.disks()))
+        .effect(c.change(guest -> guest.running = start))
         .effect(
             c.change(guest -> guest.inherited.addAll(replace ? c.guest().patterns() : Set.of())))
         .variant(archive.damaged() ? "damaged" : replace ? "replace" : "new")
         .writesTo(c.pool(node))
         .mustBeRefusedIf(replace && (c.file().isSet("protection") || c.isContainer() != container))
-        .mustSucceedIf(!archive.damaged() && !(replace && c.file().isTemplate()))
-        .planned();
+        .mustSucceedIf(!archive.damaged() && !(replace && c.file().isTemplate()));
   }
 }

@@ -78,6 +78,9 @@ final class Daemon implements NodeForwarder, InstantSource {
   private final NodeApi api;
   private final Scheduler background = new Scheduler(InstantSource.system());
 
+  /** A process that dies with this daemon; started when its id is first needed. */
+  private Process placeholder;
+
   Daemon(String node, TestCluster cluster) throws IOException {
     this.node = node;
     this.cluster = cluster;
@@ -135,6 +138,18 @@ final class Daemon implements NodeForwarder, InstantSource {
 
   String node() {
     return node;
+  }
+
+  /** The process id for its tasks, by which the HA manager notices that the daemon has died. */
+  synchronized int pid() throws IOException {
+    if (isDead()) {
+      return Integer.MAX_VALUE;
+    }
+    if (placeholder == null) {
+      placeholder = new ProcessBuilder("cat").start();
+      process.closeAtDeath(() -> placeholder.destroyForcibly().onExit().join());
+    }
+    return (int) placeholder.pid();
   }
 
   Path locks() {
@@ -279,6 +294,9 @@ final class Daemon implements NodeForwarder, InstantSource {
   private void reach(String point) {
     DaemonProcess.outside(
         () -> {
+          if (point.startsWith("run:") || point.startsWith("qmp:")) {
+            cluster.ha().ifPresent(ha -> ha.checker.noteStarts(node));
+          }
           cluster.faults().checkpoint(this, point);
           return null;
         });

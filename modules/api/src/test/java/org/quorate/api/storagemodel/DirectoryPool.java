@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The raw and qcow2 files of a directory storage. */
-final class DirectoryPool implements Pool {
+class DirectoryPool implements Pool {
   /** File times are coarse: a file that changed this recently may change again unnoticed. */
   private static final Duration TIME_GRANULARITY = Duration.ofMillis(20);
 
@@ -44,7 +44,12 @@ final class DirectoryPool implements Pool {
     return file(name).toString();
   }
 
-  private Path file(String name) {
+  /** The volume that an entry of a guest's directory belongs to. */
+  String name(Path entry) {
+    return entry.getParent().getFileName() + "/" + entry.getFileName();
+  }
+
+  Path file(String name) {
     return directory.resolve("images").resolve(name);
   }
 
@@ -54,8 +59,8 @@ final class DirectoryPool implements Pool {
     for (Path guest : Host.list(directory.resolve("images"))) {
       for (Path file : Files.isDirectory(guest) ? Host.list(guest) : List.<Path>of()) {
         try {
-          String name = guest.getFileName() + "/" + file.getFileName();
-          volumes.put(name, Pool.isDisk(name) ? content(file) : Content.UNREADABLE);
+          String name = name(file);
+          volumes.put(name, Pool.isDisk(name) ? content(file(name)) : Content.UNREADABLE);
         } catch (NoSuchFileException removedMeanwhile) {
           cache.remove(file);
         }
@@ -139,5 +144,5 @@ final class DirectoryPool implements Pool {
   }
 
   @Override
-  public void close() {}
+  public void close() throws IOException {}
 }

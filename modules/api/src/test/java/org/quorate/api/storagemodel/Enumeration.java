@@ -72,7 +72,7 @@ final class Enumeration {
   }
 
   private List<String> list(Scenario scenario) throws Exception {
-    try (TestCluster cluster = TestCluster.started(settings)) {
+    try (TestCluster cluster = TestCluster.started(scenario.adapt(settings))) {
       Statistics outcomes = new Statistics();
       Sequence sequence = new Sequence(cluster, outcomes);
       List<Command> commands = new ArrayList<>(scenario.setup());
@@ -101,7 +101,7 @@ final class Enumeration {
   private Void tryAll(Scenario scenario, List<String> some) throws Exception {
     List<String> left = new ArrayList<>(some);
     while (!left.isEmpty()) {
-      try (TestCluster cluster = TestCluster.started(settings)) {
+      try (TestCluster cluster = TestCluster.started(scenario.adapt(settings))) {
         trial(cluster, scenario, left);
       }
     }

@@ -27,6 +27,7 @@ final class Generator {
       int factor =
           switch (operation.group) {
             case BASIC -> 2;
+            case SCRIPTED -> 0;
             case INSTRUMENTED -> Instrumented.isActive() ? 1 : 0;
             case REPLICATION -> replication ? 2 + random.nextInt(2) : 0;
             case OPTIONAL -> List.of(0, 1, 2, replication ? 3 : 5).get(random.nextInt(4));

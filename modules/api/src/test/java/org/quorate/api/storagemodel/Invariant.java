@@ -37,6 +37,11 @@ enum Invariant {
   CONFLICT_COPY,
   /** Each volume is named by a configuration, or is a replica or a conflict copy. */
   NO_ORPHAN,
+  /**
+   * Where the HA managers run: a managed guest starts only where the master wants it, under an
+   * armed watchdog unless HA is disarmed, and its HA status agrees with its node and power state.
+   */
+  HA_RULES,
   /** A valid command succeeds unless a fault strikes. */
   MUST_SUCCEED,
   /** A command that would damage a protected guest or a template is refused. */

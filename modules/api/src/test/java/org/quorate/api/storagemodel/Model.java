@@ -45,6 +45,12 @@ final class Model {
     boolean running;
     boolean hibernated;
 
+    /** Whether the real HA managers control it. */
+    boolean managed;
+
+    /** The node on which HA runs it once that node is back; empty if there is none. */
+    String returnsTo = "";
+
     /** The pattern of its last write since it booted, which a VM keeps in its memory; or 0. */
     int memory;
 
@@ -90,6 +96,8 @@ final class Model {
     Guest copy() {
       Guest copy = new Guest(node);
       copy.running = running;
+      copy.managed = managed;
+      copy.returnsTo = returnsTo;
       copy.hibernated = hibernated;
       copy.memory = memory;
       copy.disks.putAll(disks);
@@ -160,6 +168,7 @@ final class Model {
   /** Adds a new, stopped guest with copies of these disks, in place of any with that id. */
   void create(int vmid, String node, Map<String, Disk> disks) {
     Guest guest = new Guest(node);
+    guest.managed = guests.containsKey(vmid) && guests.get(vmid).managed;
     disks.forEach((key, disk) -> guest.disks.put(key, newDisk(disk.content())));
     guests.put(vmid, guest);
   }

@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
-import org.quorate.api.NotManaged;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestRegistrations;
@@ -27,7 +26,6 @@ import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
-import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.guest.PendingRestart;
@@ -41,6 +39,7 @@ import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.stream.StreamTls;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.NodeName;
@@ -55,7 +54,7 @@ import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
 /** The product's methods of one node, wired as in {@code ApiDaemon}. */
-record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
+record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler, HaRequests ha) {
   static NodeApi of(Daemon daemon, TestCluster cluster) throws IOException {
     NodeName node = new NodeName(daemon.node());
     Path etcPve = cluster.etcPve();
@@ -85,6 +84,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
     StreamTls streams = StreamTls.of(tls::serving, tls::asking);
     Guests guests =
         new Guests(settings, storages, new MigrationCluster(view, daemon, quorum, streams), quorum);
+    HaApi ha = HaApi.of(daemon.node(), cluster, view, guests);
     Tree tree = new Tree(etcPve, Tree.LIMIT);
     FileLock lock = cluster.fileLock();
     GuestConfigs configs = new GuestConfigs(etcPve);
@@ -107,7 +107,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             storages,
             guests.recovery().journal(),
             node,
-            vmid -> false,
+            ha::steers,
             pool -> List.of(),
             () -> "",
             daemon,
@@ -119,13 +119,13 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
         List.of(
             new QemuMethods(
                 guests,
-                new NotManaged(),
-                sid -> true,
+                ha.requests(),
+                ha.protectedHere(),
                 configs::datacenterCfg,
                 new GuestRegistrations(tree, lock)),
             new ContainerMethods(
                 guests,
-                new NotManaged(),
+                ha.requests(),
                 configs::datacenterCfg,
                 new GuestRegistrations(tree, lock),
                 new ConsoleTickets(System::nanoTime)),
@@ -139,7 +139,11 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
                 view,
                 InstantSource.system(),
                 new Evacuation(resources.files(), view, (_, _, _) -> List.of())));
-    return new NodeApi(guests, new MethodTable(methods), new ManualScheduler(jobs, guests));
+    return new NodeApi(
+        guests,
+        new MethodTable(Stream.concat(methods.stream(), ha.methods().stream()).toList()),
+        new ManualScheduler(jobs, guests),
+        ha.requests());
   }
 
   /** Registers the recoveries that {@code ApiDaemon} adds to those of the guests. */
@@ -152,7 +156,7 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
             List.of(guests.driver(), guests.containers().driver()),
             guests.ownership(),
             guests.containers().migration().node().cluster(),
-            _ -> false,
+            service -> ha.steered(service) || ha.obstacle(service).isPresent(),
             InstantSource.system()));
   }
 
@@ -175,20 +179,12 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler) {
       @Override
       public ClusterInfo info() {
         daemon.stopIfDead();
-        List<ClusterNode> nodes = new ArrayList<>();
-        for (String name : TestCluster.NODES) {
-          boolean on = cluster.isOn(name);
-          nodes.add(
-              new ClusterNode(new NodeName(name), nodes.size() + 1, on, on, cluster.address(name)));
-        }
-        int id = TestCluster.NODES.indexOf(daemon.node()) + 1;
-        return new ClusterInfo(
-            new NodeName(daemon.node()), id, true, true, true, false, "model", 1, 1, nodes);
+        return cluster.info(daemon.node());
       }
 
       @Override
       public Optional<byte[]> published(NodeName node, String key) {
-        return Optional.empty();
+        return cluster.ha().flatMap(ha -> ha.published(node, key));
       }
 
       @Override

@@ -157,7 +157,10 @@ record Observation(
             .collect(Collectors.toSet());
   }
 
-  /** Asks as if every guest were under HA. With a node off, another loss ends the quorum. */
+  /**
+   * Asks as if every guest were under HA, unless the real managers run. With a node off, another
+   * loss ends the quorum.
+   */
   private static Map<Integer, String> restarts(TestCluster cluster, Map<Integer, GuestFile> guests)
       throws IOException {
     Map<Integer, String> restarts = new TreeMap<>();
@@ -165,13 +168,17 @@ record Observation(
     if (managed.isEmpty() || !cluster.nodesOn().equals(TestCluster.NODES)) {
       return restarts;
     }
-    Files.writeString(
-        cluster.etcPve().resolve("ha/resources.cfg"),
-        managed.stream()
-            .map(
-                guest ->
-                    (guest.container() ? "ct: " : "vm: ") + guest.vmid() + "\n\tstate started\n\n")
-            .collect(Collectors.joining()));
+    if (cluster.ha().isEmpty()) {
+      Files.writeString(
+          cluster.etcPve().resolve("ha/resources.cfg"),
+          managed.stream()
+              .map(
+                  guest ->
+                      (guest.container() ? "ct: " : "vm: ")
+                          + guest.vmid()
+                          + "\n\tstate started\n\n")
+              .collect(Collectors.joining()));
+    }
     for (String node : managed.stream().map(GuestFile::node).distinct().toList()) {
       Object answer =
           cluster.call(node, Verb.GET, "/cluster/ha/quorate/forecast", Map.of("lose", node));

@@ -39,7 +39,13 @@ enum Operation {
   RESUME(Group.INSTRUMENTED, 20, PowerOperations::resume),
   SHUT_DOWN(Group.INSTRUMENTED, 1, PowerOperations::shutDown),
   REBOOT(Group.INSTRUMENTED, 1, PowerOperations::reboot),
-  BACKUP_MODE_STOP(Group.INSTRUMENTED, 2, CopyOperations::backupInModeStop);
+  BACKUP_MODE_STOP(Group.INSTRUMENTED, 2, CopyOperations::backupInModeStop),
+  SUSPEND(Group.SCRIPTED, 0, PowerOperations::suspend),
+  REFUSED(Group.SCRIPTED, 0, Refusal::plan),
+  START_HA(Group.SCRIPTED, 0, HaOperations::startManagers),
+  MANAGE(Group.SCRIPTED, 0, HaOperations::manage),
+  SET_ARMED(Group.SCRIPTED, 0, HaOperations::setArmed),
+  SHUT_DOWN_NODE(Group.SCRIPTED, 0, HaOperations::shutDownNode);
 
   /** Whether every seed has the operation, only those with replication, or a random part. */
   enum Group {
@@ -47,7 +53,9 @@ enum Operation {
     REPLICATION,
     OPTIONAL,
     /** Every seed of an {@link Instrumented} test. */
-    INSTRUMENTED
+    INSTRUMENTED,
+    /** No seed: only scenarios and the contract test. */
+    SCRIPTED
   }
 
   final Group group;

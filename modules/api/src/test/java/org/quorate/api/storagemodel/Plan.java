@@ -54,6 +54,12 @@ final class Plan {
   /** What an interruption may leave in addition to the state before or after the command. */
   Optional<Consumer<Model>> interruption = Optional.empty();
 
+  /** Whether {@link #loss} is legal, given whether a fault struck; asked after the action. */
+  Predicate<Boolean> allowsLoss = faulty -> false;
+
+  /** A loss of data that may follow the effect. */
+  Consumer<Model> loss = model -> {};
+
   /** Disks whose first write follows, so that no two disks are alike. */
   List<String> newDisks = List.of();
 
@@ -109,6 +115,12 @@ final class Plan {
 
   Plan interruptionMay(Consumer<Model> change) {
     interruption = Optional.of(change);
+    return this;
+  }
+
+  Plan mayLose(Predicate<Boolean> allowed, Consumer<Model> change) {
+    allowsLoss = allowed;
+    loss = change;
     return this;
   }
 

@@ -238,7 +238,7 @@ final class ReplicationOperations {
   }
 
   /** The replica's content was checked against the guest's history after the previous step. */
-  private static void restart(Observation seen, Model model, int vmid, String node) {
+  static void restart(Observation seen, Model model, int vmid, String node) {
     Model.Guest guest = model.guests.get(vmid);
     GuestFile file = seen.guests().get(vmid);
     String lost = guest.node;
@@ -274,6 +274,9 @@ final class ReplicationOperations {
 
   static Optional<Plan> powerOn(Context c) {
     String node = c.command().node();
+    if (!c.cluster().isOn(node) && c.cluster().ha().isPresent()) {
+      return HaOperations.powerOn(c, c.cluster().ha().get(), node).planned();
+    }
     return c.cluster().isOn(node)
         ? Optional.empty()
         : new Plan(node, "# power on", () -> c.cluster().powerOn(node))

@@ -11,8 +11,10 @@ import static org.quorate.api.storagemodel.Operation.DELETE_SNAPSHOT;
 import static org.quorate.api.storagemodel.Operation.DESTROY;
 import static org.quorate.api.storagemodel.Operation.FREE_UNUSED;
 import static org.quorate.api.storagemodel.Operation.HIBERNATE;
+import static org.quorate.api.storagemodel.Operation.MANAGE;
 import static org.quorate.api.storagemodel.Operation.MIGRATE;
 import static org.quorate.api.storagemodel.Operation.MOVE_DISK;
+import static org.quorate.api.storagemodel.Operation.POWER_ON;
 import static org.quorate.api.storagemodel.Operation.REASSIGN;
 import static org.quorate.api.storagemodel.Operation.REBOOT;
 import static org.quorate.api.storagemodel.Operation.REMOVE_DISK;
@@ -21,8 +23,10 @@ import static org.quorate.api.storagemodel.Operation.RESTORE;
 import static org.quorate.api.storagemodel.Operation.RESUME;
 import static org.quorate.api.storagemodel.Operation.ROLLBACK;
 import static org.quorate.api.storagemodel.Operation.SHUT_DOWN;
+import static org.quorate.api.storagemodel.Operation.SHUT_DOWN_NODE;
 import static org.quorate.api.storagemodel.Operation.SNAPSHOT;
 import static org.quorate.api.storagemodel.Operation.START;
+import static org.quorate.api.storagemodel.Operation.START_HA;
 import static org.quorate.api.storagemodel.Operation.STOP;
 import static org.quorate.api.storagemodel.Operation.SYNC;
 import static org.quorate.api.storagemodel.Operation.TEMPLATE;
@@ -56,6 +60,21 @@ record Scenario(String name, List<Command> setup, Command subject) {
               step(CREATE).with("two disks"),
               step(REMOVE_DISK).on("scsi1"),
               step(FREE_UNUSED)),
+          of("snapshot-stopped", step(CREATE).with("two disks"), step(SNAPSHOT)),
+          of("snapshot-running", step(CREATE), step(START), step(WRITE), step(SNAPSHOT)),
+          of(
+              "rollback",
+              step(CREATE).with("two disks"),
+              step(SNAPSHOT),
+              step(START),
+              step(WRITE),
+              step(ROLLBACK)),
+          of(
+              "delete-disk-snapshot",
+              step(CREATE).with("two disks"),
+              step(SNAPSHOT),
+              step(WRITE),
+              step(DELETE_SNAPSHOT)),
           of("template", step(CREATE), step(TEMPLATE)),
           of("clone", step(CREATE), step(CLONE)),
           of("backup-stopped", step(CREATE), step(BACKUP)),
@@ -96,6 +115,13 @@ record Scenario(String name, List<Command> setup, Command subject) {
               step(WRITE),
               step(MIGRATE).to("node2")));
 
+  private static final List<Scenario> NODE_SHUTDOWNS =
+      List.of(
+          replicated("node-poweroff", step(MANAGE), step(SHUT_DOWN_NODE)),
+          replicated("node-poweroff-unmanaged", step(SHUT_DOWN_NODE)),
+          replicated("node-poweroff-migrate", step(MANAGE), step(SHUT_DOWN_NODE).with("migrate")),
+          replicated("node-reboot", step(MANAGE), step(SHUT_DOWN_NODE).with("reboot")));
+
   private static final List<Scenario> VMS_ONLY =
       List.of(
           of("resize-running", step(CREATE), step(START), step(WRITE), step(RESIZE)),
@@ -113,21 +139,12 @@ record Scenario(String name, List<Command> setup, Command subject) {
               step(REMOVE_DISK).on("scsi1")),
           of("hibernate", step(CREATE), step(START), step(WRITE), step(HIBERNATE)),
           of("resume", step(CREATE), step(START), step(WRITE), step(HIBERNATE), step(RESUME)),
-          of("snapshot-stopped", step(CREATE).with("two disks"), step(SNAPSHOT)),
-          of("snapshot-running", step(CREATE), step(START), step(WRITE), step(SNAPSHOT)),
           of(
               "snapshot-memory",
               step(CREATE),
               step(START),
               step(WRITE),
               step(SNAPSHOT).with("vmstate")),
-          of(
-              "rollback",
-              step(CREATE).with("two disks"),
-              step(SNAPSHOT),
-              step(START),
-              step(WRITE),
-              step(ROLLBACK)),
           of(
               "rollback-memory",
               step(CREATE),
@@ -151,9 +168,40 @@ record Scenario(String name, List<Command> setup, Command subject) {
     return new Scenario(name, all.subList(0, all.size() - 1), all.getLast());
   }
 
+  /** The guest runs, and has written since its last sync. */
+  private static Scenario replicated(String name, Command... last) {
+    Stream<Command> first =
+        Stream.of(
+            step(START_HA),
+            step(CREATE),
+            step(START),
+            step(CREATE_JOB).to("node2"),
+            step(SYNC),
+            step(WRITE));
+    return of(name, Stream.concat(first, Stream.of(last)).toArray(Command[]::new));
+  }
+
+  /** Containers have no snapshots on directories. */
+  Settings adapt(Settings settings) {
+    return settings.containers() && uses(SNAPSHOT) ? settings.on(StorageKind.BTRFS) : settings;
+  }
+
   static List<Scenario> all(Settings settings) {
-    return Stream.concat(
-            ANY_GUEST.stream(), settings.containers() ? Stream.empty() : VMS_ONLY.stream())
+    Scenario shared =
+        of(
+            "node-poweroff-shared",
+            step(START_HA),
+            step(CREATE).to(settings.kind().isShared() ? Storage.TANK : Storage.NAS),
+            step(MANAGE),
+            step(START),
+            step(WRITE),
+            step(SHUT_DOWN_NODE));
+    return Stream.of(
+            ANY_GUEST,
+            NODE_SHUTDOWNS,
+            List.of(shared),
+            settings.containers() ? List.<Scenario>of() : VMS_ONLY)
+        .flatMap(List::stream)
         .filter(one -> one.isPossibleOn(settings.kind()))
         .toList();
   }
@@ -162,7 +210,7 @@ record Scenario(String name, List<Command> setup, Command subject) {
     return switch (kind) {
       case LVM -> !uses(SYNC) && !uses(SNAPSHOT) && !uses(TEMPLATE);
       case RBD -> !uses(SYNC);
-      case DIR, LVMTHIN, ZFS -> true;
+      case DIR, BTRFS, LVMTHIN, ZFS -> true;
     };
   }
 
@@ -173,6 +221,9 @@ record Scenario(String name, List<Command> setup, Command subject) {
 
   /** What follows the recovery. Commands that do not apply to the guest's state are skipped. */
   List<Command> followUp() {
+    if (subject.operation() == SHUT_DOWN_NODE) {
+      return List.of(step(POWER_ON), step(START), step(SYNC), step(WRITE), step(MIGRATE));
+    }
     List<Command> commands = new ArrayList<>();
     if (subject.operation() == BACKUP || subject.operation() == BACKUP_MODE_STOP) {
       commands.add(step(RESTORE).of(102));

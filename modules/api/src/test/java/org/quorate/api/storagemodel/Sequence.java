@@ -15,7 +15,7 @@ import org.quorate.api.ApiException;
 /** Runs commands on a fresh cluster, and checks the model after each. */
 final class Sequence {
   /** How long the daemons may take to clean up after a fault; they poll every 10 s. */
-  private static final Duration AFTER_FAULT =
+  static final Duration AFTER_FAULT =
       Duration.ofSeconds(Long.getLong("quorate.model.patience", 90));
 
   /** The same without a fault, when only the end of a migration is still in progress. */
@@ -188,7 +188,12 @@ final class Sequence {
             });
       }
     }
-    settle(legal, faulty ? AFTER_FAULT : AFTER_SUCCESS);
+    if (plan.allowsLoss.test(faulty)) {
+      annotate("a loss was announced");
+      legal.add(after.copy());
+      plan.loss.accept(legal.getLast());
+    }
+    settle(legal, faulty || cluster.ha().isPresent() ? AFTER_FAULT : AFTER_SUCCESS);
     if (failure.isEmpty()) {
       fillNewDisks(command, plan);
     }
@@ -294,6 +299,9 @@ final class Sequence {
 
   /** Waits until the cluster is in one of the legal states, which becomes the model. */
   private void settle(List<Model> legal, Duration limit) throws IOException, InterruptedException {
+    if (cluster.ha().isPresent()) {
+      cluster.ha().get().await("finish its tasks", _ -> true);
+    }
     // A target applies a sync in the background, and an open volume would get in its way.
     for (String node : cluster.nodesOn()) {
       cluster.daemon(node).drain(Host.LIMIT);
@@ -310,6 +318,9 @@ final class Sequence {
         recorded.record(seen);
         try {
           new Checker(recorded, seen, statistics).check();
+          if (cluster.ha().isPresent()) {
+            cluster.ha().get().checker.check(recorded, statistics);
+          }
           model = recorded;
           return;
         } catch (Invariant.Violation violation) {

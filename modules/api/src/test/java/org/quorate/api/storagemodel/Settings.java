@@ -42,6 +42,10 @@ record Settings(
     return new Settings(StorageKind.DIR, mounts, seeds, steps, parallel, shrinkRuns, true);
   }
 
+  Settings on(StorageKind other) {
+    return new Settings(other, mounts, seeds, steps, parallel, shrinkRuns, containers);
+  }
+
   private static List<Long> seeds(int count) {
     String list = System.getProperty(PREFIX + "seeds");
     return list == null

@@ -26,14 +26,16 @@ final class Statistics {
   /** The operations, faults and invariants that the run never exercised. */
   List<String> gaps(Collection<String> variants) {
     List<String> gaps = new ArrayList<>();
-    Stream.concat(Stream.of(Operation.values()), variants.stream())
+    Stream.concat(
+            Stream.of(Operation.values()).filter(one -> one.group != Operation.Group.SCRIPTED),
+            variants.stream())
         .filter(operation -> of(operation, "done") == 0)
         .forEach(operation -> gaps.add(operation + " never succeeded"));
     Stream.of(Fault.values())
         .filter(fault -> fault != Fault.NONE && of(fault, "struck") == 0)
         .forEach(fault -> gaps.add(fault + " never struck"));
     Stream.of(Invariant.values())
-        .filter(invariant -> of(invariant, "checked") == 0)
+        .filter(invariant -> invariant != Invariant.HA_RULES && of(invariant, "checked") == 0)
         .forEach(invariant -> gaps.add(invariant + " was never checked"));
     return gaps;
   }

@@ -7,6 +7,8 @@ import java.util.Optional;
 /** The type of the storage {@code tank}, which holds most disks of a sequence. */
 enum StorageKind {
   DIR,
+  /** Only for the snapshots of containers. */
+  BTRFS,
   RBD,
   LVM,
   LVMTHIN,
@@ -22,6 +24,7 @@ enum StorageKind {
       throws IOException {
     return switch (this) {
       case DIR -> new DirectoryPool(directory, fileSystem);
+      case BTRFS -> new BtrfsPool(directory);
       case RBD -> new RbdImages(name, directory);
       case LVM -> new LogicalVolumes(name, false);
       case LVMTHIN -> new LogicalVolumes(name, true);

@@ -21,6 +21,9 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
 
 /** Three nodes in one process: a plain directory as /etc/pve, real storages and real QEMUs. */
@@ -44,6 +47,9 @@ final class TestCluster implements AutoCloseable {
 
   /** Set before the start if guests can be containers. */
   private boolean containers;
+
+  /** Set once, by {@link #startHa}. */
+  private volatile Optional<HaManagers> ha = Optional.empty();
 
   TestCluster(StorageKind kind) throws IOException {
     this.kind = kind;
@@ -238,6 +244,31 @@ final class TestCluster implements AutoCloseable {
     return !poweredOff.contains(node);
   }
 
+  /** The membership as that node sees it. */
+  ClusterInfo info(String node) {
+    List<ClusterNode> nodes = new ArrayList<>();
+    for (String name : NODES) {
+      boolean on = isOn(name);
+      nodes.add(new ClusterNode(new NodeName(name), nodes.size() + 1, on, on, address(name)));
+    }
+    int id = NODES.indexOf(node) + 1;
+    return new ClusterInfo(new NodeName(node), id, true, true, true, false, "model", 1, 1, nodes);
+  }
+
+  Optional<HaManagers> ha() {
+    return ha;
+  }
+
+  /** Starts the real HA managers, and API daemons that work with them. */
+  void startHa() throws IOException, InterruptedException {
+    ha = Optional.of(new HaManagers(this));
+    for (String node : nodesOn()) {
+      daemon(node).kill();
+      restartIfKilled(node);
+      ha.get().start(node);
+    }
+  }
+
   List<String> nodesOn() {
     return NODES.stream().filter(this::isOn).toList();
   }
@@ -299,7 +330,12 @@ final class TestCluster implements AutoCloseable {
   }
 
   void powerOff(String node) throws IOException, InterruptedException {
-    poweredOff.add(node);
+    if (ha.isPresent()) {
+      ha.get().stop(node);
+    }
+    synchronized (this) { // a restart of its daemon may be in progress
+      poweredOff.add(node);
+    }
     daemon(node).kill();
     daemon(node).drain(Daemon.DRAIN_LIMIT);
     String run = runDirectory(node) + "/";
@@ -317,6 +353,7 @@ final class TestCluster implements AutoCloseable {
       RunningContainer.killAll(host(node), runDirectory(node));
     }
     Host.deleteTree(runDirectory(node));
+    ha.ifPresent(HaManagers::membershipChanged);
   }
 
   void powerOn(String node) throws IOException {
@@ -359,6 +396,9 @@ final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
+    if (ha.isPresent()) {
+      ha.get().close();
+    }
     poweredOff.addAll(NODES);
     daemons.values().forEach(Daemon::kill);
     for (String node : daemons.keySet()) {
