@@ -131,7 +131,7 @@ suite_storage_model() {
 
 model_kill_points() { # storage type, stride
   stage "kill points on $1" bin/test-storage-model --kill-points "$1" "${seed:-1}" "$2" \
-    -Dquorate.model.operations='move-running|resume|snapshot-running'
+    -Dquorate.model.operations='move-running|resume|snapshot-running|node-poweroff(-shared)?'
 }
 
 suite_rbd_model() {
