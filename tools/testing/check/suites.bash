@@ -126,7 +126,7 @@ suite_storage_lab() {
 suite_storage_model() {
   prepare lab
   stage "random sequences on directories" bin/test-storage-model dir "${seed:-1001}" "$(usual_or_soak 200 50)"
-  stage "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" "$(usual_or_soak 1 10)"
+  stage "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" 20
 }
 
 model_kill_points() { # storage type, stride

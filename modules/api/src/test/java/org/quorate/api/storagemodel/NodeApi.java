@@ -54,7 +54,12 @@ import org.quorate.operations.journal.Journal;
 import org.quorate.storage.node.Storages;
 
 /** The product's methods of one node, wired as in {@code ApiDaemon}. */
-record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler, HaRequests ha) {
+record NodeApi(
+    Guests guests,
+    MethodTable table,
+    ManualScheduler scheduler,
+    HaRequests ha,
+    GuestRegistrations registrations) {
   static NodeApi of(Daemon daemon, TestCluster cluster) throws IOException {
     NodeName node = new NodeName(daemon.node());
     Path etcPve = cluster.etcPve();
@@ -115,19 +120,16 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler, HaRe
             (_, _) -> {});
     ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
     HaResources resources = HaResources.of(etcPve, run, unused, view);
+    GuestRegistrations registrations = new GuestRegistrations(tree, lock);
     List<MethodSet> methods =
         List.of(
             new QemuMethods(
-                guests,
-                ha.requests(),
-                ha.protectedHere(),
-                configs::datacenterCfg,
-                new GuestRegistrations(tree, lock)),
+                guests, ha.requests(), ha.protectedHere(), configs::datacenterCfg, registrations),
             new ContainerMethods(
                 guests,
                 ha.requests(),
                 configs::datacenterCfg,
-                new GuestRegistrations(tree, lock),
+                registrations,
                 new ConsoleTickets(System::nanoTime)),
             new ContainerTargetMethods(guests.containers()),
             new BackupMethods(backups, storages, node),
@@ -143,11 +145,13 @@ record NodeApi(Guests guests, MethodTable table, ManualScheduler scheduler, HaRe
         guests,
         new MethodTable(Stream.concat(methods.stream(), ha.methods().stream()).toList()),
         new ManualScheduler(jobs, guests),
-        ha.requests());
+        ha.requests(),
+        registrations);
   }
 
   /** Registers the recoveries that {@code ApiDaemon} adds to those of the guests. */
   void registerRecoveries() {
+    registrations.registerRecovery(guests);
     Journal journal = guests.recovery().journal();
     journal.register(
         PendingRestart.KIND,
