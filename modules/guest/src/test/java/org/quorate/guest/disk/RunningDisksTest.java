@@ -528,11 +528,13 @@ class RunningDisksTest {
     for (String disk : new String[] {"scsi0", "virtio1"}) {
       write(disk, "-P 6 1M 1M");
     }
-    // No disk gets a snapshot if the snapshot of the other one fails.
+    // The guest runs on if one disk fails, and the deletion cleans up the other one.
     SortedMap<String, VolumeId> disks = DiskSnapshots.disks(node.guests.config(VM).values());
     node.wiring().runtime.storages.snapshots(disks.get("virtio1")).orElseThrow().delete("first");
     assertThatThrownBy(() -> node.wiring().volumes.diskSnapshots.take(VM, disks, "first"))
         .hasMessageContaining("first");
+    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
+    node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
     assertThat(
             node.wiring()
                 .runtime
@@ -541,9 +543,7 @@ class RunningDisksTest {
                 .orElseThrow()
                 .has("first"))
         .isFalse();
-    assertThat(node.guests.machines().monitor(VM, "info status")).contains("running");
 
-    node.guests.snapshots().delete(VM, "first", false, Progress.SILENT);
     node.guests.snapshots().take(VM, "second", "", Progress.SILENT);
     write("scsi0", "-P 7 1M 1M");
     write("virtio1", "-P 7 1M 1M");

@@ -101,8 +101,16 @@ class EmulatedMemoryMigrationTest extends TwoNodes {
           execute("run1", "pmemsave", Map.of("val", 0, "size", 1 << 20, "filename", "" + sent));
           execute("run2", "pmemsave", Map.of("val", 0, "size", 1 << 20, "filename", "" + arrived));
         };
-    way.set(
-        new Disturbed(way.get(), () -> {}, () -> assertThatCode(save).doesNotThrowAnyException()));
+    // A slow migration sends its request to resume twice.
+    Runnable once =
+        () -> {
+          synchronized (sent) {
+            if (rounds.isEmpty()) {
+              assertThatCode(save).doesNotThrowAnyException();
+            }
+          }
+        };
+    way.set(new Disturbed(way.get(), () -> {}, once::run));
     source.liveMigration().migrate(VM, NODE2, SLOW, false, progress);
     assertThat(Files.mismatch(sent, arrived)).as("the first byte that differs").isEqualTo(-1);
     writes(destination);
@@ -132,7 +140,8 @@ class EmulatedMemoryMigrationTest extends TwoNodes {
     startWriting(true);
     singlePassNodes = false;
     var unused = migrateIntact();
-    assertThat(log.stream().anyMatch(line -> line.startsWith("WARN: node 'node2' runs an earlier")))
+    assertThat(
+            log.stream().anyMatch(line -> line.startsWith("WARN: node 'node2' runs Quorate 0.2.0")))
         .isEqualTo(losesWrites());
   }
 
