@@ -4,6 +4,7 @@ import org.quorate.guest.lxc.edit.ContainerChange;
 import org.quorate.guest.lxc.edit.ContainerCreation;
 import org.quorate.guest.lxc.edit.ContainerEdit;
 import org.quorate.guest.lxc.edit.ContainerRemoval;
+import org.quorate.guest.lxc.edit.InterruptedHotplug;
 import org.quorate.guest.lxc.edit.LxcHotplug;
 import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.edit.MountedVolumes;
@@ -57,6 +58,7 @@ public final class EditWiring {
             new GuestDisks(storages),
             newVolumes,
             options);
+    run.locker.beforeOperations(new InterruptedHotplug(store, mounts)::settle);
     containers =
         new LxcVolumes(
             newVolumes, run.locker, node.locks(), node.cluster()::quorate, run.processes, mounts);

@@ -221,6 +221,24 @@ public final class ContainerMounts {
     }
   }
 
+  /**
+   * Releases what an interrupted {@link #hotplug} has left, unless it has reached the container.
+   *
+   * @return whether it is mounted in the container
+   */
+  public boolean settleHotplug(VmId vmid, MountPoint mount) throws IOException {
+    VolumeRecord tree = mounted(vmid, MountUse.TREE).orElse(null);
+    if (tree == null || mounted(vmid, mount.key()).isEmpty()) {
+      return false;
+    }
+    Path target = Path.of(tree.mount().toString(), mount.path()).normalize();
+    if (MountNamespace.named(tree.namespace()).isMounted(target)) {
+      return true;
+    }
+    release(vmid, new VolumeRecords.Name(vmid, MountUse.ROOT, mount.key())::equals);
+    return false;
+  }
+
   /** Whether anything of {@link #mountRoot} is left. */
   public boolean isMounted(VmId vmid) throws IOException {
     return !root(vmid).names().isEmpty();

@@ -250,6 +250,14 @@ class ContainerDisksTest {
       node.disks.fstrim(CT, true, node);
       assertThat(node.disks.df(CT).getFirst().used()).isPositive();
       assertThat(node.mounts.isMounted(CT)).isTrue();
+
+      // A daemon died between a hotplug and the write of the configuration.
+      String plugged = node.path("second") + ",mp=/plugged";
+      node.configure(CT, node.config(CT).text() + "\n[pve:pending]\nmp1: " + plugged + "\n");
+      assertThat(node.mounts.hotplug(CT, node.config(CT), MountPoint.parse("mp1", plugged), node))
+          .isEmpty();
+      node.wiring.run.locker.lock(CT).close();
+      assertThat(node.config(CT).get("mp1")).contains(plugged);
     } finally {
       containers.removal().destroy(CT, false, true, true, () -> {}, node);
     }
