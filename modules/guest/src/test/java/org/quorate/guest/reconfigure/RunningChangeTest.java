@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +26,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.hotplug.LiveDevices;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -382,31 +384,40 @@ class RunningChangeTest {
   @Test
   void whatTheGuestEjectsIsPendingUntilItsNextStart() throws Exception {
     restartWith(
-        Map.of("hotplug", "disk,cpu,memory", "cores", "2", "vcpus", "1", "sata0", "store:0.01"));
+        Map.of(
+            "hotplug",
+            "disk,cpu,memory",
+            "cores",
+            "2",
+            "vcpus",
+            "1",
+            "sata0",
+            "store:0.01",
+            "kvm",
+            "0"));
     set("virtio1", "store:0.01");
     set("vcpus", "2");
     set("memory", "144");
     var before = guests.config(VM).values();
     for (String write :
-        List.of(
-            "/w 0xae10 0",
-            "/w 0xae08 0x80",
-            "/w 0xae08 0x800",
-            "/b 0xaf00 0",
-            "/w 0xaf00 1",
-            "/b 0xaf04 8",
-            "/w 0xa00 0",
-            "/b 0xa14 8")) {
+        List.of("/w 0xae10 0", "/w 0xae08 0x80", "/w 0xae08 0x800", "/w 0xa00 0", "/b 0xa14 8")) {
+
       monitor("o " + write);
     }
-    assertThat(devices()).doesNotContain("sata0", "virtio1", "cpu1", "dimm0");
+    assertThat(devices()).doesNotContain("sata0", "virtio1", "dimm0");
     guests.machines().pause(VM, false, false);
     var config = guests.config(VM);
     assertThat(config.values())
         .doesNotContainKeys("sata0", "virtio1")
-        .containsEntry("vcpus", "1")
         .containsEntry("memory", "16");
     assertThat(config.pending().over(config.values())).isEqualTo(before);
+
+    // An emulated QEMU does not survive the ejection of a vCPU.
+    assertThat(new LiveDevices(Set.of(), Set.of("cpu1"), Set.of(), 1, 2, 16).differences(config))
+        .containsEntry("vcpus", Optional.of("1"));
+    set("vcpus", "1");
+    assertThat(told).anyMatch(line -> line.contains("without KVM, QEMU can crash"));
+    assertThat(devices()).contains("cpu1");
   }
 
   /**

@@ -252,6 +252,10 @@ public final class DevicePlugger {
         throw new IOException(
             "the VM was started with " + (last + 1) + " vCPUs, which cannot be unplugged");
       }
+      if (!qmp.execute("query-kvm", LIMIT).path("enabled").asBoolean(false)) {
+        // QEMU 7.2 corrupts its heap, and 10 aborts when the next vCPU is added.
+        throw new IOException("without KVM, QEMU can crash when a vCPU is removed");
+      }
       unplug("cpu" + last);
     }
   }
