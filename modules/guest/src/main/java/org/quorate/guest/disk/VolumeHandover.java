@@ -153,7 +153,8 @@ public abstract class VolumeHandover<C extends GuestConfig> {
                   return true;
                 });
       } catch (IOException | InvalidInput refused) {
-        if (!claimed.isEmpty() && !storages.mayExist(disk)) {
+        // If this lookup fails too, the record stays, and the recovery decides.
+        if (!claimed.isEmpty() && storages.find(disk).isEmpty()) {
           throw refused; // it was renamed, so the recovery attaches it to the target
         }
         store.writeWithRetry(from.vmid(), giver);

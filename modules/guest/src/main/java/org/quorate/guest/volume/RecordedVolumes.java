@@ -166,8 +166,10 @@ public abstract class RecordedVolumes<C extends GuestConfig>
       made = creation.run(this::claim);
     } catch (IOException | InterruptedException | RuntimeException failed) {
       // A name that was taken is someone else's; any other failure may have left the volume.
-      boolean taken = failed instanceof FileAlreadyExistsException;
       try {
+        boolean taken =
+            failed instanceof FileAlreadyExistsException
+                || (claimed.isPresent() && storages.isPreallocated(claimed.get()));
         settle(claimed.filter(id -> !taken && storages.mayExist(id)));
       } catch (IOException unrecorded) {
         failed.addSuppressed(unrecorded);

@@ -279,6 +279,10 @@ class CreatedContainerTest {
         CT,
         made.without("mp0").withPending(made.pending().with("mp0", made.get("mp0").orElseThrow())));
     revert("mp0");
+    assertThat(node.config().get("mp0")).isEqualTo(made.get("mp0"));
+
+    // As 0.3.0 left it after that revert.
+    node.wiring.store.write(CT, made.without("mp0").with("unused0", DATA));
     assertThatThrownBy(() -> containers.changes().set(CT, ConfigChange.delete("unused0"), node))
         .hasMessageContaining("stop the container first");
     node.assertNoOrphanAndNoLoss();
