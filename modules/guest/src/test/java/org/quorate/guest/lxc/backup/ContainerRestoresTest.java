@@ -199,11 +199,11 @@ class ContainerRestoresTest extends WithCopyNode {
     assertThat(restores.check(archive, CT, elsewhere).text()).doesNotContain("pool:", "store:");
   }
 
-@Test
-void aContainerWhoseStorageIsGoneIsRestoredToTheDefault() throws Exception {
-node.wiring.store.create(CT, ContainerConfig.parse("rootfs: gone:vm-900500-disk-0,size=32M\n"));
-node.restore(node.plainArchive(ROOT), CT, true, Map.of());
-assertThat(node.config(CT).text()).contains("rootfs: store:");
-assertThat(node.log).anyMatch(line -> line.contains("rootfs is restored to storage 'store'"));
-}
+  @Test
+  void aContainerWhoseStorageIsGoneIsRestoredToTheDefault() throws Exception {
+    node.wiring.store.create(CT, ContainerConfig.parse("rootfs: gone:vm-900500-disk-0,size=32M\n"));
+    node.restore(node.plainArchive(ROOT), CT, true, Map.of());
+    assertThat(node.config(CT).text()).contains("rootfs: store:");
+    assertThat(node.log).anyMatch(line -> line.contains("rootfs is restored to storage 'store'"));
+  }
 }
