@@ -53,10 +53,11 @@ public final class ReceivingQemu {
     if (multifd || options.compressed()) {
       Multifd.enable(qmp, options.compressed());
     }
-    // QEMU would announce the guest once it is loaded, when it may yet stay on its source.
+    // QEMU holds this announcement back until the guest runs. With 0 rounds, it frees the timer of
+    // each virtio NIC, and crashes when the NIC is next reset, as in a reboot of the guest.
     qmp.execute(
         "migrate-set-parameters",
-        Map.of("tls-creds", identity.isPresent() ? TLS : "", "announce-rounds", 0),
+        Map.of("tls-creds", identity.isPresent() ? TLS : "", "announce-rounds", 1),
         LIMIT);
     StreamAddress first = new StreamAddress(address, StreamAddress.FIRST_PORT);
     try {

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.ConfigChange;
@@ -65,6 +67,27 @@ class LiveMigrationTest extends TwoNodes {
     log.forEach(System.out::println);
     assertThat(source.liveMigration().forecast(VM).memoryBytes()).isGreaterThan(0);
     assertThat(log).anyMatch(line -> line.startsWith("migration finished successfully"));
+  }
+
+  @Test
+  void aVirtioNicSurvivesAResetAfterAMigration() throws Exception {
+    source.driver().stop(VM, false, Progress.SILENT);
+    // The network boot code would reset the NIC.
+    Map<String, String> nic = Map.of("net0", "virtio", "args", "-global virtio-net-pci.romfile=");
+    source.changes().set(VM, ConfigChange.set(nic), Progress.SILENT);
+    source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    Matcher bar = Pattern.compile("Ethernet[^B]*BAR0: I/O at (0x\\w{4}) ").matcher("");
+    await().atMost(LIMIT).until(() -> bar.reset(source.machines().monitor(VM, "info pci")).find());
+    String features = "/w " + (Integer.decode(bar.group(1)) + 4);
+    // As Linux does, accept VIRTIO_NET_F_CTRL_VQ and VIRTIO_NET_F_GUEST_ANNOUNCE.
+    assertThat(source.machines().monitor(VM, "o " + features + " 0x220000")).isBlank();
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
+    assertThat(destination.machines().monitor(VM, "i " + features)).contains("0x00220000");
+    assertThat(destination.machines().monitor(VM, "system_reset")).isBlank();
+    await()
+        .atMost(LIMIT)
+        .until(() -> !destination.machines().monitor(VM, "i " + features).contains("0x00220000"));
+    assertThat(state(destination)).isEqualTo("running");
   }
 
   @Test
