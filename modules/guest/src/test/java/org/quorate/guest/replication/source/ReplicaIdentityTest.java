@@ -2,6 +2,7 @@ package org.quorate.guest.replication.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -496,7 +497,11 @@ class ReplicaIdentityTest extends ReplicaScenario {
   }
 
   private void sync(Guests from, int job, NodeName to) throws Exception {
-    assertThat(from.replication().copy(VM, job, to, 0, Optional.empty(), progress)).isPresent();
+    // A sync yields to the cleanup after the guest's last exit.
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> from.replication().copy(VM, job, to, 0, Optional.empty(), progress).isPresent());
     var applied = bases(guests(to));
   }
 
