@@ -106,7 +106,8 @@ final class GuestScenarios {
           daemons.add(node);
           node.startRecovery();
           for (OperationKind first : List.of(Reattach.KIND, StorageDaemon.KIND)) {
-            if (!first.equals(kind)) {
+            // Reattaching would complete a hotplug before its own recovery is tried.
+            if (!first.equals(kind) && !kind.equals(DeviceReconciler.KIND)) {
               node.journal.recoverNow(first);
             }
           }
