@@ -22,13 +22,20 @@ def replace_file(n):
         os.unlink(old)
 
 
+def file_faults(name):
+    with open(name, "rb") as file:
+        found, expected = file.read(), content(int(name[5:]))
+    wrong = [at for at in range(0, max(len(found), len(expected)), 4096) if found[at:at + 4096] != expected[at:at + 4096]]
+    return [f"{name}: {len(wrong)} wrong blocks, {found[at:at + 15]} at byte {at}" for at in wrong[:1]]
+
+
 def disk_faults(last):
     fresh = sqlite3.connect("db")
     faults = [row for (row,) in fresh.execute("pragma quick_check(3)") if row != "ok"]
     rows = dict(fresh.execute("select * from records"))
     fresh.close()
     faults += [f"row {n}" for n in range(1, last + 1) if rows.get(n) != pattern(n, 512)]
-    return faults + [name for name in glob.glob("file-*") if open(name, "rb").read() != content(int(name[5:]))]
+    return faults + [fault for name in glob.glob("file-*") for fault in file_faults(name)]
 
 
 def check(last, memory):
