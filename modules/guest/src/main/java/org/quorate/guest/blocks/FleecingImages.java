@@ -27,6 +27,9 @@ import tools.jackson.databind.JsonNode;
 final class FleecingImages {
   private static final Logger log = LoggerFactory.getLogger(FleecingImages.class);
 
+  /** The unit in which blocks are preserved: the default of qcow2. */
+  static final int CLUSTER_BYTES = 64 << 10;
+
   /** An empty image is created; only a hung storage takes this long. */
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
 

@@ -25,6 +25,8 @@ public final class PointInTimeView implements AutoCloseable {
   /** How long a guest's write waits for the fleecing image; below the usual SCSI timeout. */
   private static final int WAIT_SECONDS = 20;
 
+  private static final int FIRST_QEMU_WITH_CORRECT_VIEWS = 8;
+
   private static final String NODE = "moment-of-";
   private static final String FILTER = "moment-for-";
 
@@ -121,6 +123,7 @@ public final class PointInTimeView implements AutoCloseable {
    */
   public void take(Still still, Map<String, String> bitmaps)
       throws IOException, InterruptedException {
+    int qemuMajor = blocks.execute("query-version", Map.of()).at("/qemu/major").asInt(0);
     List<Map<String, Object>> filters = new ArrayList<>();
     List<Map<String, Object>> views = new ArrayList<>();
     for (Map.Entry<String, String> drive : writable.entrySet()) {
@@ -131,7 +134,7 @@ public final class PointInTimeView implements AutoCloseable {
         filter.put("bitmap", Map.of("node", blocks.own(key), "name", bitmap));
       }
       filters.add(filter);
-      views.add(Map.of("driver", "snapshot-access", "node-name", NODE + key, "file", FILTER + key));
+      views.add(view(key, qemuMajor));
     }
     // A node of its own, so that a copy's filter and bitmaps disappear with it.
     unwritable.forEach(
@@ -164,6 +167,27 @@ public final class PointInTimeView implements AutoCloseable {
     filter.put("on-cbw-error", "break-snapshot");
     filter.put("cbw-timeout", WAIT_SECONDS);
     return filter;
+  }
+
+  /**
+   * If a request covers a preserved cluster and then an unchanged one, QEMU 7.2 answers for the
+   * preserved one with the disk's <em>current</em> data or zero status. A transfer limit prevents
+   * that: QEMU splits all reads, and a backup job asks for the status of one cluster at a time.
+   * Only the driver {@code blkdebug} can set such a limit.
+   */
+  private static Map<String, Object> view(String drive, int qemuMajor) {
+    if (qemuMajor >= FIRST_QEMU_WITH_CORRECT_VIEWS) {
+      return Map.of("driver", "snapshot-access", "node-name", NODE + drive, "file", FILTER + drive);
+    }
+    return Map.of(
+        "driver",
+        "blkdebug",
+        "node-name",
+        NODE + drive,
+        "max-transfer",
+        FleecingImages.CLUSTER_BYTES,
+        "image",
+        Map.of("driver", "snapshot-access", "file", FILTER + drive));
   }
 
   /** The node that shows a drive as it was. */

@@ -34,8 +34,10 @@ import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.Bitmaps;
 import org.quorate.guest.blocks.BlockLayer;
+import org.quorate.guest.blocks.CompressedCopy;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.blocks.PointInTimeView;
+import org.quorate.guest.blocks.ViewCopy;
 import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
@@ -45,8 +47,10 @@ import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
+import org.quorate.storage.image.Image;
 import org.quorate.testing.Suite;
 
 /** Point-in-time copies harm neither the running guest nor its host. */
@@ -166,6 +170,47 @@ class RunningBackupTest {
     assertThat(blocks.top("scsi0")).isEqualTo(top);
     node.io(COPY, "scsi0", "read -P 1 0 1M");
     node.io(COPY, "scsi1", "read -P 3 0 1M");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"format=raw", "format=qcow2,iothread=1"})
+  void noCopyContainsScatteredWritesThatFollowedItsPointInTime(String options) throws Exception {
+    create(Map.of("scsi0", "store:0.0078125,discard=on," + options));
+    node.io(VM, "scsi0", "write -P 1 0 8M");
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    BlockLayer blocks = node.wiring.runtime.processes.blocks(VM);
+    var nodes = blocks.nodes();
+    Path largeClusters = dir.resolve("large-clusters.qcow2");
+    FailingTargets.run(
+        "qemu-img",
+        "create",
+        "-f",
+        "qcow2",
+        "-o",
+        "cluster_size=2M",
+        largeClusters.toString(),
+        "8M");
+
+    try (PointInTimeDisks open = open()) {
+      open.prepare();
+      open.take(() -> {});
+      for (String write : List.of("-P 2 68k 4k", "-P 2 1M 128k", "-P 0 2M 64k", "-P 0 4M 2112k")) {
+        node.guestWrites(VM, "scsi0", write);
+      }
+      String view = open.shown(disks().getFirst());
+
+      read(copy(open, Optional.empty()), "-P 1 0 8M");
+      new ViewCopy(blocks)
+          .write(
+              view, new Image(largeClusters.toString(), DiskFormat.QCOW2), false, 0, percent -> {});
+      FailingTargets.run("qemu-io", "-c", "read -P 1 0 8M", largeClusters.toString());
+      for (String compression : List.of("", "zstd")) {
+        Path archive = Files.createTempFile(dir, "archive", ".qcow2");
+        new CompressedCopy(blocks, archive, compression, 0).write(view, 8 * MIB, 0, percent -> {});
+        FailingTargets.run("qemu-io", "-c", "read -P 1 0 8M", archive.toString());
+      }
+    }
+    assertThat(blocks.nodes()).isEqualTo(nodes);
   }
 
   @Test
