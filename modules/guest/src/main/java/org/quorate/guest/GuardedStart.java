@@ -5,7 +5,6 @@ import java.util.List;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.config.Flag;
 import org.quorate.model.process.Uninterruptible;
 
 /** The sequence of every start of a guest: only on the node that owns it, and under HA's rules. */
@@ -14,12 +13,6 @@ public final class GuardedStart {
   @FunctionalInterface
   public interface HaRule {
     void require(VmId vmid) throws IOException;
-  }
-
-  /** Whether a guest's configuration is certainly not this node's. */
-  @FunctionalInterface
-  public interface Elsewhere {
-    boolean test(VmId vmid) throws IOException;
   }
 
   /** What differs between the types of guest. It runs with the guest's lock held. */
@@ -40,7 +33,7 @@ public final class GuardedStart {
   private final GuestLocker locker;
   private final BootQueue bootQueue;
   private final Ownership ownership;
-  private final Elsewhere elsewhere;
+  private final MisplacedGuests misplaced;
 
   /** Set once by the daemon, before its first start: HA's objects are built from the guests'. */
   private volatile HaRule ha = _ -> {};
@@ -50,12 +43,12 @@ public final class GuardedStart {
       GuestLocker locker,
       BootQueue bootQueue,
       Ownership ownership,
-      Elsewhere elsewhere) {
+      MisplacedGuests misplaced) {
     this.store = store;
     this.locker = locker;
     this.bootQueue = bootQueue;
     this.ownership = ownership;
-    this.elsewhere = elsewhere;
+    this.misplaced = misplaced;
   }
 
   /** As {@link GuestDriver#enforce}. */
@@ -100,7 +93,7 @@ public final class GuardedStart {
   }
 
   public static void requireNoTemplate(VmId vmid, GuestConfig config) {
-    if (Flag.guards(config.get("template"))) {
+    if (config.isTemplate()) {
       throw new Refused(config.type().label(vmid) + " is a template: clone it and start the clone");
     }
   }
@@ -144,7 +137,7 @@ public final class GuardedStart {
   /** A launch may take long; another node may have taken over the guest meanwhile. */
   private void requireStillOurs(VmId vmid) throws IOException {
     boolean lost = ownership.isLost();
-    if (lost || elsewhere.test(vmid)) {
+    if (lost || misplaced.isElsewhere(vmid)) {
       throw new Refused(
           store.type().label(vmid)
               + " was stopped right after its start, because "

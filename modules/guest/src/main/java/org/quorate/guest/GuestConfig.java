@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.model.GuestType;
+import org.quorate.model.config.Flag;
 
 /** What the configuration of every type of guest has: options, snapshots and the file's text. */
 public interface GuestConfig {
@@ -20,6 +21,10 @@ public interface GuestConfig {
 
   /** The current value of an option; empty if it is not set. */
   Optional<String> get(String key);
+
+  default boolean isTemplate() {
+    return Flag.guards(get("template"));
+  }
 
   /** The names of the snapshots. */
   List<String> snapshots();

@@ -16,6 +16,4 @@ public interface EditableConfig<C extends EditableConfig<C>> extends GuestConfig
   C with(String key, String value);
 
   C without(String key);
-
-  boolean isTemplate();
 }

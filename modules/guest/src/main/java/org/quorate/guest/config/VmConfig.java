@@ -38,12 +38,6 @@ public final class VmConfig implements EditableConfig<VmConfig> {
     return parse(new byte[0]);
   }
 
-  /** Whether the guest is a template. */
-  @Override
-  public boolean isTemplate() {
-    return Flag.guards(get("template"));
-  }
-
   /**
    * Where the guest's memory is saved by default: {@code vmstatestorage}, else its first disk's.
    */

@@ -17,7 +17,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.model.config.Flag;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery.Outcome;
@@ -244,7 +243,7 @@ public abstract class DiskOperations<C extends GuestConfig> {
       Move move, C config, VolumeId old, Volume copy, RecordedVolumes<C> allocated)
       throws IOException, InterruptedException {
     Volume fresh = copy;
-    if (Flag.guards(config.get("template")) && old.isBase() && storages.links(move.target())) {
+    if (config.isTemplate() && old.isBase() && storages.links(move.target())) {
       fresh = allocated.create(claim -> storages.toBase(copy.id(), claim));
     }
     C moved = withVolume(config, old, fresh);

@@ -20,7 +20,6 @@ import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
-import org.quorate.model.config.Flag;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -106,7 +105,7 @@ public abstract class VolumeHandover<C extends GuestConfig> {
           "%s already has a %s '%s': specify another key with --target-%s"
               .formatted(label(to.vmid()), guests.noun(), to.key(), guests.noun()));
     }
-    if (Flag.guards(taker.get("template"))) {
+    if (taker.isTemplate()) {
       throw new Refused(
           label(to.vmid()) + " is a template, so its " + guests.noun() + "s cannot be changed");
     }

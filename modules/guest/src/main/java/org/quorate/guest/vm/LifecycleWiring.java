@@ -58,7 +58,7 @@ public final class LifecycleWiring {
             runtime.locker,
             runtime.bootQueue,
             runtime.ownership,
-            runtime.misplacedGuests::isElsewhere);
+            runtime.misplacedGuests);
     guestRemoval = new VmRemoval(volumes.vms, runtime.ownership, runtime.cleanup);
     startCheck =
         new StartCheck(

@@ -256,11 +256,6 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
     return new ContainerConfig(file.withSnapshotOption(name, key, Optional.empty()));
   }
 
-  @Override
-  public boolean isTemplate() {
-    return Flag.guards(get("template"));
-  }
-
   /** Whether the container and its volumes must not be removed. */
   public boolean isProtected() {
     return Flag.guards(get("protection"));

@@ -82,7 +82,7 @@ public final class RunWiring {
 
   /** The start comes last: applying pending changes needs the objects above. */
   public ContainerStart start(ContainerStart.PendingApplier pending) {
-    var guard = new GuardedStart(store, locker, bootQueue, ownership, misplaced::isElsewhere);
+    var guard = new GuardedStart(store, locker, bootQueue, ownership, misplaced);
     return new ContainerStart(
         store, guard, ownership, processes, startCheck, pending, launcher, cleanup);
   }

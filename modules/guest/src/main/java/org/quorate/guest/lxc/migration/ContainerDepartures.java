@@ -19,11 +19,6 @@ public final class ContainerDepartures extends Departures<ContainerConfig> {
   }
 
   @Override
-  protected ContainerConfig withLock(ContainerConfig config, String lock) {
-    return config.withOption("lock", lock);
-  }
-
-  @Override
   protected boolean hasOtherMigration(VmId vmid) throws IOException {
     return node.journal().find(Arrival.KIND, vmid.toString()).isPresent();
   }

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.files.DepartureRecords;
@@ -33,7 +33,7 @@ import org.quorate.storage.VolumeId;
  * | arrived      | anywhere           | free the volumes that no configuration names
  * </pre>
  */
-public abstract class Departures<C extends GuestConfig> {
+public abstract class Departures<C extends EditableConfig<C>> {
   /** The target's unlock is acknowledged by a majority, which need not include this node. */
   private static final Duration UNLOCK_WAIT = Duration.ofSeconds(3);
 
@@ -44,9 +44,6 @@ public abstract class Departures<C extends GuestConfig> {
   protected Departures(SourceNode<C> node) {
     this.node = node;
   }
-
-  /** The configuration with this lock; without one if it is empty. */
-  protected abstract C withLock(C config, String lock);
 
   /** Whether an incoming or a live migration of the guest has a record on this node. */
   protected abstract boolean hasOtherMigration(VmId vmid) throws IOException;
@@ -73,7 +70,11 @@ public abstract class Departures<C extends GuestConfig> {
 
   /** The configuration with the lock that it had before the migration. */
   C unlocked(Operation operation, C config) {
-    return ConfigLock.isMigrating(config) ? withLock(config, operation.detail("lock")) : config;
+    if (!ConfigLock.isMigrating(config)) {
+      return config;
+    }
+    String former = operation.detail("lock");
+    return former.isEmpty() ? config.without("lock") : config.with("lock", former);
   }
 
   /** Recovers one of the {@link DepartureRecords}. */

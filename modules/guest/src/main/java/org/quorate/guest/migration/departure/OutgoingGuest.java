@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
-import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
@@ -29,7 +29,7 @@ import org.quorate.storage.VolumeId;
  * That happens only when this node can no longer write to the guest's volumes, and all copies are
  * durable. The guest's lock is held throughout, except during its shutdown.
  */
-public abstract class OutgoingGuest<C extends GuestConfig> {
+public abstract class OutgoingGuest<C extends EditableConfig<C>> {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /**
@@ -153,7 +153,7 @@ public abstract class OutgoingGuest<C extends GuestConfig> {
   private void prepare(C config, Route route, boolean running)
       throws IOException, InterruptedException {
     if (running || route.adopted()) {
-      node.store().write(vmid, departures.withLock(config, ConfigLock.MIGRATE));
+      node.store().write(vmid, config.with("lock", ConfigLock.MIGRATE));
     }
     if (route.adopted()) {
       allocate();

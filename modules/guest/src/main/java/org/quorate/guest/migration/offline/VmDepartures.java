@@ -37,11 +37,6 @@ public final class VmDepartures extends Departures<VmConfig> {
   }
 
   @Override
-  protected VmConfig withLock(VmConfig config, String lock) {
-    return lock.isEmpty() ? config.without("lock") : config.with("lock", lock);
-  }
-
-  @Override
   protected boolean hasOtherMigration(VmId vmid) throws IOException {
     return live.has(vmid)
         || node.journal().find(MigrationDiskRecords.TARGET_DISKS, vmid.toString()).isPresent();
