@@ -31,10 +31,6 @@ import org.quorate.guest.disk.Reassignment;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.lifecycle.Hibernation;
-import org.quorate.guest.lxc.backup.ContainerRestores;
-import org.quorate.guest.lxc.config.ContainerConfig;
-import org.quorate.guest.lxc.disks.ContainerDisks;
-import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.files.DepartureRecords;
@@ -68,9 +64,9 @@ import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 
 /**
- * The crashes of operations on guests and storages. A command of one node runs for real, and the
- * crash is a copy of the node's files before its last change of a configuration. The states that
- * need a second node or a running QEMU are set up directly.
+ * The crashes of operations on VMs and storages. A command of one node runs for real, and the crash
+ * is a copy of the node's files before its last change of a configuration. The states that need a
+ * second node or a running QEMU are set up directly.
  */
 final class GuestScenarios {
   private static final VmId VM = new VmId(900_210);
@@ -134,13 +130,9 @@ final class GuestScenarios {
   static List<CrashScenario> all() {
     return List.of(
         allocation(),
-        containerAllocation(),
         reassignment(),
-        containerReassignment(),
         resize(),
-        containerResize(),
         restore(),
-        containerRestore(),
         snapshot(),
         template(),
         clonePlacement(),
@@ -242,36 +234,6 @@ final class GuestScenarios {
         });
   }
 
-  /** Of three recorded volumes, the last was never allocated. */
-  private static CrashScenario containerAllocation() {
-    String volume = "store:900211/vm-900211-disk-%d.raw";
-    return staged(
-        OrphanedVolumes.KIND,
-        (node, phase) -> {
-          boolean whole = phase.equals(Allocation.GUEST);
-          node.image(OTHER, "vm-900211-disk-0.raw");
-          node.image(OTHER, "vm-900211-disk-1.raw");
-          node.guests
-              .containers()
-              .configs()
-              .create(
-                  OTHER,
-                  ContainerConfig.parse(
-                      whole ? "lock: create\n" : "rootfs: " + volume.formatted(0) + "\n"));
-          List<VolumeId> recorded =
-              Stream.of(0, 1, 2).map(n -> VolumeId.parse(volume.formatted(n))).toList();
-          node.journal.write(
-              new Allocation(whole, OTHER, OTHER, recorded)
-                  .toOperation(OrphanedVolumes.KIND, OTHER + ".1"));
-        },
-        (node, phase) -> {
-          boolean whole = phase.equals(Allocation.GUEST);
-          assertThat(node.guests.containers().configs().local()).hasSize(whole ? 0 : 1);
-          assertThat(node.images(OTHER))
-              .isEqualTo(whole ? List.of() : List.of("vm-900211-disk-0.raw"));
-        });
-  }
-
   private static CrashScenario reassignment() {
     return command(
         ReassignmentRecord.KIND,
@@ -293,28 +255,6 @@ final class GuestScenarios {
         });
   }
 
-  /** The volume has its new name, and neither configuration references it. */
-  private static CrashScenario containerReassignment() {
-    String value = "store:900210/" + RAW + ",mp=/data,size=1M";
-    return staged(
-        ReassignmentRecord.CONTAINER_KIND,
-        (node, phase) -> {
-          for (VmId vmid : List.of(VM, OTHER)) {
-            node.guests.containers().configs().create(vmid, ContainerConfig.parse("memory: 16\n"));
-          }
-          node.image(OTHER, "vm-900211-disk-0.raw");
-          node.journal.write(
-              new ReassignmentRecord(VM, "mp0", OTHER, "mp1", value, List.of())
-                  .toOperation(ReassignmentRecord.CONTAINER_KIND));
-        },
-        (node, phase) -> {
-          assertThat(node.guests.containers().config(VM).volumes()).isEmpty();
-          assertThat(node.guests.containers().config(OTHER).text())
-              .containsOnlyOnce("store:")
-              .contains("mp1: store:900211/vm-900211-disk-0.raw,mp=/data,size=1M");
-        });
-  }
-
   private static CrashScenario resize() {
     return command(
         Disks.RESIZE,
@@ -323,24 +263,6 @@ final class GuestScenarios {
                 .disks()
                 .resize(VM, "scsi0", "+9M", Optional.empty(), false, Progress.SILENT),
         (node, phase) -> assertThat(node.guests.config(VM).text()).contains(QCOW2 + ",size=20M"));
-  }
-
-  /** The container has another volume by now. {@code ContainerDisksTest} grows a file system. */
-  private static CrashScenario containerResize() {
-    String config = "rootfs: store:900210/" + RAW + ",size=1M\n";
-    return staged(
-        ContainerDisks.RESIZE,
-        (node, phase) -> {
-          node.guests.containers().configs().create(VM, ContainerConfig.parse(config));
-          node.journal.write(
-              ContainerDisks.RESIZE
-                  .of(VM + ".1")
-                  .with("vmid", VM)
-                  .with("disk", "rootfs")
-                  .with("volume", "store:900210/vm-900210-disk-1.raw")
-                  .with("size", "2M"));
-        },
-        (node, phase) -> assertThat(node.guests.containers().config(VM).text()).isEqualTo(config));
   }
 
   /** Of two recorded snapshots, the configuration still has one. */
@@ -366,26 +288,6 @@ final class GuestScenarios {
           assertThat(node.wiring.volumes.guestDisks.snapshots(disk).has("kept")).isTrue();
           assertThat(node.wiring.volumes.guestDisks.snapshots(disk).has("former")).isFalse();
         });
-  }
-
-  /** The recorded snapshot is deleted already. */
-  private static CrashScenario containerRestore() {
-    String volume = "store:900210/" + RAW;
-    return staged(
-        ContainerRestores.KIND,
-        (node, phase) -> {
-          node.image(VM, RAW);
-          node.guests
-              .containers()
-              .configs()
-              .create(VM, ContainerConfig.parse("unused0: " + volume));
-          node.journal.write(
-              ContainerRestores.KIND
-                  .of(VM + ".1")
-                  .with("vmid", VM)
-                  .withAllocated(List.of("former " + volume)));
-        },
-        (node, phase) -> assertThat(node.images(VM)).containsExactly(RAW));
   }
 
   private static CrashScenario snapshot() {

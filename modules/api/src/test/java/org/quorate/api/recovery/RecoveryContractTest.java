@@ -36,6 +36,7 @@ class RecoveryContractTest {
                   new CaRenewalScenario(),
                   new PackageInstallScenario()),
               GuestScenarios.all(),
+              ContainerVolumeScenarios.all(),
               ContainerCopyScenarios.all(),
               ContainerMoveScenarios.all())
           .flatMap(List::stream)

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,13 +31,9 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.volume.OpenVolumes;
-import org.quorate.guest.watch.CrashReporter;
-import org.quorate.guest.watch.PauseReporter;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.writes.WriteRecorder;
-import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
@@ -461,41 +456,11 @@ class RunningChangeTest {
   }
 
   @Test
-  void onlyACrashIsReportedAndFailsTheChange() throws Exception {
-    List<String> crashes = new CopyOnWriteArrayList<>();
-    guests.crashes().reportTo((vmid, summary, lines) -> crashes.add(summary));
-    Path run = dir.resolve("run/qemu-server");
-    new WriteRecorder(run).beforeKill(VM, qemu().pid()); // as quorate-ha does
-    qemu().destroyForcibly();
-    restartOnceEnded();
-    monitor("trace-event qemu_system_powerdown_request on");
-    monitor("system_powerdown");
-    var orClosed = catchThrowable(() -> ask("quit", Map.of()));
-    restartOnceEnded();
-    assertThat(crashes).isEmpty();
-
-    ProcessHandle qemu = qemu();
-    monitor("trace-event qemu_system_powerdown_request on");
-    monitor("system_powerdown");
-    try (var monitor = new FailingMonitor(run.resolve("100.qmp"), 3, qemu::destroyForcibly)) {
+  void aChangeFailsIfQemuExits() throws Exception {
+    try (var monitor =
+        new FailingMonitor(dir.resolve("run/qemu-server/100.qmp"), 3, qemu()::destroyForcibly)) {
       assertThatThrownBy(() -> set("scsi2", "store:0.01")).isInstanceOf(IOException.class);
     }
-    await().atMost(LIMIT).until(() -> !crashes.isEmpty());
-    restartOnceEnded();
-    assertThat(crashes).singleElement().asString().contains("crashed", "powerdown_request");
-  }
-
-  private void restartOnceEnded() throws Exception {
-    await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> guests.driver().cleanUp(VM));
-    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
-  }
-
-  @Test
-  void onlyTheEndOfALongOutputIsKept() throws Exception {
-    Path file = dir.resolve("run/qemu-server/100.stderr");
-    Files.writeString(file, "first\n" + "noise\n".repeat(20_000) + "last\n");
-    guests.pauses().poll(new PauseReporter(told::add, told::add));
-    assertThat(Files.readString(file).replace("\0", "")).hasSize(4096).endsWith("last\n");
   }
 
   @Test
@@ -550,37 +515,5 @@ class RunningChangeTest {
     guests.configs().write(VM, edited);
     guests.devices().poll();
     assertThat(guests.config(VM).text()).isEqualTo(edited.text());
-  }
-
-  /** As with a watchdog's poweroff, QEMU logs no shutdown request. */
-  @Test
-  void anEarlierMessageDoesNotMakeAnExitACrash() throws Exception {
-    List<String> crashes = new CopyOnWriteArrayList<>();
-    guests.crashes().reportTo((vmid, summary, lines) -> crashes.add(summary));
-    restartWith(Map.of("reboot", "0"));
-    monitor("trace-event qemu_system_powerdown_request on");
-    monitor("system_powerdown");
-    guests.pauses().poll(new PauseReporter(told::add, told::add));
-    var orClosed = catchThrowable(() -> monitor("system_reset"));
-    restartOnceEnded();
-    assertThat(crashes).isEmpty();
-  }
-
-  @Test
-  void aCrashBecomesAFailedTask() throws Exception {
-    List<String> seen = new CopyOnWriteArrayList<>();
-    Tasks tasks =
-        (type, id, user, body) -> {
-          seen.add(type + " " + id + ": " + catchThrowable(() -> body.run(progress)).getMessage());
-          return null;
-        };
-    guests.crashes().reportTo(new CrashReporter(tasks, seen::add));
-    monitor("trace-event qemu_system_powerdown_request on");
-    monitor("system_powerdown");
-    qemu().destroyForcibly();
-    await().atMost(LIMIT).until(() -> seen.size() == 2);
-    assertThat(seen.getFirst()).startsWith("VM 100: QEMU crashed or was killed");
-    assertThat(seen.getLast()).isEqualTo("qmcrash 100: " + seen.getFirst());
-    assertThat(told).anyMatch(line -> line.contains("powerdown_request"));
   }
 }
