@@ -5,11 +5,11 @@ import org.quorate.api.Call;
 import org.quorate.api.Permission;
 
 /** A task may wait for its guest's lock, while the configuration that was checked changes. */
-final class RepeatedRights {
+public final class RepeatedRights {
   private RepeatedRights() {}
 
   /** Checks a method's {@link Permission.Guarded} rules again. Call with the guest's lock held. */
-  static void require(Call call, Permission permission) throws IOException {
+  public static void require(Call call, Permission permission) throws IOException {
     for (Permission rule : permission.parts()) {
       if (!call.isRoot() && rule instanceof Permission.Guarded guarded) {
         guarded.guard().check(call);

@@ -25,6 +25,7 @@ import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.RemovalMethods;
+import org.quorate.api.guests.RepeatedRights;
 import org.quorate.api.guests.SnapshotMethods;
 import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.ConfigChange;
@@ -169,13 +170,7 @@ public final class ContainerMethods implements MethodSet {
                         "VM.Config.Memory",
                         "VM.Config.Network",
                         "VM.Config.Options")
-                    .and(
-                        SKIPLOCK,
-                        Permission.guarded(
-                            OptionRights.TEXT,
-                            call ->
-                                OptionRights.of(call)
-                                    .requireChange(containers.config(call.vmid()), wanted(call)))),
+                    .and(SKIPLOCK, mayChangeOptions()),
                 this::change)
             .growing(Method.Growth.WHEN_SETTING),
         new Method(
@@ -259,15 +254,19 @@ public final class ContainerMethods implements MethodSet {
     return ConfigParameters.change(call, ContainerParameters.given(call));
   }
 
+  private Permission mayChangeOptions() {
+    return Permission.guarded(
+        OptionRights.TEXT,
+        call -> OptionRights.of(call).requireChange(containers.config(call.vmid()), wanted(call)));
+  }
+
   private @Nullable Object change(Call call) throws IOException, InterruptedException {
-    ConfigChange wanted = wanted(call);
     containers
         .changes()
         .set(
             call.vmid(),
-            wanted,
-            OptionRights.underLock(
-                call, config -> OptionRights.of(call).requireChange(config, wanted)),
+            wanted(call),
+            () -> RepeatedRights.require(call, mayChangeOptions()),
             Progress.SILENT);
     return null;
   }

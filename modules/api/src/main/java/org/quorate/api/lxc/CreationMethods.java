@@ -74,8 +74,7 @@ record CreationMethods(
         speed.of(call, "restore", CreationParameters.allocating(planned.values()));
     ContainerRestores.Request request =
         CreationParameters.restore(call, bytesPerSecond, call.isRoot());
-    Consumer<ContainerConfig> rights =
-        OptionRights.underLock(call, config -> rights().requireRestore(call, config));
+    Consumer<ContainerConfig> rights = config -> rights().requireRestore(call, config);
     return task(call, "vzrestore", log -> restores.restore(archive, vmid, request, rights, log));
   }
 

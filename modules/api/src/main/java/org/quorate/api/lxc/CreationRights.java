@@ -80,9 +80,14 @@ record CreationRights(Containers containers, GuestRegistrations registrations) {
   }
 
   /**
+   * Repeated under the container's lock.
+   *
    * @param planned the restored configuration, with its new volumes as {@code STORAGE:SIZE}
    */
   void requireRestore(Call call, ContainerConfig planned) {
+    if (call.isRoot()) {
+      return;
+    }
     OptionRights options = OptionRights.of(call);
     options.requireCopy(planned);
     planned.values().forEach(options::requireVolume);

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
@@ -43,14 +42,6 @@ record OptionRights(Call call, VmId vmid, String path) {
   /** For the existing container that the call names. */
   static OptionRights of(Call call) {
     return new OptionRights(call, call.vmid(), "/vms/" + call.vmid());
-  }
-
-  /**
-   * A rule as the check that an operation repeats on the configuration that it reads under the
-   * container's lock.
-   */
-  static Consumer<ContainerConfig> underLock(Call call, Consumer<ContainerConfig> rule) {
-    return call.isRoot() ? config -> {} : rule;
   }
 
   void requireChange(ContainerConfig present, ConfigChange change) {

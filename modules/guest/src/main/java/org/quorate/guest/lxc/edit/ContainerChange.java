@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.ConfigLock;
@@ -24,6 +23,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * Applies one {@link ConfigChange}. A change to a running container is first recorded as pending,
@@ -46,20 +46,19 @@ public record ContainerChange(
   /** Changes the configuration. What cannot be applied to a running container stays pending. */
   public void set(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
-    set(vmid, wanted, config -> {}, progress);
+    set(vmid, wanted, () -> {}, progress);
   }
 
   /**
    * As {@link #set(VmId, ConfigChange, Progress)}.
    *
-   * @param check gets the stored configuration while the lock is held, and throws to refuse
+   * @param check runs while the lock is held, and throws to refuse
    */
-  public void set(
-      VmId vmid, ConfigChange wanted, Consumer<ContainerConfig> check, Progress progress)
+  public void set(VmId vmid, ConfigChange wanted, Uninterruptible.Action check, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       ContainerConfig stored = store.require(vmid);
-      check.accept(stored);
+      check.run();
       ConfigChange.requireDigest(stored, wanted.digest());
       ConfigLock.requireUnlocked(vmid, stored, wanted.ignoreLock());
       ConfigChange change = checked(vmid, wanted);
