@@ -12,6 +12,9 @@ public final class GuardedStart {
   /** Refuses the starts that HA forbids on this node now. */
   @FunctionalInterface
   public interface HaRule {
+    /** For guests that no HA manager knows. */
+    HaRule NONE = _ -> {};
+
     void require(VmId vmid) throws IOException;
   }
 
@@ -35,8 +38,11 @@ public final class GuardedStart {
   private final Ownership ownership;
   private final MisplacedGuests misplaced;
 
-  /** Set once by the daemon, before its first start: HA's objects are built from the guests'. */
-  private volatile HaRule ha = _ -> {};
+  /** Refuses until {@link #enforce} replaces it: HA's objects are built from the guests'. */
+  private volatile HaRule ha =
+      vmid -> {
+        throw new Refused("cannot start guest " + vmid + ": the HA rules are not loaded yet");
+      };
 
   public GuardedStart(
       ConfigStore<?> store,
@@ -105,7 +111,7 @@ public final class GuardedStart {
         vmid, config, options.ignoreLock() || ConfigLock.isHibernated(config));
     ConfigLock.requireNoUnfinishedRollback(vmid, config);
     requireNoTemplate(vmid, config);
-    HaRule rule = options.fromHa() ? _ -> {} : ha;
+    HaRule rule = options.fromHa() ? HaRule.NONE : ha;
     rule.require(vmid);
     Launched launched =
         launch.run(

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -88,6 +89,21 @@ class OwnershipTest {
 
   private void start() throws IOException, InterruptedException {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+  }
+
+  @Test
+  void aDaemonStartsNothingBeforeItHasTheRulesOfHa() throws Exception {
+    GuestSettings settings = GuestSettings.of(NODE1, dir.resolve("pve"), dir.resolve("run"));
+    Storages storages = new Storages(dir.resolve("pve/storage.cfg"), NODE1);
+    Guests daemon =
+        new Guests(settings, storages, Cluster.ALONE, new Played(), settings.openJournal());
+    daemon.containers().configs().create(new VmId(211), ContainerConfig.parse("memory: 16\n"));
+    for (GuestDriver driver : List.of(daemon.containers().driver(), daemon.driver())) {
+      assertThatThrownBy(
+              () -> driver.start(driver.local().first(), StartOptions.DEFAULT, Progress.SILENT))
+          .isInstanceOf(Refused.class)
+          .hasMessageContaining("HA rules");
+    }
   }
 
   private void moveTheFile() {

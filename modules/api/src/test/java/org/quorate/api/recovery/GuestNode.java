@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.quorate.api.guests.GuestRegistrations;
+import org.quorate.guest.GuardedStart.HaRule;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -96,6 +97,8 @@ final class GuestNode implements Cluster {
         new GuestWiring(
             settings, store, new Storages(storages, HERE), this, Quorum.of(this::quorate), journal);
     guests = new Guests(wiring);
+    guests.driver().enforce(HaRule.NONE);
+    guests.containers().driver().enforce(HaRule.NONE);
   }
 
   /** Detects the interrupted operations and registers the recoveries. No loop runs. */

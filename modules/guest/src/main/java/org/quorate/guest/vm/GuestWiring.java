@@ -1,5 +1,6 @@
 package org.quorate.guest.vm;
 
+import org.quorate.guest.GuardedStart.HaRule;
 import org.quorate.guest.lxc.driver.ContainerWiring;
 import org.quorate.guest.lxc.driver.SharedWithVms;
 import org.quorate.guest.lxc.files.ContainerStore;
@@ -29,6 +30,8 @@ public final class GuestWiring {
   public final ContainerWiring containers;
 
   /**
+   * For guests outside a daemon, and so without HA.
+   *
    * @param quorum queried at each start
    */
   public GuestWiring(GuestSettings settings, Storages storages, Cluster cluster, Quorum quorum) {
@@ -42,9 +45,13 @@ public final class GuestWiring {
       Cluster cluster,
       Quorum quorum) {
     this(settings, store, storages, cluster, quorum, settings.openJournal());
+    lifecycle.guardedStart.enforce(HaRule.NONE);
+    containers.start.guard().enforce(HaRule.NONE);
   }
 
   /**
+   * For a daemon: starts are refused until it has given each driver the rules of HA.
+   *
    * @param journal the daemon's; the marker files of 0.1.0 and 0.2.0 are imported into it
    */
   public GuestWiring(

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.BackupOptions;
+import org.quorate.guest.GuardedStart.HaRule;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.clone.GuestClones;
@@ -102,6 +103,8 @@ public final class CopyNode implements Progress {
               }
             });
     containers = new Containers(wiring);
+    List.of(guests.driver(), guests.containers().driver(), containers.driver())
+        .forEach(driver -> driver.enforce(HaRule.NONE));
   }
 
   /** Sets up a node; call {@link #remove} afterwards. */

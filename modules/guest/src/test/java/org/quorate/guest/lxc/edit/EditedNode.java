@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.guest.GuardedStart.HaRule;
 import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.ContainerWiring;
@@ -73,6 +74,7 @@ final class EditedNode implements Progress {
           }
         };
     wiring = new ContainerWiring(vms.containers.node, store);
+    wiring.start.guard().enforce(HaRule.NONE);
   }
 
   /** Writes a container with a root and the mount point {@code mp0}, and more lines. */
