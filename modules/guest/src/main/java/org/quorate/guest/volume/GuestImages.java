@@ -102,7 +102,9 @@ public final class GuestImages {
       throw new Refused(
           drive.key() + ": disk '" + drive + "' was never allocated: set the option again");
     }
-    return drive.device().map(device -> new Image(device, DiskFormat.RAW).withLocks(locked));
+    return drive
+        .device()
+        .map(device -> new Image(device, DiskFormat.RAW).inspected().withLocks(locked));
   }
 
   /** Why a VM cannot run on this drive's volume; empty unless it is a template's. */

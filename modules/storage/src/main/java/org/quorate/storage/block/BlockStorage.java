@@ -137,7 +137,7 @@ public final class BlockStorage implements ImageStorage {
   @Override
   public Image withBackingFiles(VolumeId volume) throws IOException {
     if (DirectoryLayout.format(volume) == DiskFormat.RAW) {
-      return new Image(address(volume), DiskFormat.RAW);
+      return new Image(address(volume), DiskFormat.RAW).inspected();
     }
     Path device = path(volume);
     String prefix = "snap_" + name(volume).replaceFirst("\\.qcow2$", "_");

@@ -39,7 +39,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
         format == DiskFormat.QCOW2 ? Optional.of(QcowFile.read(file)) : Optional.empty();
     Optional<Path> next = header.flatMap(qcow -> next(file, qcow));
     if (next.isEmpty()) {
-      return new Image(file.toString(), format);
+      return new Image(file.toString(), format).inspected();
     }
     if (depth == MAX_LENGTH) {
       throw new InvalidInput(
@@ -50,7 +50,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
           "cannot read '" + disk + "': its backing file '" + next.get() + "' does not exist");
     }
     Image backing = of(disk, next.get(), format(file, header.get(), next.get()), depth + 1);
-    return new Image(file.toString(), format, true, Optional.of(backing));
+    return new Image(file.toString(), format, true, Optional.of(backing)).inspected();
   }
 
   /**
@@ -84,7 +84,7 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
     if (Files.exists(disk)) {
       requireOwnData(disk, QcowFile.read(disk));
     }
-    return new Image(disk.toString(), DiskFormat.QCOW2);
+    return new Image(disk.toString(), DiskFormat.QCOW2).inspected();
   }
 
   private static void requireOwnData(Path file, QcowFile header) {

@@ -32,17 +32,27 @@ public record Image(
     this(address, format, true, Optional.empty());
   }
 
-  /** Looks up whether the address leads to a device. */
+  /** Accesses no storage: only an address in {@code /dev} counts as a device. */
   public Image(String address, DiskFormat format, boolean locked, Optional<Image> backing) {
-    this(address, format, locked, backing, address.startsWith("/") && isDevice(Path.of(address)));
+    this(
+        address,
+        format,
+        locked,
+        backing,
+        address.startsWith("/dev/") && !address.startsWith("/dev/shm/"));
   }
 
-  private static boolean isDevice(Path path) {
+  /**
+   * With the actual type of its top file, which may be a link to a device. Blocks if the storage
+   * stalls.
+   */
+  public Image inspected() {
     try {
-      return Files.readAttributes(path, BasicFileAttributes.class).isOther();
+      boolean special =
+          isLocal() && Files.readAttributes(Path.of(address), BasicFileAttributes.class).isOther();
+      return new Image(address, format, locked, backing, special);
     } catch (IOException absent) {
-      // An inactive volume, or a file that is yet to be created.
-      return path.startsWith("/dev") && !path.startsWith("/dev/shm");
+      return this; // an inactive volume, or a file that is yet to be created
     }
   }
 
