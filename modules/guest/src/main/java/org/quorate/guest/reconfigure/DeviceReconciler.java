@@ -53,7 +53,7 @@ public record DeviceReconciler(
    */
   public static final OperationKind KIND = OperationKind.untilReboot("hotplug", "applying");
 
-  /** A hung QEMU delays every operation on its guest by this. */
+  /** A hung QEMU delays every operation on its guest by this, except a stop. */
   private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);
 
   /**
@@ -104,6 +104,13 @@ public record DeviceReconciler(
     Set<String> keys = new LinkedHashSet<>(List.of(record.detail("options").split(",")));
     keys.addAll(follow(vmid, process.get(), progress));
     run(vmid, process.get(), keys, true, progress);
+  }
+
+  /** Fails if the guest has a QEMU that does not answer. Needs no lock. */
+  void requireNotStalled(VmId vmid) throws IOException, InterruptedException {
+    if (processes.isRecorded(vmid)) {
+      processes.qmp(vmid, CHECK_LIMIT).close();
+    }
   }
 
   /** Whether {@link #reconcile} has anything to do. Needs no lock. */

@@ -2,7 +2,12 @@ package org.quorate.guest.reconfigure;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
@@ -24,13 +29,27 @@ import org.slf4j.LoggerFactory;
 public final class DeviceWatch {
   private static final Logger log = LoggerFactory.getLogger(DeviceWatch.class);
 
-  /** Each round costs one short QMP connection for each running guest. */
   private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  /** A guest may answer an unplug late, so it is checked in this many rounds after an operation. */
+  static final int BUSY_ROUNDS = 30;
+
+  /** Any other is checked once in this many: a check costs a QMP connection and a few queries. */
+  static final int IDLE_ROUNDS = 6;
 
   private final DeviceReconciler reconciler;
   private final GuestLocks locks;
   private final GuestLocker locker;
   private final MigrationRecords migrations;
+
+  /** The number of rounds so far. */
+  private final AtomicLong rounds = new AtomicLong();
+
+  /** The round of each VM's last operation, until it is {@link #BUSY_ROUNDS} old. */
+  private final Map<VmId, Long> operated = new ConcurrentHashMap<>();
+
+  /** The VMs whose periodic check has not ended. */
+  private final Set<VmId> checking = ConcurrentHashMap.newKeySet();
 
   /** Set once, by {@link #start}. */
   private volatile Consumer<String> clusterLog = text -> {};
@@ -53,7 +72,11 @@ public final class DeviceWatch {
     journal.register(
         DeviceReconciler.KIND,
         (record, task) -> {
-          settleUnlessBusy(VmId.parse(record.subject()));
+          VmId vmid = VmId.parse(record.subject());
+          if (locks.holder(vmid).isEmpty()) {
+            reconciler.requireNotStalled(vmid); // without the lock, which a stop needs
+            settleUnlessBusy(vmid);
+          }
           // The reconciler removes the record under the lock; by now it may be that of the next
           // change.
           return Outcome.RETRY;
@@ -61,15 +84,35 @@ public final class DeviceWatch {
     scheduler.after("guest-devices", PERIOD, PERIOD, this::poll);
   }
 
-  void poll() throws IOException, InterruptedException {
-    for (VmId vmid : reconciler.processes().started()) {
-      try {
-        if (locks.holder(vmid).isEmpty() && outdated(vmid).isPresent()) {
-          settleUnlessBusy(vmid);
-        }
-      } catch (IOException | Refused later) {
-        log.debug("VM {}: cannot check its devices: {}", vmid, later.getMessage());
+  /** Each check has its own thread, so that a stalled QEMU or storage delays no other VM. */
+  void poll() throws IOException {
+    for (VmId vmid : nextRound()) {
+      if (checking.add(vmid)) {
+        Thread.ofVirtual().name("devices-" + vmid).start(() -> check(vmid));
       }
+    }
+  }
+
+  /** The VMs that are due; their IDs spread the idle ones over the rounds. */
+  List<VmId> nextRound() throws IOException {
+    long round = rounds.incrementAndGet();
+    operated.values().removeIf(last -> round - last > BUSY_ROUNDS);
+    return reconciler.processes().started().stream()
+        .filter(vmid -> operated.containsKey(vmid) || (round + vmid.value()) % IDLE_ROUNDS == 0)
+        .toList();
+  }
+
+  void check(VmId vmid) {
+    try {
+      if (locks.holder(vmid).isEmpty() && outdated(vmid).isPresent()) {
+        settleUnlessBusy(vmid);
+      }
+    } catch (IOException | InvalidInput | Refused later) {
+      log.debug("VM {}: cannot check its devices: {}", vmid, later.getMessage());
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    } finally {
+      checking.remove(vmid);
     }
   }
 
@@ -82,6 +125,7 @@ public final class DeviceWatch {
 
   /** For {@link GuestLocker#beforeOperations}. A failure does not prevent the operation. */
   public void settle(VmId vmid) throws InterruptedException {
+    operated.put(vmid, rounds.get());
     Progress progress = progress(vmid);
     try {
       if (!reconciler.processes().isRecorded(vmid) || changeable(vmid).isPresent()) {

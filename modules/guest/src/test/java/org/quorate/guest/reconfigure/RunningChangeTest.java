@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.process.GuestLockFiles;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.schedule.Scheduler;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Patience;
 import org.quorate.testing.Suite;
@@ -362,11 +366,13 @@ class RunningChangeTest {
             progress);
     set("lock", "backup");
     resetUntilGone("virtio0");
-    guests.devices().poll();
+    guests.devices().check(VM);
     assertThat(image).exists();
 
     guests.configs().write(VM, guests.config(VM).without("lock"));
     guests.devices().poll();
+    await().atMost(LIMIT).until(() -> !guests.config(VM).text().contains("virtio0:"));
+    set("name", "later"); // waits for the check's lock
     assertThat(guests.config(VM).text())
         .doesNotContain("virtio0:", "PENDING")
         .contains("net0: virtio");
@@ -456,6 +462,44 @@ class RunningChangeTest {
   }
 
   @Test
+  void anIdleGuestIsCheckedLessOften() throws Exception {
+    for (int round = 0; round < DeviceWatch.BUSY_ROUNDS; round++) {
+      assertThat(guests.devices().nextRound()).containsExactly(VM);
+    }
+    List<VmId> due = new ArrayList<>();
+    for (int round = 0; round < DeviceWatch.IDLE_ROUNDS; round++) {
+      due.addAll(guests.devices().nextRound());
+    }
+    assertThat(due).containsExactly(VM);
+  }
+
+  /** QEMU serves one client at a time, so it seems stalled to all others. */
+  @Test
+  void aStalledQemuIsNotLockedForTheRecoveryOfAChange() throws Exception {
+    Journal journal = guests.recovery().journal();
+    Scheduler idle = new Scheduler(InstantSource.system());
+    idle.close();
+    guests.devices().start(idle, told::add);
+    journal.write(
+        DeviceReconciler.KIND.of("100").with("pid", qemu().pid()).with("options", "tablet"));
+    var settings =
+        TestedQemu.settings(new NodeName("node1"), dir.resolve("pve"), dir.resolve("run"));
+    Path lock = GuestLockFiles.of(settings.locks(), VM);
+    Files.delete(lock);
+    try (var other = QmpClient.connect(dir.resolve("run/qemu-server/100.qmp"), LIMIT)) {
+      journal.recoverNow(DeviceReconciler.KIND);
+    }
+    assertThat(lock).as("created by whoever takes the lock").doesNotExist();
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              journal.recoverNow(DeviceReconciler.KIND);
+              return journal.list(DeviceReconciler.KIND).isEmpty();
+            });
+  }
+
+  @Test
   void aChangeFailsIfQemuExits() throws Exception {
     try (var monitor =
         new FailingMonitor(dir.resolve("run/qemu-server/100.qmp"), 3, qemu()::destroyForcibly)) {
@@ -513,7 +557,7 @@ class RunningChangeTest {
             .with("sata1", "none,media=cdrom")
             .without("net0");
     guests.configs().write(VM, edited);
-    guests.devices().poll();
+    guests.devices().check(VM);
     assertThat(guests.config(VM).text()).isEqualTo(edited.text());
   }
 }
