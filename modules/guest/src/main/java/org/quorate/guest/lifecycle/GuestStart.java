@@ -77,6 +77,9 @@ public final class GuestStart {
   /** The detail of a start with {@link StartOverrides}. */
   static final String OVERRIDDEN = "overridden";
 
+  /** The detail of a start with {@link StartOptions#recovered}. */
+  static final String RECOVERED = "recovered";
+
   private static final Logger log = LoggerFactory.getLogger(GuestStart.class);
 
   /** QEMU's option that keeps the CPUs stopped until {@code cont}. */
@@ -209,7 +212,8 @@ public final class GuestStart {
     if (processes.findUnlessEnded(vmid).isPresent()) {
       throw new Refused("VM " + vmid + " already running");
     }
-    Operation record = KIND.of(vmid.toString());
+    Operation plain = KIND.of(vmid.toString());
+    Operation record = options.recovered() ? plain.with(RECOVERED, 1) : plain;
     Uninterruptible.Action beforeQemu =
         () -> {
           permitted.run();

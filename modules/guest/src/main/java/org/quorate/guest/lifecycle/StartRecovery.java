@@ -5,10 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuardedStart;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.PendingRestart;
+import org.quorate.guest.StartOptions;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
@@ -20,21 +24,50 @@ public record StartRecovery(
     GuestLocks locks,
     QemuProcesses processes,
     BootQueue bootQueue,
-    GuestStart start)
+    GuestStart start,
+    GuardedStart guard)
     implements Recovery {
   @Override
   public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
+    boolean failover;
     try (GuestLocks.Held held = locks.take(vmid, Duration.ZERO)) {
       if (held == null || journal.find(Hibernation.KIND, operation.subject()).isPresent()) {
         return Outcome.RETRY;
       }
       Optional<Operation> current = journal.find(GuestStart.KIND, operation.subject());
-      if (current.isPresent() && processes.find(vmid).isPresent()) {
-        finish(vmid, current.get(), progress);
+      if (current.isEmpty() || processes.find(vmid).isEmpty()) {
+        return Outcome.DONE;
       }
-      return Outcome.DONE;
+      if (!Hibernation.runState(processes, vmid).equals("prelaunch")) {
+        bootQueue.settle(vmid);
+        start.complete(vmid, progress);
+        return Outcome.DONE;
+      }
+      undo(vmid, current.get(), progress);
+      failover = current.get().details().containsKey(GuestStart.RECOVERED);
+    }
+    if (failover) {
+      repeatFailover(vmid, progress);
+    }
+    return Outcome.DONE;
+  }
+
+  /**
+   * HA has taken the paused QEMU for a success, so its next start lacks the proof of fencing and
+   * would fail on a stale image lock.
+   */
+  private void repeatFailover(VmId vmid, Progress progress) throws InterruptedException {
+    StartOptions recovered = new StartOptions(false, true, true);
+    try {
+      guard.start(
+          vmid,
+          recovered,
+          start.launch(vmid, recovered, StartOverrides.NOTHING, progress),
+          progress);
+    } catch (IOException | Refused | InvalidInput failed) {
+      progress.warn("cannot repeat the start of VM " + vmid + ": " + failed.getMessage());
     }
   }
 
@@ -42,13 +75,7 @@ public record StartRecovery(
    * A QEMU that never ran may lack its link states and limits, and the permission to run is
    * outdated: the start is repeated.
    */
-  private void finish(VmId vmid, Operation operation, Progress progress)
-      throws IOException, InterruptedException {
-    if (!Hibernation.runState(processes, vmid).equals("prelaunch")) {
-      bootQueue.settle(vmid);
-      start.complete(vmid, progress);
-      return;
-    }
+  private void undo(VmId vmid, Operation operation, Progress progress) throws IOException {
     if (!operation.details().containsKey(GuestStart.OVERRIDDEN)) {
       PendingRestart.begin(journal, vmid, Instant.now()).close();
     }

@@ -245,6 +245,44 @@ class RunningGuestTest {
   }
 
   @Test
+  void aFailoverThatWasInterruptedBeforeTheGuestRanKeepsItsProof() throws Exception {
+    guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT); // holds the image lock
+    GuestWiring wiring =
+        new GuestWiring(
+            TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run2")),
+            new Storages(dir.resolve("pve/storage.cfg"), NODE),
+            Cluster.ALONE,
+            Quorum.of(() -> true));
+    var node = wiring.runtime;
+    GuestStart start =
+        wiring.lifecycle.guestStart(new KernelFileLocks(Files.createFile(dir.resolve("locks"))));
+    try {
+      node.store.write(VM, guests.config(VM).with("freeze", "1"));
+      start.start(
+          VM,
+          StartOptions.DEFAULT.recoveredFrom(NODE),
+          StartOverrides.NOTHING,
+          () -> {},
+          Progress.SILENT);
+      node.store.write(VM, guests.config(VM).without("freeze"));
+      node.journal.register(
+          GuestStart.KIND,
+          new StartRecovery(
+              node.journal,
+              node.locks,
+              node.processes,
+              node.bootQueue,
+              start,
+              wiring.lifecycle.guardedStart));
+      node.journal.recoverNow(GuestStart.KIND);
+      assertThat(Hibernation.runState(node.processes, VM)).isEqualTo("running");
+      assertThat(node.journal.list(GuestStart.KIND)).isEmpty();
+    } finally {
+      start.undo(VM);
+    }
+  }
+
+  @Test
   void aLockThatALostNodeLeftKeepsOnlyAGuestWithoutProofFromStarting() throws Exception {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     GuestSettings settings = TestedQemu.settings(NODE, dir.resolve("pve"), dir.resolve("run2"));
