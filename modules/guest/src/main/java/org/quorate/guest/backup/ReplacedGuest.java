@@ -3,11 +3,14 @@ package org.quorate.guest.backup;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.quorate.guest.config.BootOrder;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -60,14 +63,38 @@ record ReplacedGuest(VmId vmid, VmConfig config) {
     return !drive.cdrom() && drive.properties().flag("backup", true);
   }
 
-  /** The storage of the guest's own disk in this drive's slot, or of its cloud-init drive. */
+  /** Where the guest has this drive, by its slot or its volume, or else its boot disk. */
   Optional<StorageId> presentStorage(Drive restored) {
+    if (restored.isSeed()) {
+      return storageOf(Drive::isSeed).or(this::bootStorage);
+    }
+    if (!isBackedUp(restored)) {
+      return Optional.empty();
+    }
+    return storageOf(drive -> !drive.cdrom() && drive.key().equals(restored.key()))
+        .or(() -> storageOf(drive -> drive.volume().equals(restored.volume())))
+        .or(this::bootStorage);
+  }
+
+  /** Without a disk in the boot order, the first disk counts. */
+  private Optional<StorageId> bootStorage() {
+    Stream<String> disks = drives().map(Drive::key).filter(key -> !Drive.isFirmwareKey(key));
+    return Stream.concat(bootDevices(), disks)
+        .flatMap(key -> storageOf(drive -> drive.key().equals(key) && isBackedUp(drive)).stream())
+        .findFirst();
+  }
+
+  private Stream<String> bootDevices() {
+    try {
+      return BootOrder.parse(config.get("boot"), config.get("bootdisk")).devices().stream();
+    } catch (InvalidInput damaged) { // must not prevent the restore that replaces it
+      return Stream.empty();
+    }
+  }
+
+  private Optional<StorageId> storageOf(Predicate<Drive> which) {
     return drives()
-        .filter(
-            drive ->
-                restored.isSeed()
-                    ? drive.isSeed()
-                    : isBackedUp(restored) && !drive.cdrom() && drive.key().equals(restored.key()))
+        .filter(which)
         .flatMap(drive -> drive.volume().stream())
         .filter(volumes()::contains)
         .map(VolumeId::storage)

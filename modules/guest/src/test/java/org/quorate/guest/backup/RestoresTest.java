@@ -258,6 +258,27 @@ class RestoresTest {
   }
 
   @Test
+  void aDiskWhoseSlotIsEmptyFollowsItsVolumeOrElseTheBootDisk() throws Exception {
+    Path archive = node.backUp(VM);
+    var store = node.wiring.runtime.store;
+    var moved =
+        node.guests
+            .config(VM)
+            .without("scsi0")
+            .with("ide0", "store:900132/vm-900132-disk-8.raw")
+            .with("virtio0", "other:900132/vm-900132-disk-9.raw")
+            .with("boot", "order=net0;virtio0");
+    store.write(VM, moved.with("sata0", node.option(VM, "scsi0")));
+    node.restore(archive, VM);
+    assertThat(node.option(VM, "scsi0")).startsWith("store:");
+
+    store.write(VM, moved);
+    node.restore(archive, VM);
+    assertThat(node.option(VM, "scsi0")).startsWith("other:");
+    node.io(VM, "scsi0", "read -P 0x41 1M 64k");
+  }
+
+  @Test
   void aTemplateIsRestoredWithBaseImagesAndUnlocked() throws Exception {
     node.guests.clones().template(VM, Progress.SILENT);
     node.restore(node.backUp(VM), COPY);
