@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.quorate.guest.FreezeLimit;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.config.VmConfig;
@@ -43,10 +44,15 @@ public final class GuestFreeze {
    * @param status for a query; short, because many guests have the option set but no agent
    * @param command for a freeze, which flushes the guest's page cache, and for a thaw
    * @param retry the extra time that a caller waits for a retried thaw
+   * @param frozen for the work that keeps the guest frozen or paused
    */
-  record Timeouts(Duration status, Duration command, Duration retry) {
+  record Timeouts(Duration status, Duration command, Duration retry, Duration frozen) {
     static final Timeouts DEFAULT =
-        new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(2));
+        new Timeouts(
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(30),
+            Duration.ofSeconds(2),
+            FreezeLimit.DEFAULT);
   }
 
   private final Journal journal;
@@ -91,7 +97,8 @@ public final class GuestFreeze {
 
   /**
    * Runs {@code work} with the guest's file systems frozen. The work also runs if the guest is
-   * stopped or has no agent, and with a warning if the freeze fails.
+   * stopped or has no agent, and with a warning if the freeze fails. At the {@link FreezeLimit},
+   * the guest is resumed and thawed, and the work counts as failed.
    *
    * @param work must leave the guest's CPUs running, or the agent cannot thaw
    */
@@ -118,8 +125,13 @@ public final class GuestFreeze {
       Consumer<String> freezeWarning,
       Uninterruptible.Action work)
       throws IOException, InterruptedException {
-    if (!isEnabled(config) || processes.find(vmid).isEmpty()) {
+    if (processes.find(vmid).isEmpty()) {
       work.run();
+      return;
+    }
+    Uninterruptible.Action resume = () -> endPause(vmid);
+    if (!isEnabled(config)) {
+      withinLimit(vmid, resume, work);
       return;
     }
     try (GuestLocks.Held held = locks.take(vmid, timeouts.command().plus(timeouts.status()))) {
@@ -127,17 +139,38 @@ public final class GuestFreeze {
         freezeWarning.accept(
             notFrozen(
                 vmid, "the guest's file systems have not been thawed since an earlier freeze"));
-        work.run();
+        withinLimit(vmid, resume, work);
         return;
       }
 
       try {
         freeze(vmid, progress, freezeWarning);
-        work.run();
+        withinLimit(
+            vmid,
+            () -> {
+              resume.run();
+              thaw(vmid);
+            },
+            work);
       } finally {
         Uninterruptible.run(() -> thawOrWarn(vmid, progress));
       }
     }
+  }
+
+  /** As {@link FreezeLimit#runWithin}, for work during which the VM is frozen or paused. */
+  public void withinLimit(VmId vmid, Uninterruptible.Action resume, Uninterruptible.Action work)
+      throws IOException, InterruptedException {
+    String exceeded =
+        "the point-in-time copy of VM %s exceeded the freeze limit of %d s: check the storage"
+            .formatted(vmid, timeouts.frozen().toSeconds());
+    FreezeLimit.runWithin(timeouts.frozen(), resume, () -> new IOException(exceeded), work);
+  }
+
+  private void endPause(VmId vmid) throws IOException, InterruptedException {
+    // Fails if QEMU is blocked: it would resume later, between two changes of its block graph.
+    processes.qmp(vmid).close();
+    processes.blocks(vmid).endPause();
   }
 
   private void freeze(VmId vmid, Progress progress, Consumer<String> freezeWarning)

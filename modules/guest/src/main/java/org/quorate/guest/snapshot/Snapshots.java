@@ -78,7 +78,10 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
     }
     Hibernation.StateVolume room = hibernation.room(vmid, draft.name(), config, allocated);
     draft.options().put(MEMORY, room.volume().toString());
-    return () -> hibernation.keep(vmid, room, take::run, progress);
+    // Only the disks have a limit: the time to save the memory grows with its size.
+    Hibernation.Disks limited =
+        () -> freeze.withinLimit(vmid, () -> hibernation.restoreRunState(vmid), take);
+    return () -> hibernation.keep(vmid, room, limited, progress);
   }
 
   @Override

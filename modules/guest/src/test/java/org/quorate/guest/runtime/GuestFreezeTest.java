@@ -18,12 +18,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.BackupLog;
 import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.snapshot.DiskSnapshots;
+import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vm.RuntimeWiring;
+import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
@@ -62,7 +68,7 @@ class GuestFreezeTest {
   }
 
   private void frozenFor(Duration timeout, Uninterruptible.Action work) throws Exception {
-    var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50));
+    var timeouts = new GuestFreeze.Timeouts(PATIENCE, timeout, Duration.ofMillis(50), PATIENCE);
     RuntimeWiring runtime = node.wiring().runtime;
     GuestFreeze freeze =
         new GuestFreeze(
@@ -129,6 +135,59 @@ class GuestFreezeTest {
     assertThat(log.warnings.getLast()).contains("may still be frozen");
     agent.freezeGate.countDown();
     awaitThawed();
+  }
+
+  private GuestFreeze withShortLimit() {
+    RuntimeWiring runtime = node.runtime();
+    var timeouts = new GuestFreeze.Timeouts(PATIENCE, PATIENCE, PATIENCE, Duration.ofMillis(50));
+    return new GuestFreeze(
+        runtime.settings, runtime.runFiles, runtime.processes, runtime.journal, timeouts);
+  }
+
+  private void stallUntilTheGuestWorks() {
+    var blocks = node.runtime().processes.blocks(VM);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                !agent.frozen
+                    && blocks.execute("query-status", Map.of()).path("running").asBoolean());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void stalledWorkIsResumedAndThawedAtTheLimit(String withAgent) throws Exception {
+    var config = node.guests.config(VM).with("agent", withAgent);
+    Uninterruptible.Action stalled =
+        () -> withShortLimit().during(VM, config, log, this::stallUntilTheGuestWorks);
+    assertThatThrownBy(() -> node.runtime().processes.blocks(VM).whilePaused(stalled))
+        .hasMessageContaining("freeze limit");
+    assertThat(marker).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSnapshotThatReachesTheLimitIsRemoved(boolean memory) throws Exception {
+    var wiring = node.wiring();
+    var stalling =
+        new VmConfigStore(dir, node.runtime().settings.node()) {
+          @Override
+          public VmConfig require(VmId vmid) throws IOException {
+            stallUntilTheGuestWorks();
+            return node.guests.config(vmid);
+          }
+        };
+    var disks = new DiskSnapshots(stalling, wiring.runtime.storages, wiring.runtime.processes);
+    var snapshots =
+        new Snapshots(
+            wiring.volumes.vms,
+            wiring.lifecycle.hibernation,
+            withShortLimit(),
+            disks,
+            wiring.lifecycle.guestStop);
+    assertThatThrownBy(() -> snapshots.take(VM, "slow", "", memory, log))
+        .hasMessageContaining("freeze limit");
+    assertThat(node.guests.config(VM).text()).doesNotContain("slow", "lock");
   }
 
   @Test

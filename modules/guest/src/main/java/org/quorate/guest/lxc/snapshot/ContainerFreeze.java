@@ -2,10 +2,7 @@ package org.quorate.guest.lxc.snapshot;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
+import org.quorate.guest.FreezeLimit;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.Progress;
@@ -34,15 +31,10 @@ public record ContainerFreeze(
   /** Processes stop at once, unless they wait for storage or a FUSE server. */
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /**
-   * The longest outage. A backup in mode suspend copies some 60 GB from a hard disk in this time.
-   */
-  private static final Duration MAX_FROZEN = Duration.ofMinutes(10);
-
   /** Runs the action while the processes are frozen, and fails unless they were until its end. */
   public void whileProcessesFrozen(VmId vmid, Uninterruptible.Action action)
       throws IOException, InterruptedException {
-    whileProcessesFrozen(vmid, MAX_FROZEN, action);
+    whileProcessesFrozen(vmid, FreezeLimit.DEFAULT, action);
   }
 
   /**
@@ -56,7 +48,12 @@ public record ContainerFreeze(
     try (RunningOperation frozen = journal.begin(record)) {
       try {
         cgroup.freeze(LIMIT);
-        runWithin(limit, record, action);
+        if (record.phase().equals(RUNNING)) {
+          FreezeLimit.runWithin(
+              limit, () -> thaw(record), () -> new LimitExceeded(record, limit), action);
+        } else {
+          action.run();
+        }
         requireFrozen(vmid);
       } finally {
         Uninterruptible.run(() -> thaw(record));
@@ -74,45 +71,14 @@ public record ContainerFreeze(
     }
   }
 
-  private void runWithin(Duration limit, Operation record, Uninterruptible.Action action)
-      throws IOException, InterruptedException {
-    CountDownLatch ended = new CountDownLatch(1);
-    AtomicBoolean expired = new AtomicBoolean();
-    Runnable thawAtLimit =
-        () -> {
-          try {
-            if (record.phase().equals(RUNNING)
-                && !ended.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-              expired.set(true);
-              thaw(record);
-            }
-          } catch (IOException | InterruptedException failed) {
-            // The caller thaws again, and reports the failure.
-          }
-        };
-    Thread timer = Thread.ofPlatform().daemon().name("freeze-limit").start(thawAtLimit);
-    try {
-      action.run();
-    } catch (IOException failed) {
-      throw expired.get() ? new LimitExceeded(record, limit, failed) : failed;
-    } finally {
-      ended.countDown();
-      Uninterruptible.run(timer::join);
-    }
-    if (expired.get()) {
-      throw new LimitExceeded(record, limit, null);
-    }
-  }
-
   /** The container was thawed before the action had ended. */
   public static final class LimitExceeded extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private LimitExceeded(Operation record, Duration limit, @Nullable IOException cause) {
+    private LimitExceeded(Operation record, Duration limit) {
       super(
           "CT %s was thawed at the freeze limit of %d s, before its copy was complete. Check the storage; for a backup in mode suspend, exclude large files that change, or use another mode"
-              .formatted(record.subject(), limit.toSeconds()),
-          cause);
+              .formatted(record.subject(), limit.toSeconds()));
     }
   }
 
