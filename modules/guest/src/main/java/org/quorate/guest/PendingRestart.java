@@ -12,6 +12,7 @@ import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.PendingOperation;
 import org.quorate.operations.journal.RunningOperation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,10 @@ public final class PendingRestart implements AutoCloseable {
   private static final String VMID = "vmid";
   private static final String TARGET = "node";
   private static final String DEADLINE = "deadline";
+  private static final String GRACE_END = "grace-end";
+
+  /** A shutdown request cannot be withdrawn, so a slow guest goes down after the timeout. */
+  private static final Duration GRACE_PERIOD = Duration.ofMinutes(30);
 
   /** This node does not see a stop on a migration's target, so it must not start the guest late. */
   private static final Duration REMOTE_START_LIMIT = Duration.ofMinutes(5);
@@ -43,15 +48,28 @@ public final class PendingRestart implements AutoCloseable {
   }
 
   /**
-   * Call it before the shutdown is requested.
+   * For a guest that is stopped by force.
    *
-   * @param deadline when the shutdown times out
+   * @param deadline until when its process may still end
    */
   public static PendingRestart begin(Journal journal, VmId vmid, Instant deadline)
       throws IOException {
-    Operation operation =
-        KIND.of(vmid + "." + UUID.randomUUID()).with(VMID, vmid).with(DEADLINE, deadline);
+    return new PendingRestart(journal, journal.begin(record(vmid, deadline)));
+  }
+
+  /**
+   * Call it before the shutdown is requested.
+   *
+   * @param deadline when the shutdown times out and the grace period begins
+   */
+  public static PendingRestart beforeShutdown(Journal journal, VmId vmid, Instant deadline)
+      throws IOException {
+    Operation operation = record(vmid, deadline).with(GRACE_END, deadline.plus(GRACE_PERIOD));
     return new PendingRestart(journal, journal.begin(operation));
+  }
+
+  private static Operation record(VmId vmid, Instant deadline) {
+    return KIND.of(vmid + "." + UUID.randomUUID()).with(VMID, vmid).with(DEADLINE, deadline);
   }
 
   /**
@@ -66,7 +84,7 @@ public final class PendingRestart implements AutoCloseable {
       Duration timeout,
       Progress progress)
       throws IOException, InterruptedException {
-    PendingRestart restart = begin(journal, vmid, now.plus(timeout));
+    PendingRestart restart = beforeShutdown(journal, vmid, now.plus(timeout));
     boolean down = false;
     try {
       driver.shutdown(vmid, new ShutdownOptions(timeout, false, false, true), progress);
@@ -104,13 +122,33 @@ public final class PendingRestart implements AutoCloseable {
   public static void cancel(Journal journal, VmId vmid) {
     try {
       for (Operation operation : journal.list(KIND)) {
-        if (operation.subject().startsWith(vmid + ".")) {
+        if (isOf(operation, vmid)) {
           journal.remove(KIND, operation.subject());
         }
       }
     } catch (IOException failed) {
       LOG.warn("guest {}: cannot cancel its pending restart: {}", vmid, failed.getMessage());
     }
+  }
+
+  /** Cancels only the restarts that ended tasks have left to the recovery. */
+  public static void cancelWaiting(Journal journal, VmId vmid) throws IOException {
+    for (PendingOperation one : journal.pending()) {
+      if (isOf(one.operation(), vmid) && one.state() != PendingOperation.State.RUNNING) {
+        journal.remove(KIND, one.operation().subject());
+      }
+    }
+  }
+
+  /** Whether a running task keeps the guest down and will start it itself. */
+  public static boolean isHeldByTask(Journal journal, VmId vmid) throws IOException {
+    return journal.pending().stream()
+        .anyMatch(
+            one -> isOf(one.operation(), vmid) && one.state() == PendingOperation.State.RUNNING);
+  }
+
+  private static boolean isOf(Operation operation, VmId vmid) {
+    return operation.kind().equals(KIND) && operation.subject().startsWith(vmid + ".");
   }
 
   public static VmId vmid(Operation operation) {
@@ -122,9 +160,14 @@ public final class PendingRestart implements AutoCloseable {
     return Optional.ofNullable(operation.details().get(TARGET)).map(NodeName::new);
   }
 
-  /** Until when the shutdown may still complete, or the guest may be started on the target. */
+  /** When the stop times out, or until when the guest may be started on the target. */
   public static Instant deadline(Operation operation) {
     return Instant.parse(operation.detail(DEADLINE));
+  }
+
+  /** Until when a requested shutdown may still complete; empty if none was requested. */
+  public static Optional<Instant> graceEnd(Operation operation) {
+    return Optional.ofNullable(operation.details().get(GRACE_END)).map(Instant::parse);
   }
 
   /** Call it with the guest's lock held, before its configuration moves. */

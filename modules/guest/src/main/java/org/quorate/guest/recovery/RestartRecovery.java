@@ -1,6 +1,7 @@
 package org.quorate.guest.recovery;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -84,19 +85,31 @@ public record RestartRecovery(
     if (driver.option(vmid, "lock").filter(ConfigLock.ROLLBACK::equals).isPresent()) {
       return Outcome.RETRY; // the rollback's recovery may still have to stop it
     }
-    if (driver.running(vmid)) { // it may still be shutting down
-      return isOverdue(operation) ? Outcome.DONE : Outcome.RETRY;
+    String guest = driver.type().label(vmid);
+    if (driver.running(vmid)) {
+      return awaitShutdown(operation, guest, log);
     }
-    if (journal.find(Reattach.KIND, vmid.toString()).isPresent()
+    if (PendingRestart.isHeldByTask(journal, vmid)
+        || journal.find(Reattach.KIND, vmid.toString()).isPresent()
         || !journal.list(StorageDaemon.KIND).isEmpty()
         || driver.option(vmid, "lock").filter(ConfigLock.BACKUP::equals).isPresent()) {
       return Outcome.RETRY;
     }
-    String guest = driver.type().label(vmid);
     if (driver.option(vmid, "hookscript").isEmpty()) { // a script may provide what is missing
       requireNone(driver.startObstacles(vmid), guest);
     }
     return start(operation, guest, () -> driver.start(vmid, StartOptions.DEFAULT, log), log);
+  }
+
+  private Outcome awaitShutdown(Operation operation, String guest, Progress log) {
+    Optional<Instant> graceEnd = PendingRestart.graceEnd(operation);
+    if (!isOverdue(operation) || graceEnd.filter(clock.instant()::isBefore).isPresent()) {
+      return Outcome.RETRY;
+    }
+    if (graceEnd.isPresent()) {
+      log.warn(guest + " is still running: if it shuts down later, start it manually");
+    }
+    return Outcome.DONE;
   }
 
   /** A failed start is not repeated, because each attempt runs the guest's hook script. */

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.quorate.guest.BackupLog;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.ShutdownOptions;
@@ -35,19 +36,20 @@ public final class Restarts {
   public boolean managedByHa;
   public Duration delay = Duration.ZERO;
   private final MigrationContext node;
+  private final BackupLog recoveryLog = new BackupLog();
 
   public Restarts(Guests guests) {
     node = guests.containers().migration().node();
+    var recovery =
+        new RestartRecovery(
+            node.journal(),
+            List.of(guests.driver(), guests.containers().driver()),
+            guests.ownership(),
+            node.cluster(),
+            _ -> managedByHa,
+            () -> Instant.now().plus(delay));
     node.journal()
-        .register(
-            PendingRestart.KIND,
-            new RestartRecovery(
-                node.journal(),
-                List.of(guests.driver(), guests.containers().driver()),
-                guests.ownership(),
-                node.cluster(),
-                _ -> managedByHa,
-                () -> Instant.now().plus(delay)));
+        .register(PendingRestart.KIND, (record, _) -> recovery.recover(record, recoveryLog));
   }
 
   /** Makes one attempt; returns whether no record is left. */
@@ -65,8 +67,27 @@ public final class Restarts {
 
     crashInShutdown(driver, vmid, false);
     assertThat(recover()).as("the guest may still go down").isFalse();
-    delay = Duration.ofHours(1);
+    delay = Duration.ofMinutes(39);
+    assertThat(recover()).as("after the timeout of 10 minutes").isFalse();
+    try (PendingRestart next =
+        PendingRestart.shutDown(
+            node.journal(),
+            forced(driver, vmid, true, false),
+            vmid,
+            Instant.now(),
+            Duration.ZERO,
+            Progress.SILENT)) {
+      assertThat(recover()).isFalse();
+      assertThat(driver.running(vmid)).as("while another task needs it down").isFalse();
+      next.finish();
+    }
     assertThat(recover()).isTrue();
+    assertThat(driver.running(vmid)).as("after a late shutdown").isTrue();
+
+    crashInShutdown(driver, vmid, false);
+    delay = Duration.ofMinutes(41);
+    assertThat(recover()).isTrue();
+    assertThat(recoveryLog.warnings).singleElement().asString().contains("still running");
 
     crashInShutdown(driver, vmid, true);
     driver.stop(vmid, false, Progress.SILENT);
