@@ -21,6 +21,7 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.NoQuorumException;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.hotplug.qmp.DeviceTopologyReader;
 import org.quorate.guest.migration.StreamState;
@@ -171,6 +172,7 @@ public final class Hibernation {
         fresh.undoEvenIfCancelled();
         throw failed;
       }
+      PendingRestart.cancel(journal, vmid);
       boolean saved = false;
       boolean mayBeValid = false;
       try (fresh) {

@@ -91,7 +91,9 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
   protected void shutDown() throws IOException, InterruptedException {
     if (isRunning()) {
       if (request.ha() == MigrationRequest.HaRole.NONE) {
-        restart = PendingRestart.begin(node.journal(), vmid, Instant.now().plus(request.timeout()));
+        restart =
+            PendingRestart.beforeShutdown(
+                node.journal(), vmid, Instant.now().plus(request.timeout()));
       }
       progress.line("shutting down CT " + vmid);
       parts
