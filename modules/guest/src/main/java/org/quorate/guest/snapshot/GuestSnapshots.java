@@ -237,7 +237,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
    */
   public void restarting(VmId vmid, Uninterruptible.Action rollbackAndStart)
       throws IOException, InterruptedException {
-    try (var restart = PendingRestart.begin(journal, vmid, Instant.now().plus(STOP_WAIT))) {
+    try (var restart = recordRestart(vmid)) {
       try {
         rollbackAndStart.run();
       } finally {
@@ -258,49 +258,66 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     snapshots.requireRollback(vmid, back, name);
     C changed = rolledBack(vmid, config, name, progress);
     var rollback = new DiskRollback(snapshots, back.values(), name, isRollingBack(found, name));
-    stopAndBegin(vmid, config, name, rollback, progress);
-    RecordedVolumes<C> fresh = guests.record(vmid);
-    boolean done = false;
-    try (fresh) {
-      changed = withMemory(vmid, changed, name, fresh, progress);
-      rollback.run(progress);
-      done = true;
-      back.values().forEach(volume -> afterRollback(volume, progress));
-    } catch (IOException failed) {
-      String mixed =
-          failed.getMessage() + "; " + ConfigLock.rollbackMessage(store.type(), vmid, name);
-      throw rollback.isMixed() ? new IOException(mixed, failed) : failed;
-    } finally {
-      if (!rollback.isMixed()) {
-        store.writeWithRetry(vmid, done ? changed : config);
+    try (RecordedVolumes<C> fresh = guests.record(vmid)) {
+      boolean locked = false;
+      boolean stopped = false;
+      try {
+        changed = withMemory(vmid, changed, name, fresh, progress);
+        boolean running = guests.isRunning(vmid);
+        // Recorded before the stop, so that an interruption cannot leave the guest merely stopped.
+        // Leftover safety snapshots prevent that: the recovery would take them for its own.
+        if (running && !rollback.isMixed() && !rollback.hasLeftovers()) {
+          begin(vmid, config, name, ROLLBACK);
+          locked = true;
+        }
+        stopped = running;
+        stop(vmid, progress);
+        rollback.prepare();
+        if (!locked) {
+          begin(vmid, config, name, ROLLBACK);
+          locked = true;
+        }
+        rollback.run(progress);
+      } catch (IOException | InterruptedException | RuntimeException failed) {
+        if (!rollback.isMixed()) {
+          abortRollback(vmid, config, locked, stopped);
+        }
+        fresh.undoEvenIfCancelled();
+        if (rollback.isMixed() && failed instanceof IOException) {
+          String remedy = ConfigLock.rollbackMessage(store.type(), vmid, name);
+          throw new IOException(failed.getMessage() + "; " + remedy, failed);
+        }
+        throw failed;
       }
-      fresh.end(done);
+      try {
+        back.values().forEach(volume -> afterRollback(volume, progress));
+        if (!isRollingBack(found, name)) { // otherwise the restart may be this rollback's own
+          Uninterruptible.run(() -> PendingRestart.cancelWaiting(journal, vmid));
+        }
+      } finally {
+        store.writeWithRetry(vmid, changed);
+        fresh.keep();
+      }
     }
     progress.line("rolled back " + store.type().label(vmid) + " to snapshot '" + name + "'");
   }
 
-  /**
-   * Records the rollback before the stop, so that an interruption cannot leave the guest merely
-   * stopped. Leftover safety snapshots prevent that: the recovery would take them for its own.
-   */
-  private void stopAndBegin(
-      VmId vmid, C config, String name, DiskRollback rollback, Progress progress)
-      throws IOException, InterruptedException {
-    if (rollback.isMixed() || !guests.isRunning(vmid) || rollback.hasLeftovers()) {
-      stop(vmid, progress);
-      rollback.prepare();
-      begin(vmid, config, name, ROLLBACK);
-      return;
-    }
-
-    begin(vmid, config, name, ROLLBACK);
+  /** Unlocks a guest whose volumes are unchanged. The recovery reverses its stop. */
+  private void abortRollback(VmId vmid, C config, boolean locked, boolean stopped)
+      throws IOException {
     try {
-      stop(vmid, progress);
-      rollback.prepare();
-    } catch (IOException | InterruptedException | RuntimeException failed) {
-      store.writeWithRetry(vmid, config);
-      throw failed;
+      if (stopped) {
+        Uninterruptible.run(() -> recordRestart(vmid).close());
+      }
+    } finally {
+      if (locked) {
+        store.writeWithRetry(vmid, config);
+      }
     }
+  }
+
+  private PendingRestart recordRestart(VmId vmid) throws IOException {
+    return PendingRestart.begin(journal, vmid, Instant.now().plus(STOP_WAIT));
   }
 
   /**

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +28,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.testing.Suite;
 
@@ -69,6 +72,31 @@ class RunningSnapshotsTest {
     assertThatThrownBy(() -> node.guests.snapshots().take(VM, "foreign", "", true, Progress.SILENT))
         .hasMessageContaining("already");
     assertThat(disk.has("foreign")).isTrue();
+  }
+
+  @Test
+  void aRollbackThatCannotCopyTheMemoryDoesNotStopTheGuest() throws Exception {
+    node.guests.snapshots().take(VM, "first", "", true, Progress.SILENT);
+    String memory = node.guests.config(VM).snapshot("first").orElseThrow().get("vmstate");
+    Files.delete(node.runtime().storages.path(VolumeId.parse(memory)));
+    assertThatThrownBy(() -> node.guests.snapshots().rollback(VM, "first", Progress.SILENT))
+        .hasMessageContaining("does not exist");
+    assertThat(node.guests.driver().running(VM)).isTrue();
+    assertThat(node.runtime().journal.pending()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRollbackOrHibernationCancelsAnEarlierRestart(boolean hibernate) throws Exception {
+    node.guests.snapshots().take(VM, "first", "", Progress.SILENT);
+    var registered = new Restarts(node.guests);
+    PendingRestart.begin(node.runtime().journal, VM, Instant.MAX).close();
+    if (hibernate) {
+      node.guests.driver().hibernate(VM, Optional.empty(), Progress.SILENT);
+    } else {
+      node.guests.snapshots().rollback(VM, "first", Progress.SILENT);
+    }
+    assertThat(node.runtime().journal.list(PendingRestart.KIND)).isEmpty();
   }
 
   @Test

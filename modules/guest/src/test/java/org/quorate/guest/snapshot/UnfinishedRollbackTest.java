@@ -24,6 +24,7 @@ import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.NodeName;
@@ -174,6 +175,23 @@ class UnfinishedRollbackTest {
     Files.createDirectory(snapshot); // it is there, and cannot be read
     nextDaemon();
     assertEndedAt(NOW);
+  }
+
+  @Tag(Suite.STORAGE)
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGuestRunsAgainAfterAFailedRollbackUnlessItsDisksAreMixed(boolean mixed) throws Exception {
+    guest(QCOW2);
+    node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    if (mixed) {
+      blockSecondDisk();
+    } else {
+      VolumeSnapshots second = snapshots(1);
+      afterLocking = () -> second.delete("first");
+    }
+    assertThatThrownBy(this::rollback).isInstanceOf(IOException.class);
+    assertThat(new Restarts(node.guests).recover()).isTrue();
+    assertThat(node.guests.driver().running(VM)).isEqualTo(!mixed);
   }
 
   @Test
