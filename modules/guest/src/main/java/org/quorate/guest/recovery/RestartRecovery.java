@@ -16,6 +16,7 @@ import org.quorate.guest.lifecycle.GuestStart;
 import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -53,27 +54,42 @@ public record RestartRecovery(
       return Outcome.RETRY;
     }
     for (GuestDriver driver : drivers) {
-      Optional<NodeName> owner = driver.owner(vmid);
-      if (owner.isEmpty()) {
-        continue;
-      }
-      String guest = driver.type().label(vmid);
-      if (ha.covers(driver.type().service(vmid))) {
-        log.line(guest + " is managed by HA, which decides whether it starts");
-        return Outcome.DONE;
-      }
       if (driver.local().contains(vmid)) {
-        return startHere(operation, driver, log);
+        return isLeftToHa(driver.type(), vmid, log)
+            ? Outcome.DONE
+            : startHere(operation, driver, log);
       }
-      if (owner.equals(PendingRestart.target(operation)) && !isOverdue(operation)) {
-        ContainerTarget target = cluster.containers(owner.get());
-        requireNone(target.obstacles(vmid), guest);
-        return start(
-            operation, guest + " on node '" + owner.get() + "'", () -> target.start(vmid), log);
-      }
-      log.warn(guest + " is now on node '" + owner.get() + "': start it there if it is stopped");
     }
+    Optional<NodeName> owner = drivers.getFirst().owner(vmid); // of either type of guest
+    if (owner.isEmpty()) {
+      return doneIfQuorate();
+    }
+    if (owner.equals(PendingRestart.target(operation)) && !isOverdue(operation)) {
+      return isLeftToHa(GuestType.CONTAINER, vmid, log)
+          ? Outcome.DONE
+          : startOn(owner.get(), operation, log);
+    }
+    log.warn(
+        "guest %s is now on node '%s': start it there if it is stopped"
+            .formatted(vmid, owner.get()));
     return doneIfQuorate();
+  }
+
+  private boolean isLeftToHa(GuestType type, VmId vmid, Progress log) throws IOException {
+    boolean managed = ha.covers(type.service(vmid));
+    if (managed) {
+      log.line(type.label(vmid) + " is managed by HA, which decides whether it starts");
+    }
+    return managed;
+  }
+
+  private Outcome startOn(NodeName node, Operation operation, Progress log)
+      throws IOException, InterruptedException {
+    VmId vmid = PendingRestart.vmid(operation);
+    String guest = GuestType.CONTAINER.label(vmid);
+    ContainerTarget target = cluster.containers(node);
+    requireNone(target.obstacles(vmid), guest);
+    return start(operation, guest + " on node '" + node + "'", () -> target.start(vmid), log);
   }
 
   private Outcome startHere(Operation operation, GuestDriver driver, Progress log)
