@@ -22,6 +22,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.kernel.PathHandle;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalDisks;
@@ -33,8 +34,13 @@ import org.quorate.storage.node.Storages;
  * are slow.
  */
 public record CopyAdmission(Storages storages, ContainerPaths paths, Duration freezeLimit) {
-  /** The file systems on which a copy can share its blocks with the original. */
+  /** The file systems that are probed. ZFS may clone one file and then copy the next. */
   private static final Set<String> WITH_REFLINKS = Set.of("btrfs", "xfs");
+
+  /** O_TMPFILE: the file has no name, so a crash leaves nothing behind. */
+  private static final int UNNAMED = 0x400000 | PathHandle.DIRECTORY | PathHandle.READ_WRITE;
+
+  private static final long FICLONE = 0x40049409;
 
   private static final String REMEDY =
       "Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it";
@@ -155,10 +161,20 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
 
   private boolean lacksReflinks(VolumeId volume) {
     try {
-      return !WITH_REFLINKS.contains(
-          Files.getFileStore(storages.definition(volume.storage()).directory()).type());
+      Path directory = storages.definition(volume.storage()).directory();
+      return !WITH_REFLINKS.contains(Files.getFileStore(directory).type()) || !clones(directory);
     } catch (IOException unknown) {
       return false; // the copy reports a storage that is unavailable
+    }
+  }
+
+  /** XFS has reflinks only if it was created with them (ioctl_ficlone(2)). */
+  private static boolean clones(Path directory) {
+    try (PathHandle from = PathHandle.open(directory, UNNAMED);
+        PathHandle to = PathHandle.open(directory, UNNAMED)) {
+      return to.control("clone a file in", FICLONE, from.descriptor()) == 0;
+    } catch (IOException refused) {
+      return false;
     }
   }
 }

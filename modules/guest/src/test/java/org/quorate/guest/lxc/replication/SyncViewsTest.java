@@ -53,6 +53,30 @@ class SyncViewsTest extends WithCopyNode {
     }
   }
 
+  @Test
+  void aCopyOnXfsNeedsRoomOnlyWithoutReflinks() throws Exception {
+    requireRoomOnXfs("reflink=1");
+    assertThatThrownBy(() -> requireRoomOnXfs("reflink=0"))
+        .hasMessageContaining("the temporary copy needs 150");
+  }
+
+  private void requireRoomOnXfs(String option) throws Exception {
+    CopyNode.sh(
+        directory,
+        "truncate -s 320M xfs; mkfs.xfs -q -m " + option + " xfs; mount -o loop xfs store; rm xfs");
+    try {
+      CopyNode.sh(
+          directory,
+          "mkdir -p store/images/900500; fallocate -l 150M store/images/900500/vm-900500-disk-1.raw");
+      node.containers
+          .syncViews()
+          .admission()
+          .requireRoom(List.of(VolumeId.parse("store:900500/vm-900500-disk-1.raw")));
+    } finally {
+      CopyNode.sh(directory, "umount store");
+    }
+  }
+
   /** The copy blocks on a FIFO, which the failed sync removes. Returns whether it was a trial. */
   private boolean overrun(SyncViews views, List<VolumeId> volumes) throws Exception {
     Path image = node.storages.path(volumes.getFirst());
