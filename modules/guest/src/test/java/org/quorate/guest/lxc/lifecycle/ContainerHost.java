@@ -1,6 +1,7 @@
 package org.quorate.guest.lxc.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,6 +161,13 @@ final class ContainerHost implements Progress {
       install(BusyboxTemplate.archive(), config);
     }
     driver.start(CT, StartOptions.DEFAULT, this);
+  }
+
+  void awaitSystemd() {
+    await()
+        .atMost(LIMIT.multipliedBy(3))
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(() -> inside("systemctl is-active multi-user.target"));
   }
 
   /** Each as {@code eth0 192.0.2.1/24}. */

@@ -8,7 +8,6 @@ import static org.quorate.guest.lxc.lifecycle.ContainerHost.run;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,13 +36,6 @@ class DebianContainerTest {
     host.close();
   }
 
-  private void awaitBoot() {
-    await()
-        .atMost(LIMIT.multipliedBy(3))
-        .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(() -> host.inside("systemctl is-active multi-user.target"));
-  }
-
   @Test
   @Tag(Suite.KERNEL_CONTAINERS)
   void bootsWithItsNameAndAddressRebootsFromInsideAndShutsDown() throws Exception {
@@ -60,7 +52,7 @@ class DebianContainerTest {
         .creation()
         .create(CreationRequest.of(CT, "files:vztmpl/debian.tar.zst", options), host);
     host.driver.start(CT, StartOptions.DEFAULT, host);
-    awaitBoot();
+    host.awaitSystemd();
     assertThat(host.inside("hostname; cat /proc/1/comm")).isEqualTo("web\nsystemd");
     assertThat(host.inside("cat /proc/1/uid_map")).containsPattern("0 +100000 +65536");
     assertThat(host.inside("ip route")).contains("default via 198.51.100.1");
@@ -72,7 +64,7 @@ class DebianContainerTest {
     long before = files.lastInitPid();
     host.endFromInside("systemctl", "reboot");
     await().until(() -> files.lastInitPid() != 0 && files.lastInitPid() != before);
-    awaitBoot();
+    host.awaitSystemd();
     assertThat(host.addresses()).contains("eth0 198.51.100.7/24");
 
     assertThat(host.driver.shutdown(CT, LIMIT, false, false, host)).isTrue();

@@ -40,6 +40,19 @@ class KernelContainerTest {
     host.close();
   }
 
+  /** These services have sandboxes, whose mounts AppArmor must allow. */
+  @Test
+  void theGuidesDebian13Boots() throws Exception {
+    host.install(Path.of(System.getProperty("guide.template")), host.configure("unprivileged: 1"));
+    host.start(
+        "unprivileged: 1", "ostype: debian", "features: nesting=1", NET + ",ip=198.51.100.7/24");
+    host.awaitSystemd();
+    assertThat(host.inside("cat /etc/debian_version")).startsWith("13.");
+    assertThat(host.inside("systemctl is-active systemd-journald systemd-logind dbus").lines())
+        .containsOnly("active");
+    assertThat(host.addresses()).contains("eth0 198.51.100.7/24");
+  }
+
   @Test
   void theLimitsAreEnforcedAndOutOfTheContainersReach() throws Exception {
     assertThat(ContainerCgroup.isUnified(ContainerCgroup.ROOT)).isTrue();
