@@ -97,7 +97,10 @@ public record ContainerFiles(ContainerCommands commands) {
   /** A container can send without end; it may fill only this part of the host's free space. */
   private static final double SHARE_OF_FREE_SPACE = 0.9;
 
-  /** Copies a file of the host to a path in the container. */
+  /**
+   * Copies a file of the host to a path in the container. Without a mode, a new file gets 0644
+   * whatever the source has, which scripts written for 0.3.0 may rely on.
+   */
   public void push(VmId vmid, Path file, String destination, Attributes attributes)
       throws IOException, InterruptedException {
     String failure =

@@ -222,6 +222,18 @@ class ContainerOptionsTest {
     assertThat(dir.resolve("key")).hasContent("tool");
   }
 
+  /** Scripts push files from mktemp(1), which the container's services must be able to read. */
+  @Test
+  void aPushedFileDoesNotGetTheModeOfItsSource() throws Exception {
+    host.start("unprivileged: 1");
+    host.inside("touch /old; chmod 640 /old");
+    Path source = Files.createTempFile(dir, "private", "");
+    for (String path : List.of("/new", "/old")) {
+      host.containers.files().push(CT, source, path, ContainerFiles.Attributes.DEFAULT);
+    }
+    assertThat(host.inside("stat -c %a /new /old")).isEqualTo("644\n640");
+  }
+
   /** Returns the copy's mode. */
   private String pull(String path, String name, Optional<String> mode) throws Exception {
     var attributes = new ContainerFiles.Attributes(Optional.empty(), Optional.empty(), mode);
