@@ -130,6 +130,9 @@ class StreamTest {
         "-ec",
         "mkdir d; touch d/file d/plain; mknod d/gone c 0 0; setfacl -m u:1:rw d d/file; setfacl -dm u:1:r . d");
     TestRoot.run("setfacl", "-m", "u:2:rwx,d:u:2:rwx", target); // inherited from its storage
+    for (String name : List.of("security.NTACL", "trusted.note")) {
+      TestRoot.run("setfattr", "-n", name, "-v", "y", source.resolve("d/file"));
+    }
     String renaming = "tar -cC \"$0\" --acls --xattrs . | sed s/user:daemon/user:nobody/";
     try (StreamServer server = server(TreeTransfer.receiver(target))) {
       send(
@@ -139,7 +142,7 @@ class StreamTest {
                   connection.sendOutput(List.of("sh", "-c", renaming, source.toString()))
               : TreeTransfer.sender(source));
     }
-    String list = "getfacl -n . d d/*; stat -c %F:%t:%T d/gone";
+    String list = "getfacl -n . d d/*; getfattr -dm- d/file; stat -c %F:%t:%T d/gone";
     assertThat(TestRoot.run("env", "-C", target, "sh", "-ec", list))
         .isEqualTo(TestRoot.run("env", "-C", source, "sh", "-ec", list));
   }

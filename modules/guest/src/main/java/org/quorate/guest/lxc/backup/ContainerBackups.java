@@ -289,7 +289,7 @@ public record ContainerBackups(
         .forEach(mount -> excludes.add((mount.isRoot() ? "" : mount.path()) + "/lost+found"));
     try (StandIns standIns = standIns(vmid, archive);
         MountedTree tree = mount(vmid, standIns, Access.LIVE, progress)) {
-      RootCopy copy = new RootCopy(tree.root(), root, archive.config().idMap(), excludes);
+      RootCopy copy = new RootCopy(tree.root(), root, archive.config().idMap(), excludes, progress);
       // A stop has to wait until rsync has left the volumes.
       Uninterruptible.Action goOn =
           () -> {
@@ -299,7 +299,7 @@ public record ContainerBackups(
             }
             temporary.requireRoom(0);
           };
-      temporary.requireRoom(copy.survey(goOn, progress));
+      temporary.requireRoom(copy.survey(goOn));
       progress.line("copying the running container to '" + temporary.directory() + "'");
       mounts.flush(vmid);
       copy.approximate(archive.options().bytesPerSecond(), goOn);

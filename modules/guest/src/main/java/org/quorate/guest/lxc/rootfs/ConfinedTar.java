@@ -49,24 +49,11 @@ final class ConfinedTar {
   private static final List<String> TAR =
       List.of("tar", "--file=-", "--numeric-owner", "--sparse", "--acls", "--xattrs");
 
-  /**
-   * The extended attributes that are copied. In a privileged container, overlayfs marks replaced
-   * and renamed directories, and files whose data is in a lower layer, with trusted attributes.
-   */
-  static final List<String> ATTRIBUTES =
-      List.of(
-          "user.*",
-          "security.capability",
-          "trusted.overlay.opaque",
-          "trusted.overlay.redirect",
-          "trusted.overlay.metacopy");
-
   private ConfinedTar() {}
 
   static StreamProcess start(Path root, IdMap ids, List<String> arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(TAR);
-    ATTRIBUTES.forEach(name -> command.add("--xattrs-include=" + name));
     command.addAll(arguments);
     return confine(root, Optional.empty(), ids, command);
   }

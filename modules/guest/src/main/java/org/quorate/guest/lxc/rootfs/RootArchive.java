@@ -78,13 +78,15 @@ public final class RootArchive {
       throws IOException, InterruptedException {
     requireOnlyVolumes(root, config);
     IdMap ids = config.idMap();
-    List<String> arguments =
+    ExtendedAttributes attributes = new ExtendedAttributes(ids, progress);
+    List<String> arguments = new ArrayList<>(attributes.unpackOptions());
+    arguments.addAll(
         List.of(
             "--extract",
             "--preserve-permissions",
             "--same-owner",
             "--warning=no-timestamp",
-            "--warning=no-unknown-keyword");
+            "--warning=no-unknown-keyword"));
     try (StreamProcess tar = ConfinedTar.start(root, ids, arguments)) {
       OutputStream toTar = inputOf(tar);
       ArchiveAcls acls = new ArchiveAcls(ids, progress);
@@ -100,6 +102,7 @@ public final class RootArchive {
         }
         if (!entry.isDevice() || ids.isIdentity() || entries.isWhiteout()) {
           acls.translate(entries, path);
+          entries.attributeNames().forEach(attributes::warnIfSkipped);
           entries.copyTo(toTar);
         } else if (devices++ == 0) {
           progress.warn(skippingDevices(path));
@@ -146,6 +149,14 @@ public final class RootArchive {
     mountPaths.stream()
         .sorted()
         .forEach(path -> tops.add("./" + path.replaceAll("^[.]?/+|/+$", "") + "/"));
+    NestedSubvolumes.warn(
+        root,
+        ids,
+        tops,
+        excludes,
+        "back up the running container in mode suspend, or exclude the path",
+        progress);
+    arguments.addAll(ExtendedAttributes.packOptions());
     arguments.addAll(List.of("--anchored", "--no-wildcards"));
     tops.forEach(top -> arguments.add("--exclude=" + top + "lost+found"));
     arguments.add("--wildcards");

@@ -1,8 +1,6 @@
 package org.quorate.guest.lxc.rootfs;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,11 +8,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Scanner;
 import java.util.Set;
-import java.util.concurrent.FutureTask;
-import java.util.stream.Collectors;
-import org.quorate.guest.compression.StreamProcess;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.model.Progress;
 import org.quorate.model.process.Uninterruptible;
@@ -30,12 +26,11 @@ public final class RootCopy {
   private static final int VANISHED = 24;
   private static final int KIB = 1024;
 
-  /** find and du exit with 1 if a file vanishes or cannot be read. */
-  private static final Set<Integer> SURVEYED = Set.of(0, 1);
-
   private static final String WHITEOUT = "character special file 0:0 ";
 
-  private static final Duration POLL = Duration.ofMillis(100);
+  /** How rsync's {@code --debug=filter} reports an attribute that it does not copy. */
+  private static final Pattern SKIPPED =
+      Pattern.compile("\\[sender] hiding xattr (.*) because of pattern .*", Pattern.DOTALL);
 
   /** Allows for the clock of a file server. */
   private static final Duration CLOCK_MARGIN = Duration.ofSeconds(10);
@@ -48,9 +43,12 @@ public final class RootCopy {
   private final IdMap ids;
   private final List<String> options = new ArrayList<>();
   private final List<String> excludes;
+  private final Progress progress;
+  private final ExtendedAttributes attributes;
+  private final ChangedFiles changes;
 
   /** rsync's rules for the device nodes that it cannot create; set by {@link #survey}. */
-  private String deviceRules = "";
+  private final StringBuilder deviceRules = new StringBuilder();
 
   /** Files that change later are copied again; {@link #survey} resets it. */
   private Instant prepared = Instant.now();
@@ -62,11 +60,15 @@ public final class RootCopy {
    * @param copy in a directory that only root can enter
    * @param excludes patterns; one that begins with {@code /} or {@code ./} is anchored at the root
    */
-  public RootCopy(Path root, Path copy, IdMap ids, List<String> excludes) throws IOException {
+  public RootCopy(Path root, Path copy, IdMap ids, List<String> excludes, Progress progress)
+      throws IOException {
     this.root = root;
     this.copy = Files.createDirectory(copy);
     this.ids = ids;
     this.excludes = List.copyOf(excludes);
+    this.progress = progress;
+    attributes = new ExtendedAttributes(ids, progress);
+    changes = new ChangedFiles(this.excludes);
     Files.setAttribute(copy, "unix:uid", (int) ids.rootUid());
     Files.setAttribute(copy, "unix:gid", (int) ids.rootGid());
     options.addAll(
@@ -82,8 +84,7 @@ public final class RootCopy {
             "--modify-window=-1", // nanoseconds: a file may change twice within a second
             "--from0",
             "--exclude-from=-"));
-    ConfinedTar.ATTRIBUTES.forEach(name -> options.add("--filter=+x " + name));
-    options.add("--filter=-x *");
+    options.addAll(attributes.rsyncOptions());
     excludes.forEach(pattern -> options.add("--filter=- " + pattern.replaceFirst("^\\./", "/")));
   }
 
@@ -92,15 +93,15 @@ public final class RootCopy {
    *
    * @return the bytes that the files occupy, without holes and excluded files
    */
-  public long survey(Uninterruptible.Action goOn, Progress progress)
-      throws IOException, InterruptedException {
+  public long survey(Uninterruptible.Action goOn) throws IOException, InterruptedException {
     if (!ids.isIdentity()) {
-      skipDevices(goOn, progress);
+      skipDevices(goOn);
     }
     List<String> du = new ArrayList<>(List.of("du", "--summarize", "--block-size=1", "--null"));
     excludes.forEach(pattern -> du.add("--exclude=" + pattern.replaceFirst("^\\.?/", "/guest/")));
     du.add("/guest");
-    List<String> total = run(du, "", SURVEYED, goOn);
+    List<String> total = new ArrayList<>();
+    tree(goOn).run(du, TreeCommand.SURVEYED, total::add);
     prepared = Instant.now();
     return total.isEmpty() ? 0 : Long.parseLong(total.getFirst().split("\t", -1)[0]);
   }
@@ -108,19 +109,28 @@ public final class RootCopy {
   /**
    * The only device that a user namespace can create is a whiteout, and rsync copies all or none.
    */
-  private void skipDevices(Uninterruptible.Action goOn, Progress progress)
-      throws IOException, InterruptedException {
+  private void skipDevices(Uninterruptible.Action goOn) throws IOException, InterruptedException {
     List<String> find =
         List.of("find", ".", "-type", "b,c", "-exec", "stat", "--printf=%F %t:%T %n\\0", "{}", "+");
-    List<String> paths =
-        run(find, "", SURVEYED, goOn).stream()
-            .map(line -> line.substring(line.indexOf('/')))
-            .toList();
-    deviceRules = paths.stream().map(path -> literal(path) + "\0").collect(Collectors.joining());
+    List<String> paths = new ArrayList<>();
+    tree(goOn)
+        .run(
+            find,
+            TreeCommand.SURVEYED,
+            line -> {
+              if (!line.startsWith(WHITEOUT)) {
+                paths.add(line.substring(line.indexOf('/')));
+                deviceRules.append(literal(paths.getLast())).append('\0');
+                if (deviceRules.length() > MAX_DEVICE_BYTES) {
+                  throw new IOException(
+                      "the container has too many device nodes. Remove them, or use mode stop");
+                }
+              }
+            });
     paths.stream()
         .filter(path -> !path.startsWith("/dev/")) // no restore unpacks these
         .findFirst()
-        .map(path -> new String(path.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+        .map(TreeCommand::text)
         .ifPresent(path -> progress.warn(RootArchive.skippingDevices(path)));
   }
 
@@ -139,66 +149,46 @@ public final class RootCopy {
    */
   public void approximate(long bytesPerSecond, Uninterruptible.Action goOn)
       throws IOException, InterruptedException {
-    run(rsync(Math.ceilDiv(bytesPerSecond, KIB)), deviceRules, Set.of(0, PARTIAL, VANISHED), goOn);
-    String since = "@" + prepared.minus(CLOCK_MARGIN).getEpochSecond();
-    run(List.of("find", "/copy", "-type", "f", "-newermt", since, "-delete"), "", Set.of(0), goOn);
+    changes.recordDirectories(tree(goOn));
+    rsync("--bwlimit=" + Math.ceilDiv(bytesPerSecond, KIB), Set.of(0, PARTIAL, VANISHED), goOn);
   }
 
   /** Copies what differs from the tree, which must not change meanwhile. */
   public void complete(Uninterruptible.Action goOn) throws IOException, InterruptedException {
-    run(rsync(0), deviceRules, Set.of(0), goOn);
+    complete(CLOCK_MARGIN, goOn);
   }
 
-  private List<String> rsync(long kibPerSecond) {
-    List<String> argv = new ArrayList<>(options);
-    argv.addAll(List.of("--quiet", "--bwlimit=" + kibPerSecond, "/guest/", "/copy/"));
-    return argv;
-  }
-
-  /** Returns the NUL-separated output, except for whiteouts. A character stands for one byte. */
-  private static List<String> exchange(StreamProcess program, String input) throws IOException {
-    try (OutputStream out = program.input()) {
-      out.write(input.getBytes(StandardCharsets.ISO_8859_1));
-    } catch (IOException ended) {
-      // The exit code decides.
-    }
-    List<String> kept = new ArrayList<>();
-    long bytes = 0;
-    try (Scanner output = new Scanner(program.output(), StandardCharsets.ISO_8859_1)) {
-      output.useDelimiter("\0");
-      while (output.hasNext()) {
-        String line = output.next();
-        if (!line.startsWith(WHITEOUT)) {
-          bytes += line.length();
-          if (bytes > MAX_DEVICE_BYTES) {
-            throw new IOException(
-                "the container has too many device nodes. Remove them, or use mode stop");
-          }
-          kept.add(line);
-        }
-      }
-    }
-    return kept;
-  }
-
-  private List<String> run(
-      List<String> argv, String input, Set<Integer> accepted, Uninterruptible.Action goOn)
+  void complete(Duration clockMargin, Uninterruptible.Action goOn)
       throws IOException, InterruptedException {
-    goOn.run();
-    try (StreamProcess program = ConfinedTar.confine(root, Optional.of(copy), ids, argv)) {
-      FutureTask<List<String>> output = new FutureTask<>(() -> exchange(program, input));
-      Thread.ofPlatform().daemon().name("copy-output").start(output);
-      while (!program.endsWithin(POLL)) {
-        goOn.run();
-      }
-      int code = program.await();
-      if (!accepted.contains(code)) {
-        throw new IOException(
-            "cannot copy the container's files to '%s' (exit code %d): %s. Check that rsync is installed, and choose a local directory with enough space with --tmpdir"
-                .formatted(
-                    copy, code, String.join("; ", program.messages().stream().limit(3).toList())));
-      }
-      return Uninterruptible.resultOf(output);
-    }
+    changes.removeFrom(copy, tree(goOn), prepared.minus(clockMargin));
+    rsync("--debug=filter", Set.of(0), goOn);
+  }
+
+  private void rsync(String option, Set<Integer> accepted, Uninterruptible.Action goOn)
+      throws IOException, InterruptedException {
+    List<String> argv = new ArrayList<>(options);
+    argv.addAll(List.of(option, "/guest/", "/copy/"));
+    tree(goOn)
+        .run(
+            argv,
+            deviceRules.toString(),
+            "\n",
+            accepted,
+            line -> {
+              Matcher skipped = SKIPPED.matcher(line);
+              if (skipped.matches()) {
+                attributes.warnIfSkipped(skipped.group(1));
+              }
+            });
+  }
+
+  private TreeCommand tree(Uninterruptible.Action goOn) {
+    return new TreeCommand(
+        root,
+        Optional.of(copy),
+        ids,
+        "cannot copy the container's files to '" + copy + "'",
+        "Check that rsync is installed, and choose a local directory with enough space with --tmpdir",
+        goOn);
   }
 }

@@ -10,9 +10,11 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +32,7 @@ public final class TarReader implements AutoCloseable {
   /** Long names, extended attributes and the map of a sparse file, for one entry. */
   private static final int MAX_HEADER_BYTES = 16 << 20;
 
+  private static final String ATTRIBUTE = "SCHILY.xattr.";
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final InputStream in;
@@ -42,6 +45,9 @@ public final class TarReader implements AutoCloseable {
 
   /** The ACL records of the current entry's pax header, with one character for each byte. */
   private final Map<String, String> aclRecords = new HashMap<>();
+
+  /** The names of the current entry's extended attributes. */
+  private final List<String> attributes = new ArrayList<>();
 
   /** Where the current entry's pax header begins in {@link #headers}, if it has one. */
   private int paxAt;
@@ -72,6 +78,7 @@ public final class TarReader implements AutoCloseable {
     copyData(OutputStream.nullOutputStream());
     headers.reset();
     aclRecords.clear();
+    attributes.clear();
     Map<String, String> extended = new HashMap<>();
     Set<Byte> kinds = new HashSet<>();
     while (true) {
@@ -101,6 +108,7 @@ public final class TarReader implements AutoCloseable {
           headers.reset();
           extended.clear();
           aclRecords.clear();
+          attributes.clear();
           kinds.clear();
         }
         default -> {
@@ -164,6 +172,10 @@ public final class TarReader implements AutoCloseable {
   /** A pax record of the current entry that holds an ACL, with one character for each byte. */
   Optional<String> aclRecord(String key) {
     return Optional.ofNullable(aclRecords.get(key));
+  }
+
+  List<String> attributeNames() {
+    return List.copyOf(attributes);
   }
 
   /** Appends a record to the current entry's pax header, which must exist. The last one applies. */
@@ -256,6 +268,8 @@ public final class TarReader implements AutoCloseable {
       into.put(key, text(data, equals + 1, at - equals - 2));
       if (key.startsWith(ArchiveAcls.TEXT) || key.startsWith(ArchiveAcls.BINARY)) {
         aclRecords.put(key, all.substring(equals + 1, at - 1));
+      } else if (key.startsWith(ATTRIBUTE)) {
+        attributes.add(key.substring(ATTRIBUTE.length()));
       }
     }
   }

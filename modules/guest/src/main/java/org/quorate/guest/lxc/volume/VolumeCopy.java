@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.guest.lxc.rootfs.NestedSubvolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
@@ -96,6 +97,9 @@ record VolumeCopy(
     ContainerMounts mounts = volumes.mounts();
     Access access = snapshot.map(Access::snapshot).orElse(Access.READ);
     try (MountedTree from = mounts.mount(owner, "copy-source", source.id(), access, progress)) {
+      if (snapshot.isPresent()) {
+        NestedSubvolumes.warn(from.root(), progress);
+      }
       DiskSize size = size(source, from.root());
       Volume made = volumes.allocate(storage, owner, size, IdMap.PRIVILEGED, recorder, progress);
       progress.line("copying the files of '" + source.id() + "' to '" + made.id() + "'");

@@ -146,6 +146,30 @@ class ContainerBackupsTest extends WithCopyNode {
     assertThat(node.log).anyMatch(line -> line.startsWith("WARN: skipping '/up/g"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"stop", "snapshot", "suspend"})
+  void nestedSubvolumesAreArchivedOrNamed(String mode) throws Exception {
+    node.container("pool", "0T", "");
+    node.inTree(
+        CT,
+        "for v in one data/two unwanted; do btrfs subvolume create $v; touch $v/file; chown -R 100000:100000 $v; done");
+    if (!mode.equals("stop")) {
+      node.start();
+    }
+    Path archive = node.backUp(Map.of("mode", mode, "exclude-path", "/unwanted"));
+    List<String> named =
+        node.log.stream()
+            .filter(line -> line.startsWith("WARN"))
+            .map(line -> line.split("'", -1)[1])
+            .toList();
+    if (mode.equals("suspend")) {
+      assertThat(entries(archive)).contains("./one/file", "./data/two/file");
+      assertThat(named).isEmpty();
+    } else {
+      assertThat(named).containsExactly("/one", "/data/two");
+    }
+  }
+
   @Test
   void theTemporaryCopyLeavesAReserve() throws Exception {
     node.container("store", "0T", "");
@@ -205,9 +229,9 @@ class ContainerBackupsTest extends WithCopyNode {
         "echo one >same-size; touch gone; ln -s /etc link; touch -d '@1000.1' same-size; chown -hR 100000:100000 .");
     Files.setAttribute(tree.resolve("same-size"), "user:mark", new byte[] {7});
     Path to = directory.resolve("copy");
-    RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of());
+    RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of(), node);
     copy.approximate(0, () -> {});
-    CopyNode.sh(tree, "echo two >same-size; rm gone; touch -d '@1000.2' same-size");
+    CopyNode.sh(tree, "echo two >same-size; rm gone; touch -d '@1000.1' same-size");
     copy.complete(() -> {});
     assertThat(CopyNode.names(to)).containsExactly("link", "same-size");
     assertThat(to.resolve("link")).isSymbolicLink();
@@ -221,7 +245,7 @@ class ContainerBackupsTest extends WithCopyNode {
     Path tree = Files.createDirectory(directory.resolve("tree"));
     CopyNode.sh(tree, "printf 0 >database; chown -R 100000:100000 .");
     Path to = directory.resolve("copy");
-    RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of());
+    RootCopy copy = new RootCopy(tree, to, IdMap.UNPRIVILEGED, List.of(), node);
     try (FileChannel file =
             FileChannel.open(
                 tree.resolve("database"), StandardOpenOption.READ, StandardOpenOption.WRITE);

@@ -79,6 +79,18 @@ class ContainerClonesTest extends WithCopyNode {
   }
 
   @Test
+  void aCopyOfFilesKeepsAttributesAndNamesTheSubvolumesThatItsSnapshotLacks() throws Exception {
+    node.container("pool", "0T", "");
+    node.inTree(
+        CT,
+        "btrfs subvolume create nested; setfattr -n security.NTACL -v y note; setfattr -n trusted.note -v y note");
+    node.containers.snapshots().take(CT, "one", "", node);
+    node.cloneIt(Optional.of("one"), Optional.of("store"));
+    assertThat(node.inTree(OTHER, "getfattr -m- note")).contains("security.NTACL", "trusted.note");
+    assertThat(node.log).anyMatch(line -> line.matches("WARN.* subvolume '/nested'.*"));
+  }
+
+  @Test
   void aCloneThatTheRightsRefuseLeavesNothing() throws Exception {
     node.container("store", "0T", "");
     ContainerClones clones = node.containers.clones();

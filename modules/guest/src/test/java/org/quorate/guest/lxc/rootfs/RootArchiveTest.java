@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,11 +172,83 @@ class RootArchiveTest {
     guest.write("/upper/new", "x");
     TestRoot.run("setfattr", "-n", "trusted.overlay.opaque", "-v", "y", guest.at("/upper"));
     Path synced = directory.resolve("synced");
-    new RootCopy(guest.root, synced, IdMap.PRIVILEGED, List.of()).complete(() -> {});
+    new RootCopy(guest.root, synced, IdMap.PRIVILEGED, List.of(), guest).complete(() -> {});
     for (Path root : List.of(synced, copy(guest, IdMap.PRIVILEGED, "restored", false).root)) {
       assertThat(TestRoot.run("getfattr", "-m-", root.resolve("upper"))).contains("overlay.opaque");
     }
     assertThat(copy(guest, IdMap.PRIVILEGED, "converted", true).warnings).isNotEmpty();
+  }
+
+  private void writeFilesWithAttributes() throws Exception {
+    for (String file : List.of("/a", "/b")) {
+      guest.write(file, "x");
+      for (String name :
+          List.of(
+              "user.note",
+              "security.NTACL",
+              "trusted.note",
+              "security.SMACK64",
+              "trusted.overlay.origin")) {
+        TestRoot.run("setfattr", "-n", name, "-v", "y", guest.at(file));
+      }
+    }
+  }
+
+  private static List<String> attributes(Path file) throws Exception {
+    return TestRoot.run("getfattr", "-m-", file).strip().lines().skip(1).toList();
+  }
+
+  private static List<String> namesInWarnings(TestRoot root) {
+    return root.warnings.stream().map(line -> line.split("'", -1)[1]).toList();
+  }
+
+  @Test
+  void aRestoreKeepsTheAttributesThatTheContainerCanSetAndNamesEachOtherOnce() throws Exception {
+    writeFilesWithAttributes();
+    TestRoot restored = copy(guest, IdMap.PRIVILEGED, "restored", false);
+    assertThat(attributes(restored.at("/b")))
+        .containsOnly("user.note", "security.NTACL", "trusted.note");
+    assertThat(namesInWarnings(restored)).containsExactly("security.SMACK64");
+
+    TestRoot converted = copy(guest, IdMap.PRIVILEGED, "converted", true);
+    assertThat(attributes(converted.at("/b"))).containsOnly("user.note");
+    assertThat(namesInWarnings(converted))
+        .containsExactlyInAnyOrder("security.NTACL", "trusted.note", "security.SMACK64");
+  }
+
+  @Test
+  void aCopyKeepsAndNamesTheSameAttributes() throws Exception {
+    writeFilesWithAttributes();
+    TestRoot.run("setfattr", "-n", "user.a/b", "-v", "y", guest.at("/b"));
+    Path synced = directory.resolve("synced");
+    new RootCopy(guest.root, synced, IdMap.PRIVILEGED, List.of(), guest).complete(() -> {});
+    assertThat(attributes(synced.resolve("b")))
+        .containsOnly("user.note", "user.a/b", "security.NTACL", "trusted.note");
+    assertThat(namesInWarnings(guest)).containsExactly("security.SMACK64");
+  }
+
+  @Test
+  void theSecondPassCopiesAReplacedDirectoryButNoUnchangedFile() throws Exception {
+    for (String name : List.of("old", "new", "etc")) {
+      guest.write("/" + name + "/file", name);
+      TestRoot.run("touch", "-d", "@1", guest.at("/" + name + "/file"));
+    }
+    guest.link("/link", "/guest/etc");
+    Path to = directory.resolve("synced");
+    RootCopy copy = new RootCopy(guest.root, to, IdMap.PRIVILEGED, List.of(), guest);
+    copy.approximate(0, () -> {});
+    Path firstCopy = Files.createLink(directory.resolve("first"), to.resolve("etc/file"));
+    Files.move(guest.at("/old"), guest.at("/older"));
+    Files.move(guest.at("/new"), guest.at("/old"));
+    guest.write("/etc/added", "x");
+    Files.delete(guest.at("/link"));
+    guest.write("/link/file", "x");
+
+    copy.complete(Duration.ZERO, () -> {});
+
+    assertThat(to.resolve("old/file")).hasContent("new");
+    assertThat(to.resolve("link/file")).hasContent("x");
+    assertThat(Files.isSameFile(firstCopy, to.resolve("etc/file"))).isTrue();
   }
 
   private TestRoot copy(TestRoot from, IdMap ids, String name, boolean unprivileged)
