@@ -29,6 +29,7 @@ import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.api.guests.RemovalMethods;
+import org.quorate.api.guests.RepeatedRights;
 import org.quorate.api.guests.SnapshotMethods;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
@@ -374,10 +375,9 @@ public final class QemuMethods implements MethodSet {
 
     if (Drive.in(new TreeMap<>(wanted.set())).stream().anyMatch(Drive::isImport)) {
       // A copy can take hours.
-      GuestTasks.await(
-          call, "qmconfig", "the import", log -> guests.changes().set(call.vmid(), wanted, log));
+      GuestTasks.await(call, "qmconfig", "the import", log -> apply(call, wanted, log));
     } else {
-      guests.changes().set(call.vmid(), wanted, Progress.SILENT);
+      apply(call, wanted, Progress.SILENT);
     }
     return null;
   }
@@ -395,7 +395,7 @@ public final class QemuMethods implements MethodSet {
                 call.user(),
                 log -> {
                   try {
-                    guests.changes().set(vmid, wanted, log);
+                    apply(call, wanted, log);
                     done.complete(true);
                   } finally {
                     done.complete(false);
@@ -405,6 +405,12 @@ public final class QemuMethods implements MethodSet {
     int delay = call.integer("background_delay", 0);
     // A failure is reported by the task, with its reason.
     return delay > 0 && done.completeOnTimeout(false, delay, TimeUnit.SECONDS).join() ? null : task;
+  }
+
+  private void apply(Call call, ConfigChange wanted, Progress log)
+      throws IOException, InterruptedException {
+    Permission permission = new GuestRights(guests).change();
+    guests.changes().set(call.vmid(), wanted, () -> RepeatedRights.require(call, permission), log);
   }
 
   private static ConfigChange wanted(Call call) {

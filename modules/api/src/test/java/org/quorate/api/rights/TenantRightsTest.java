@@ -163,6 +163,21 @@ class TenantRightsTest {
   }
 
   @Test
+  void aChangeIsCheckedAgainUnderTheLock() {
+    List<String> log = new ArrayList<>();
+    var unused =
+        table.answer(
+            table.find(Verb.POST, "/nodes/node1/qemu/110/config"),
+            new Caller(UserId.parse(ANNA), "192.0.2.9", null, null, false),
+            Map.of("delete", "serial0"),
+            (type, id, user, body) -> {
+              call(ROOT, "PUT /qemu/110/config serial0=/dev/ttyS0");
+              return new TasksAtOnce(NODE, log).start(type, id, user, body);
+            });
+    assertThat(log).last().asString().contains("TASK ERROR", "only root@pam");
+  }
+
+  @Test
   void aPoolsAdministratorClonesAndRestoresIntoThePool() {
     call(ANNA, "POST /qemu/110/clone newid=111 pool=anna");
     call(ANNA, "POST /qemu vmid=112 pool=anna archive=" + backUp(ANNA));

@@ -35,6 +35,7 @@ import org.quorate.guest.volume.Protection;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -85,8 +86,18 @@ public final class GuestChange {
    */
   public void set(VmId vmid, ConfigChange wanted, Progress progress)
       throws IOException, InterruptedException {
+    set(vmid, wanted, () -> {}, progress);
+  }
+
+  /**
+   * As {@link #set(VmId, ConfigChange, Progress)}; {@code rights} runs under the guest's lock, and
+   * throws to refuse.
+   */
+  public void set(VmId vmid, ConfigChange wanted, Uninterruptible.Action rights, Progress progress)
+      throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) {
       devices.finishInterrupted(vmid, progress); // QEMU may have a pending disk open
+      rights.run();
       apply(vmid, wanted, progress);
     }
   }
