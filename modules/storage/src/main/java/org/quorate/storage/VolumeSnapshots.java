@@ -49,6 +49,11 @@ public interface VolumeSnapshots {
     return List.of();
   }
 
+  /** The paths of nested btrfs subvolumes with content that the snapshot shows as empty. */
+  default List<String> emptiedByRollback(String name) throws IOException {
+    return List.of();
+  }
+
   /**
    * Creates a snapshot.
    *

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.model.GuestType;
+import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
@@ -84,6 +85,13 @@ public abstract class StorageSnapshots {
             entry,
             "can only be rolled back to its most recent snapshot: delete %s first, with '%s', or with 'zfs destroy' if another program created it"
                 .formatted(String.join(", ", newer), type.command("delsnapshot", vmid)));
+      }
+      List<String> emptied = snapshots.emptiedByRollback(name);
+      if (!emptied.isEmpty()) {
+        throw refused(
+            entry,
+            "has the nested btrfs subvolume '%s', whose content is in no snapshot and would be lost: save and empty it first"
+                .formatted(Quoted.of(emptied.getFirst())));
       }
       storages.requireExclusive("roll back", volume, vmid);
     }

@@ -1,17 +1,22 @@
 package org.quorate.guest.stream;
 
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
 
 /** A program that a volume streams through. It ends with the daemon, or when it is closed. */
 final class StreamProgram implements AutoCloseable {
   /** A full file system provokes a message for each file. */
-  private static final int MAX_ERROR_BYTES = 1 << 10;
+  private static final int MAX_ERROR_CHARS = 1 << 10;
+
+  /** After this message tar still succeeds. Attributes that belong to the host are no loss. */
+  private static final Pattern LOST_ATTRIBUTE =
+      Pattern.compile(
+          "tar: \\w+: Cannot set '(user\\.|trusted\\.|system\\.posix_acl_|security\\.(capability|NTACL))");
 
   private final String name;
   private final Process process;
@@ -19,6 +24,9 @@ final class StreamProgram implements AutoCloseable {
 
   /** Set by {@link #errorReader}. */
   private volatile String errors = "";
+
+  /** The last {@link #LOST_ATTRIBUTE} message, or empty. Set by {@link #errorReader}. */
+  private volatile String loss = "";
 
   StreamProgram(List<String> argv) throws IOException {
     name = argv.getFirst();
@@ -30,9 +38,15 @@ final class StreamProgram implements AutoCloseable {
   }
 
   private void readErrors() {
-    try (InputStream in = process.getErrorStream()) {
-      errors = new String(in.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
-      in.transferTo(OutputStream.nullOutputStream());
+    try (BufferedReader in = process.errorReader(StandardCharsets.UTF_8)) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        if (LOST_ATTRIBUTE.matcher(line).lookingAt()) {
+          loss = printable(line);
+        }
+        if (errors.length() < MAX_ERROR_CHARS) {
+          errors = printable(errors.isEmpty() ? line : errors + "; " + line);
+        }
+      }
     } catch (IOException killed) {
       // The exit code reports the failure.
     }
@@ -62,10 +76,18 @@ final class StreamProgram implements AutoCloseable {
     int code = process.waitFor();
     errorReader.join();
     if (code != 0) {
-      // The messages contain file names that the container has chosen.
-      String said = errors.strip().replaceAll("\\R", "; ").replaceAll("\\p{Cntrl}", "?");
-      throw new IOException("%s failed (exit code %d): %s".formatted(name, code, said));
+      throw new IOException("%s failed (exit code %d): %s".formatted(name, code, errors));
     }
+    if (!loss.isEmpty()) {
+      throw new IOException(loss + ". Choose a storage that supports ACLs and extended attributes");
+    }
+  }
+
+  /** The messages contain file names that the container has chosen. */
+  private static String printable(String message) {
+    return message
+        .substring(0, Math.min(message.length(), MAX_ERROR_CHARS))
+        .replaceAll("\\p{Cntrl}", "?");
   }
 
   void kill() {

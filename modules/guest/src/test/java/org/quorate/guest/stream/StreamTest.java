@@ -147,6 +147,23 @@ class StreamTest {
         .isEqualTo(TestRoot.run("env", "-C", source, "sh", "-ec", list));
   }
 
+  @Tag(Suite.CONTAINERS)
+  @ParameterizedTest
+  @ValueSource(strings = {"setfacl -m u:1:rw", "setfattr -n user.note -v y"})
+  void aTreeWhoseAttributesTheTargetCannotHoldIsNeverComplete(String set) throws Exception {
+    Path source = Files.createDirectory(dir.resolve("source"));
+    Path target = Files.createDirectory(dir.resolve("target"));
+    TestRoot.run("env", "-C", source, "sh", "-ec", "touch file; " + set + " file");
+    TestRoot.run("mount", "-t", "ramfs", "none", target);
+    try (StreamServer server = server(TreeTransfer.receiver(target))) {
+      assertThatThrownBy(() -> send(server.endpoint(), TreeTransfer.sender(source)))
+          .hasMessageContainingAll("./file", "supports ACLs and extended attributes");
+      assertThat(server.isComplete()).isFalse();
+    } finally {
+      TestRoot.run("umount", target);
+    }
+  }
+
   @Test
   void aTreeThatCannotBeReadIsNeverComplete() throws Exception {
     StreamServer server = server(TreeTransfer.receiver(dir));

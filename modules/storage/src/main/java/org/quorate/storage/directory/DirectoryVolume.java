@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.quorate.model.kernel.PathHandle;
@@ -26,6 +27,9 @@ record DirectoryVolume(Path directory, boolean onBtrfs) implements VolumeSnapsho
 
   /** The inode of every subvolume's root (btrfs-subvolume(8)). */
   private static final long SUBVOLUME_INODE = 256;
+
+  /** The inode of the empty directory that a snapshot has in place of a nested subvolume. */
+  private static final long STUB_INODE = 2;
 
   /** The other state during a rollback; no snapshot's name starts with a dot. */
   private static final String ROLLBACK = ".rollback";
@@ -123,6 +127,24 @@ record DirectoryVolume(Path directory, boolean onBtrfs) implements VolumeSnapsho
   @Override
   public void delete(String name) throws IOException {
     Subvolume.btrfs("delete", at(name));
+  }
+
+  @Override
+  public List<String> emptiedByRollback(String name) throws IOException {
+    Set<String> stubs = Set.copyOf(directories(at(name), "-inum " + STUB_INODE));
+    return stubs.isEmpty()
+        ? List.of()
+        : directories(directory, "-inum " + SUBVOLUME_INODE + " ! -empty").stream()
+            .filter(stubs::contains)
+            .toList();
+  }
+
+  private static List<String> directories(Path tree, String tests) throws IOException {
+    List<String> argv = new ArrayList<>(List.of("find", tree.toString()));
+    argv.addAll(List.of(("-xdev -ignore_readdir_race -type d " + tests).split(" ")));
+    argv.addAll(List.of("-printf", "/%P\\0"));
+    String found = ProgramRunner.REAL.runBound(argv);
+    return found.isEmpty() ? List.of() : List.of(found.split("\0"));
   }
 
   /** The two states are exchanged atomically, so the volume exists at all times. */

@@ -45,6 +45,21 @@ class ContainerSnapshotsTest extends WithCopyNode {
   }
 
   @Test
+  void aRollbackDoesNotEmptyTheSubvolumesThatItsSnapshotLacks() throws Exception {
+    node.container("pool", "0T", "");
+    node.inTree(CT, "btrfs subvolume create db; btrfs subvolume create empty; echo kept >db/row");
+    snapshots().take(CT, "one", "", node);
+    node.inTree(CT, "btrfs subvolume create later; touch later/file");
+
+    assertThatThrownBy(() -> snapshots().rollback(CT, "one", node))
+        .hasMessageContaining("subvolume '/db'");
+    assertThat(node.inTree(CT, "cat db/row; rm db/row")).contains("kept");
+
+    snapshots().rollback(CT, "one", node);
+    assertThat(node.inTree(CT, "ls")).doesNotContain("later");
+  }
+
+  @Test
   void aSnapshotThatFailsOnOneVolumeIsOnNone() throws Exception {
     node.container("pool", "32M", "");
     node.start();
