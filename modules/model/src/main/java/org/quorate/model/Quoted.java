@@ -25,11 +25,16 @@ public final class Quoted {
   }
 
   public static String of(String text) {
+    return upTo(MAX, text);
+  }
+
+  /** As {@link #of}, with another limit. */
+  public static String upTo(int characters, String text) {
     StringBuilder out = new StringBuilder();
     text.codePoints()
-        .limit(MAX)
+        .limit(characters)
         .forEach(c -> out.appendCodePoint(Character.isISOControl(c) ? '?' : c));
-    return text.codePointCount(0, text.length()) > MAX
+    return text.codePointCount(0, text.length()) > characters
         ? out.append('…').toString()
         : out.toString();
   }
