@@ -19,6 +19,9 @@ public final class StreamProcess implements AutoCloseable {
 
   private static final int MAX_ERROR_LINES = 20;
 
+  /** tar's own words take up to 80 characters before the file's path. */
+  private static final int MAX_MESSAGE_CHARACTERS = 400;
+
   /** Ends a message of tar, which goes on after it; a large attribute causes it on any volume. */
   private static final Pattern VOLUME_FULL =
       Pattern.compile(
@@ -114,7 +117,8 @@ public final class StreamProcess implements AutoCloseable {
   /** File names are the archive's; the reason follows the last colon and must not be cut off. */
   private static String printable(String line) {
     int reason = Math.max(0, line.lastIndexOf(": "));
-    return Quoted.of(line.substring(0, reason)) + Quoted.of(line.substring(reason));
+    return Quoted.upTo(MAX_MESSAGE_CHARACTERS, line.substring(0, reason))
+        + Quoted.of(line.substring(reason));
   }
 
   /** Returns when the program is gone, so that its volume can be unmounted. */

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -249,6 +251,34 @@ class RootArchiveTest {
     assertThat(to.resolve("old/file")).hasContent("new");
     assertThat(to.resolve("link/file")).hasContent("x");
     assertThat(Files.isSameFile(firstCopy, to.resolve("etc/file"))).isTrue();
+  }
+
+  @Test
+  void anAttributeThatTarCannotSetIsAWarningButAnAbsoluteNameIsNot() throws Exception {
+    Tar tar =
+        new Tar()
+            .extended("SCHILY.xattr.security.capability", "invalid")
+            .directory("upper")
+            .file("/absolute", "x");
+    unpack(tar, guest.owned(true), false);
+    assertThat(guest.warnings)
+        .isNotEmpty()
+        .allSatisfy(line -> assertThat(line).contains("security.capability", "upper"));
+  }
+
+  /** The file is larger than the pipe, so tar is still reading it at the first write. */
+  @Test
+  void aFileThatTarCannotPackCompletelyIsAWarning() throws Exception {
+    guest.write("/log", "x".repeat(4 << 20));
+    OutputStream truncating =
+        new FilterOutputStream(OutputStream.nullOutputStream()) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            Files.writeString(guest.at("/log"), "");
+          }
+        };
+    RootArchive.pack(guest.root, IdMap.PRIVILEGED, List.of(), List.of(), truncating, guest);
+    assertThat(guest.warnings).anyMatch(line -> line.contains("./log: File shrank"));
   }
 
   private TestRoot copy(TestRoot from, IdMap ids, String name, boolean unprivileged)
