@@ -154,6 +154,13 @@ public final class DirectoryLayout {
     }
   }
 
+  /** Whether one of the files has this disk's guest and number, whatever its format. */
+  public static boolean isNumberUsed(VolumeId disk, Collection<String> files) {
+    Matcher name = DISK.matcher(disk.name().replaceFirst(".*/", ""));
+    return name.matches()
+        && used(VmId.parse(name.group(1)), Integer.parseInt(name.group(2)), files);
+  }
+
   private static boolean used(VmId vmid, int number, Collection<String> files) {
     return files.stream()
         .map(DISK::matcher)

@@ -14,8 +14,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.disk.Reassignment.DriveSlot;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.volume.Allocation;
@@ -154,11 +157,53 @@ class OrphanedAllocationsTest {
   @Test
   void aDiskThatAUserAllocatedUnderTheRecordedNameStays() throws Exception {
     wiring.runtime.store.write(NEW, VmConfig.empty().with("lock", "clone"));
-    Tree tree = new Tree(wiring.runtime.settings.nodes().getParent(), Tree.LIMIT);
-    new PreallocatedDisks(tree, (_, edit) -> edit.call()).add(NEW, DISK, UserId.parse("root@pam"));
+    preallocate();
     look();
     assertThat(isThere()).isTrue();
     assertThat(wiring.runtime.journal.list(Allocation.KIND)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailedCreationFreesWhatHasItsNameUnlessAUserAllocatedIt(boolean byUser) throws Exception {
+    wiring.runtime.store.write(NEW, VmConfig.empty());
+    if (byUser) {
+      preallocate();
+    }
+    try (NewDisks made = wiring.volumes.newDisksFactory.of(NEW)) {
+      assertThatThrownBy(
+              () ->
+                  made.create(
+                      claim -> {
+                        claim.claim(DISK);
+                        throw new IOException("timed out");
+                      }))
+          .hasMessage("timed out");
+      made.undo();
+    }
+    assertThat(isThere()).isEqualTo(byUser);
+  }
+
+  /** The target's directory is reached through the source's, which goes with its last disk. */
+  @Test
+  void aReassignmentThatFailsAfterTheRenameIsLeftToTheRecovery() throws Exception {
+    Path images = dir.resolve("store/images");
+    Files.move(images.resolve("900131"), images.resolve("moved"));
+    Files.createSymbolicLink(images.resolve("900131"), Path.of("900130/../moved"));
+    DriveSlot from = new DriveSlot(VM, "scsi0", Optional.empty());
+    DriveSlot to = new DriveSlot(NEW, "scsi1", Optional.empty());
+    assertThatThrownBy(() -> node.guests.disks().give(from, to, Progress.SILENT))
+        .isInstanceOf(IOException.class);
+    assertThat(images.resolve("moved/vm-900131-disk-1.raw")).exists();
+    assertThat(node.guests.config(VM).get("scsi0")).isEmpty();
+    assertThat(wiring.runtime.journal.list(ReassignmentRecord.KIND))
+        .flatMap(Operation::allocated)
+        .containsExactly("store:900131/vm-900131-disk-1.raw");
+  }
+
+  private void preallocate() {
+    Tree tree = new Tree(wiring.runtime.settings.nodes().getParent(), Tree.LIMIT);
+    new PreallocatedDisks(tree, (_, edit) -> edit.call()).add(NEW, DISK, UserId.parse("root@pam"));
   }
 
   private void lookQuietly() {

@@ -119,9 +119,14 @@ public final class Storages {
    */
   public Volume allocateForContainer(StorageId storage, VmId vmid, DiskSize size, NameClaim claim)
       throws IOException, InterruptedException {
-    VolumeId id = nextContainerVolume(storage, vmid, size);
-    claimUnused(id, claim);
-    return createForContainer(id, size);
+    DiskFormat format = containerFormat(storage, size);
+    List<String> referenced = usage(vmid::equals).fileNames();
+    return storage(storage)
+        .allocate(
+            vmid,
+            format,
+            size,
+            id -> !DirectoryLayout.isNumberUsed(id, referenced) && claim.claim(id));
   }
 
   /** The id that a new container volume can have; neither a volume nor a reference has it now. */

@@ -6,6 +6,7 @@ import static org.quorate.guest.lxc.volume.VolumeNode.CT;
 import static org.quorate.guest.lxc.volume.VolumeNode.OTHER;
 
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +21,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.disk.Reassignment.DriveSlot;
+import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.lxc.volume.VolumeNode;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
@@ -264,6 +267,39 @@ class VolumeRulesTest {
 
     assertThat(node.storages.nextContainerVolume(STORE, CT, NO_SIZE))
         .hasToString("store:900400/subvol-900400-disk-3.subvol");
+    assertThat(node.storages.allocateForContainer(SECOND, CT, NO_SIZE, NameClaim.ANY).id())
+        .hasToString("second:900400/subvol-900400-disk-3.subvol");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "1M"})
+  void aNameThatAnotherNodeTakesAfterItsClaimIsLeftToIt(String text) throws Exception {
+    DiskSize size = DiskSize.parse(text);
+    VolumeId contested = node.storages.nextContainerVolume(STORE, CT, size);
+    NameClaim rival =
+        id -> {
+          if (id.equals(contested)) {
+            Uninterruptible.run(() -> node.storages.createForContainer(id, size));
+          }
+          return true;
+        };
+    try (var fresh = node.wiring.edit.newVolumes.of(CT)) {
+      fresh.create(
+          claim ->
+              node.storages.allocateForContainer(
+                  STORE, CT, size, id -> claim.claim(id) && rival.claim(id)));
+      assertThat(node.allocated(CT)).hasSize(4);
+      fresh.undo();
+    }
+    assertThat(node.allocated(CT)).containsExactlyInAnyOrder(ROOT, DATA, contested.toString());
+  }
+
+  @Test
+  void aReassignmentThatFailsBeforeTheRenameIsTakenBack() throws Exception {
+    Files.createFile(node.path("store/images/" + OTHER));
+    assertThatThrownBy(() -> reassign("mp0", "mp1")).isInstanceOf(FileAlreadyExistsException.class);
+    assertVolumesAreUnchanged();
+    assertThat(ReassignmentRecord.isPendingFor(node.vms.runtime.journal, OTHER)).isFalse();
   }
 
   @Test
