@@ -25,6 +25,7 @@ import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.Volume;
@@ -47,11 +48,18 @@ final class ContentMethods implements MethodSet {
   private final Tree tree;
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
+  private final NameClaim unrecorded;
 
-  ContentMethods(Storages storages, Tree tree, VolumeUses uses, PreallocatedDisks earlyDisks) {
+  ContentMethods(
+      Storages storages,
+      Tree tree,
+      VolumeUses uses,
+      PreallocatedDisks earlyDisks,
+      NameClaim unrecorded) {
     this.tree = tree;
     this.storages = storages;
     this.uses = uses;
+    this.unrecorded = unrecorded;
     this.earlyDisks = earlyDisks;
   }
 
@@ -217,14 +225,24 @@ final class ContentMethods implements MethodSet {
     DiskFormat format = format(call, typed);
     Volume made =
         typed.isEmpty()
-            ? storages.allocate(storage, vmid, format, bytes)
-            : storages.create(storage, vmid, VolumeName.of(vmid, typed), format, bytes);
+            ? storages.allocate(storage, vmid, format, bytes, unrecorded)
+            : storages.create(
+                storage, vmid, VolumeName.of(vmid, typed), format, bytes, this::requireUnrecorded);
     if (call.may("/vms/" + vmid, "VM.Allocate", "VM.Config.Disk")) {
       earlyDisks.tryAdd(vmid, made.id(), call.user());
     } else {
       earlyDisks.add(vmid, made.id(), call.user());
     }
     return made.id().toString();
+  }
+
+  private boolean requireUnrecorded(VolumeId volume) throws IOException {
+    if (!unrecorded.claim(volume)) {
+      throw ApiException.parameter(
+          "filename",
+          "An unfinished operation has reserved this name: choose another, or see 'quorate operations'.");
+    }
+    return true;
   }
 
   private static DiskFormat format(Call call, String typed) {

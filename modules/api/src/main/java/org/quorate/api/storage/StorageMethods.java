@@ -18,6 +18,7 @@ import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.ProgramRunner;
@@ -51,20 +52,30 @@ public final class StorageMethods implements MethodSet {
   private final Tree tree;
   private final VolumeUses uses;
   private final PreallocatedDisks earlyDisks;
+  private final NameClaim unrecorded;
 
   /** The methods of a node that does not create the directories of other nodes' new storages. */
   public StorageMethods(
       Storages storages, NodeName node, Tree tree, FileLock lock, VolumeUses uses) {
-    this(storages, tree, lock, uses, new StorageStatus(storages, node));
+    this(storages, tree, lock, uses, new StorageStatus(storages, node), NameClaim.ANY);
   }
 
+  /**
+   * @param unrecorded refuses the volume names that a recovery on this node may free
+   */
   public StorageMethods(
-      Storages storages, Tree tree, FileLock lock, VolumeUses uses, StorageStatus status) {
+      Storages storages,
+      Tree tree,
+      FileLock lock,
+      VolumeUses uses,
+      StorageStatus status,
+      NameClaim unrecorded) {
     this.storages = storages;
     this.file = storageFile(tree, lock);
     this.earlyDisks = new PreallocatedDisks(tree, lock);
     this.tree = tree;
     this.uses = uses;
+    this.unrecorded = unrecorded;
     this.status = status;
   }
 
@@ -121,7 +132,7 @@ public final class StorageMethods implements MethodSet {
               return Map.of("id", storage.id().value(), "type", storage.type());
             }));
     methods.addAll(new DefinitionMethods(storages, file).methods());
-    methods.addAll(new ContentMethods(storages, tree, uses, earlyDisks).methods());
+    methods.addAll(new ContentMethods(storages, tree, uses, earlyDisks, unrecorded).methods());
     methods.addAll(new TransferMethods(storages, file).methods());
     methods.addAll(new PruneMethods(storages).methods());
     methods.addAll(new ScanMethods(new Scan(ProgramRunner.REAL)).methods());

@@ -1,6 +1,7 @@
 package org.quorate.api.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -12,18 +13,26 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.AnyCalls;
+import org.quorate.api.ApiException;
 import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
+import org.quorate.api.TasksAtOnce;
+import org.quorate.api.Verb;
 import org.quorate.api.rest.RawHttps;
 import org.quorate.api.rest.TestNode;
+import org.quorate.guest.volume.Allocation;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
+import org.quorate.operations.journal.Journal;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.StorageStatus;
 import org.quorate.storage.node.Storages;
 import org.quorate.testing.Seeds;
 
@@ -265,6 +274,38 @@ class StorageMethodsTest {
     await().until(() -> rows(prune).size() == 3);
     assertThat(client.get(LOCAL + "/prunebackups").body()).contains("has no retention options");
     assertThat(Optional.ofNullable(client.get(LOCAL + "/status").data())).isPresent();
+  }
+
+  @Test
+  void aNameThatARecoveryMayFreeIsNotAllocated() throws IOException {
+    VmId vmid = new VmId(101);
+    Storages storages = new Storages(dir.resolve("pve/storage.cfg"), first.name);
+    try (Journal journal = Journal.ofNode(dir.resolve("state"), dir.resolve("run"), (_, _) -> {})) {
+      VolumeId recorded = VolumeId.parse("local:101/vm-101-disk-0.raw");
+      journal.write(new Allocation(true, vmid, vmid, List.of(recorded)).toOperation("one"));
+      MethodTable table =
+          new MethodTable(
+              List.of(
+                  new StorageMethods(
+                      storages,
+                      new Tree(dir.resolve("pve"), Tree.LIMIT),
+                      (file, edit) -> edit.call(),
+                      _ -> Optional.empty(),
+                      new StorageStatus(storages, first.name),
+                      Allocation.unrecorded(journal, Allocation.KIND))));
+      Function<String, Object> allocate =
+          name ->
+              table.answer(
+                  Verb.POST,
+                  "/nodes/node1/storage/local/content",
+                  Map.of("vmid", "101", "filename", name, "size", "1M"),
+                  new TasksAtOnce(first.name, List.of()));
+      assertThat(allocate.apply("")).isEqualTo("local:101/vm-101-disk-1.raw");
+      assertThatThrownBy(() -> allocate.apply("vm-101-disk-0.raw"))
+          .isInstanceOfSatisfying(
+              ApiException.class,
+              refused -> assertThat(refused.errors().get("filename")).contains("has reserved"));
+    }
   }
 
   /** All methods except those that would scan for other hosts. */

@@ -2,8 +2,10 @@ package org.quorate.guest.volume;
 
 import java.util.List;
 import org.quorate.model.VmId;
+import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
+import org.quorate.storage.NameClaim;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -46,5 +48,19 @@ public record Allocation(boolean newGuest, VmId vmid, VmId taskGuest, List<Volum
         .with("vmid", vmid)
         .with(TASK_GUEST, taskGuest)
         .withAllocated(disks);
+  }
+
+  /** Accepts only names that no record of these kinds has, so that no recovery frees the volume. */
+  public static NameClaim unrecorded(Journal journal, OperationKind... kinds) {
+    return volume -> {
+      for (OperationKind kind : kinds) {
+        for (Operation record : journal.list(kind)) {
+          if (of(record).disks().stream().anyMatch(volume::isSameAs)) {
+            return false;
+          }
+        }
+      }
+      return true;
+    };
   }
 }
