@@ -18,7 +18,9 @@ import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.guest.lxc.catalog.Mirrors;
 import org.quorate.guest.lxc.catalog.TemplateCatalog;
+import org.quorate.guest.lxc.edit.OrphanedVolumes;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.Allocation;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.download.AddressGuard;
 import org.quorate.storage.node.NewDirectories;
@@ -51,7 +53,8 @@ final class StorageWiring {
             node.tree(),
             node.lock(),
             owners::user,
-            new StorageStatus(storages, node.name(), Optional.of(directories)));
+            new StorageStatus(storages, node.name(), Optional.of(directories)),
+            Allocation.unrecorded(node.journal(), Allocation.KIND, OrphanedVolumes.KIND));
     mirrors = new Mirrors(node.tree(), node.lock());
     templates =
         new TemplateCatalog(
