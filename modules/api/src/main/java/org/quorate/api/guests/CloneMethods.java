@@ -135,7 +135,7 @@ public record CloneMethods<C extends EditableConfig<C>>(
                 request,
                 limit,
                 () -> RepeatedRights.require(call, mayClone),
-                registrations.ofClone(pool),
+                registrations.placement(pool),
                 log));
   }
 

@@ -8,9 +8,9 @@ import org.quorate.access.pool.GuestPools;
 import org.quorate.access.pool.PoolPlacement;
 import org.quorate.api.Call;
 import org.quorate.guest.ConfigStore;
-import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.edit.DestroyedGuests;
 import org.quorate.guest.vm.Guests;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
@@ -19,7 +19,6 @@ import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.GuestEntries;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.journal.Recovery.Outcome;
-import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.usage.PreallocatedDisks;
 
 /**
@@ -28,6 +27,13 @@ import org.quorate.storage.usage.PreallocatedDisks;
 public record GuestRegistrations(Tree tree, FileLock lock) {
   private static final String POOL = "pool";
   private static final String CLAIM = "claim";
+  private static final String NEW = "new";
+
+  /** Creates or restores a guest. */
+  @FunctionalInterface
+  public interface Creation {
+    void run(GuestPlacement placement, Progress log) throws IOException, InterruptedException;
+  }
 
   public GuestPools pools() {
     return new GuestPools(tree, lock);
@@ -47,7 +53,7 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
       ConfigStore<?> configs,
       GuestStarter starter,
       HaGuestRules ha,
-      TaskBody work)
+      Creation work)
       throws IOException {
     VmId vmid = call.vmid();
     FirstStart first = FirstStart.of(call);
@@ -57,39 +63,40 @@ public record GuestRegistrations(Tree tree, FileLock lock) {
         call,
         taskType,
         log -> {
-          work.run(log);
-          add(configs.type(), pool, log);
+          work.run(placement(pool), log);
           first.begin(starter, ha, vmid, log);
         });
   }
 
-  public GuestClones.Registration ofClone(PoolPlacement placement) {
+  public GuestPlacement placement(PoolPlacement placement) {
     Map<String, String> details = new HashMap<>();
     placement.pool().ifPresent(pool -> details.put(POOL, pool));
     placement.claim().ifPresent(seconds -> details.put(CLAIM, seconds.toString()));
-    return new GuestClones.Registration(this::addClone, details);
+    if (placement.isNew()) {
+      details.put(NEW, "1");
+    }
+    return new GuestPlacement(this::add, details);
   }
 
-  /** Registers the recovery of the clones that a dead daemon has completed, but not placed. */
+  /** Registers the recovery of the guests that a dead daemon has completed, but not placed. */
   public void registerRecovery(Guests guests) {
     guests
         .recovery()
         .journal()
         .register(
-            GuestClones.PLACEMENT,
+            GuestPlacement.KIND,
             (record, log) ->
-                guests.clones().recover(record, this::addClone, log) == Outcome.RETRY
+                guests.clones().recover(record, this::add, log) == Outcome.RETRY
                     ? Outcome.RETRY
-                    : guests.containers().clones().recover(record, this::addClone, log));
+                    : guests.containers().clones().recover(record, this::add, log));
   }
 
-  private void addClone(GuestType type, VmId clone, Map<String, String> details, Progress log)
+  private void add(GuestType type, VmId vmid, Map<String, String> details, Progress log)
       throws IOException {
     Optional<Long> claim = Optional.ofNullable(details.get(CLAIM)).map(Long::valueOf);
-    add(type, new PoolPlacement(clone, Optional.ofNullable(details.get(POOL)), true, claim), log);
-  }
-
-  private void add(GuestType type, PoolPlacement placement, Progress log) throws IOException {
+    PoolPlacement placement =
+        new PoolPlacement(
+            vmid, Optional.ofNullable(details.get(POOL)), details.containsKey(NEW), claim);
     pools().add(type, placement, log);
     if (placement.isNew()) {
       preallocatedDisks().forget(placement.vmid());

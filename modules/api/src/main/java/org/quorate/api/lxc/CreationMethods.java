@@ -21,7 +21,6 @@ import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.operations.tasks.TaskBody;
 
 /** Creates a container from a template, or restores it from a backup. */
 record CreationMethods(
@@ -56,8 +55,8 @@ record CreationMethods(
     return task(
         call,
         "vzcreate",
-        log -> {
-          containers.creation().create(request, log);
+        (placement, log) -> {
+          containers.creation().create(request, placement, log);
           if (containers.config(call.vmid()).isTemplate()) {
             containers.templates().convert(call.vmid(), log);
           }
@@ -75,10 +74,13 @@ record CreationMethods(
     ContainerRestores.Request request =
         CreationParameters.restore(call, bytesPerSecond, call.isRoot());
     Consumer<ContainerConfig> rights = config -> rights().requireRestore(call, config);
-    return task(call, "vzrestore", log -> restores.restore(archive, vmid, request, rights, log));
+    return task(
+        call,
+        "vzrestore",
+        (placement, log) -> restores.restore(archive, vmid, request, rights, placement, log));
   }
 
-  private Object task(Call call, String type, TaskBody work) throws IOException {
+  private Object task(Call call, String type, GuestRegistrations.Creation work) throws IOException {
     FirstStart first = FirstStart.of(call);
     if (call.flag("template", false) && (first.start() || first.managed())) {
       throw ApiException.parameter(

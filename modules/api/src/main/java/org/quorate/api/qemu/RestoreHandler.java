@@ -15,7 +15,6 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
-import org.quorate.operations.tasks.TaskBody;
 
 /** Handles a create request that restores a guest from a backup. */
 record RestoreHandler(
@@ -37,8 +36,11 @@ record RestoreHandler(
     Restores.Rights rights =
         (backup, targets) ->
             new CreationRights(guests, registrations).requireRestore(call, backup, targets);
-    TaskBody work =
-        log -> guests.restores().restore(archive, vmid, request, bytesPerSecond, rights, log);
+    GuestRegistrations.Creation work =
+        (placement, log) ->
+            guests
+                .restores()
+                .restore(archive, vmid, request, bytesPerSecond, rights, placement, log);
     return registrations.create(
         call, "qmrestore", guests.configs(), GuestStarter.of(guests, ha), ha, work);
   }

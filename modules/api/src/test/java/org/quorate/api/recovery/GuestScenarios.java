@@ -52,6 +52,7 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.volume.Allocation;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.Upid;
@@ -207,7 +208,7 @@ final class GuestScenarios {
     return new Scenario(kind, crash, verify, false);
   }
 
-  private static Path copy(Path from, Path to) throws IOException {
+  static Path copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Files.copy(file, to.resolve(from.relativize(file).toString()));
@@ -332,7 +333,7 @@ final class GuestScenarios {
           node.configure(HERE, VM, "memory: 16\n");
           Files.writeString(node.root.resolve("pve/user.cfg"), "pool:web::::\n");
           node.journal.write(
-              GuestClones.PLACEMENT.of(VM + ".1").with("digest", "0").with("pool", "web"));
+              GuestPlacement.KIND.of(VM + ".1").with("digest", "0").with("pool", "web"));
           var request =
               new GuestClones.Request(
                   OTHER,
@@ -349,7 +350,7 @@ final class GuestScenarios {
                         copy(node.root, crashed);
                         edit.call();
                       })
-                  .ofClone(new PoolPlacement(OTHER, Optional.of("web"), true, Optional.of(7L)));
+                  .placement(new PoolPlacement(OTHER, Optional.of("web"), true, Optional.of(7L)));
           node.guests.clones().clone(VM, request, 0, () -> {}, registration, Progress.SILENT);
           return crashed;
         };
@@ -359,7 +360,7 @@ final class GuestScenarios {
           assertThat(node.root.resolve("pve/user.cfg")).content().contains("pool:web::900211:");
           assertThat(node.root.resolve("pve/priv/vmid-claims/900211")).hasContent("7");
         };
-    return new Scenario(GuestClones.PLACEMENT, crash, verify, false);
+    return new Scenario(GuestPlacement.KIND, crash, verify, false);
   }
 
   private static CrashScenario backup() {

@@ -23,6 +23,7 @@ import org.quorate.guest.snapshot.DiskSnapshots;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
@@ -120,7 +121,7 @@ public final class Restores extends GuestRestores<VmConfig> {
   /** A restore with all rights and no bandwidth limit. */
   public void restore(Path archive, VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
-    restore(archive, vmid, request, 0, (_, _) -> {}, progress);
+    restore(archive, vmid, request, 0, (_, _) -> {}, GuestPlacement.NONE, progress);
   }
 
   /**
@@ -135,6 +136,7 @@ public final class Restores extends GuestRestores<VmConfig> {
       Request request,
       long bytesPerSecond,
       Rights rights,
+      GuestPlacement placement,
       Progress progress)
       throws IOException, InterruptedException {
     RestoreTarget writer = new RestoreTarget(storages, diskCopy, settings.run(), bytesPerSecond);
@@ -154,7 +156,7 @@ public final class Restores extends GuestRestores<VmConfig> {
                 old.replacedBy(disks.keySet(), config));
           };
         };
-    run(archive, vmid, planner, progress);
+    run(archive, vmid, planner, placement, progress);
   }
 
   @Override

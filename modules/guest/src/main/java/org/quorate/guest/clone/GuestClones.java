@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
@@ -16,6 +15,7 @@ import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.snapshot.SnapshotTree;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
@@ -26,9 +26,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Operation;
-import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery.Outcome;
-import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.VolumeId;
@@ -41,12 +39,7 @@ import org.quorate.storage.node.Storages;
  * @param <C> the configuration of the type of guest
  */
 public abstract class GuestClones<C extends EditableConfig<C>> {
-  /** For both types of guest. The subject is the clone's ID and a random one. */
-  public static final OperationKind PLACEMENT =
-      OperationKind.persistent("clone-placement", "placing");
 
-  private static final String DIGEST = "digest";
-  private static final String TARGET = "node";
   private static final SecureRandom RANDOM = new SecureRandom();
 
   protected final GuestSettings settings;
@@ -101,20 +94,6 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
           && snapshot.isEmpty()
           && volume.isBase();
     }
-  }
-
-  /** Adds a complete clone to its pool. It may be repeated. */
-  @FunctionalInterface
-  public interface Registry {
-    void add(GuestType type, VmId clone, Map<String, String> details, Progress progress)
-        throws IOException;
-  }
-
-  /**
-   * @param details kept in the journal for the registry
-   */
-  public record Registration(Registry registry, Map<String, String> details) {
-    public static final Registration NONE = new Registration((_, _, _, _) -> {}, Map.of());
   }
 
   /** The guest's options, now or at a snapshot, as a configuration of their own. */
@@ -193,7 +172,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
   /** Clones without a bandwidth limit, for a caller who has all rights. */
   public void clone(VmId vmid, Request request, Progress progress)
       throws IOException, InterruptedException {
-    clone(vmid, request, 0, () -> {}, Registration.NONE, progress);
+    clone(vmid, request, 0, () -> {}, GuestPlacement.NONE, progress);
   }
 
   /**
@@ -207,7 +186,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       Request request,
       long bytesPerSecond,
       Uninterruptible.Action rights,
-      Registration registration,
+      GuestPlacement pool,
       Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = guests.locker().lock(vmid)) {
@@ -222,14 +201,15 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
       boolean done = false;
       try {
         C made = copy(source, new CloneJob(vmid, request, bytesPerSecond, allocated, progress));
-        Operation record = placement(request, made, registration);
+        GuestPlacement placement = request.target().map(pool::on).orElse(pool);
         try (GuestLocks.Held clone = guests.locker().lock(request.vmid());
-            TrackedOperation tracked = guests.context().journal().track(record)) {
+            GuestPlacement.Pending placing = placement.begin(guests.context(), request.vmid())) {
+          placing.record(made);
           allocated.name(made);
           done = true;
           allocated.keep();
           progress.line(guests.label(request.vmid()) + " is a clone of " + guests.label(vmid));
-          place(request.vmid(), record, registration.registry(), progress);
+          placing.complete(progress);
         }
       } finally {
         if (!done) {
@@ -239,44 +219,10 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
     }
   }
 
-  private Operation placement(Request request, C made, Registration registration) {
-    Operation record =
-        PLACEMENT.of(request.vmid() + "." + UUID.randomUUID()).with(DIGEST, made.digest());
-    for (Map.Entry<String, String> detail : registration.details().entrySet()) {
-      record = record.with(detail.getKey(), detail.getValue());
-    }
-    return request.target().isPresent() ? record.with(TARGET, request.target().get()) : record;
-  }
-
-  /** The handover is last, because the recovery acts only on a guest of this node. */
-  private void place(VmId clone, Operation record, Registry registry, Progress progress)
-      throws IOException {
-    registry.add(store.type(), clone, record.details(), progress);
-    String target = record.details().get(TARGET);
-    if (target != null && guests.isRunning(clone)) {
-      progress.warn("the clone is running on this node: migrate it to node '" + target + "'");
-    } else if (target != null) {
-      store.handOver(clone, new NodeName(target));
-      progress.line("the clone is on node '" + target + "'");
-    }
-  }
-
-  /**
-   * Recovers {@link #PLACEMENT} for this type of guest. A guest with another configuration may be
-   * someone else's, which the pool's users must not get.
-   */
-  public Outcome recover(Operation record, Registry registry, Progress progress)
+  /** As {@link GuestPlacement#recover}, for this type of guest. */
+  public Outcome recover(Operation record, GuestPlacement.Registry registry, Progress progress)
       throws IOException, InterruptedException {
-    return guests.recoverLocked(
-        record,
-        (clone, config) -> {
-          if (config.digest().equals(record.detail(DIGEST))) {
-            place(clone, record, registry, progress);
-          } else if (config.get("lock").isEmpty()) {
-            progress.warn(
-                guests.label(clone) + " has changed since this task: check its pool and its node");
-          }
-        });
+    return GuestPlacement.recover(guests, record, registry, progress);
   }
 
   /** A new address with the cluster's prefix. */

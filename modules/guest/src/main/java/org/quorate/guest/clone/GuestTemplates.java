@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.EditableConfig;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -102,6 +103,9 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
   /** Completes an interrupted conversion. */
   public Outcome recover(Operation operation, Progress progress)
       throws IOException, InterruptedException {
+    if (GuestPlacement.isPendingFor(guests.context().journal(), operation.subject())) {
+      return Outcome.RETRY;
+    }
     return guests.recoverLocked(operation, (vmid, config) -> resume(vmid, config, progress));
   }
 

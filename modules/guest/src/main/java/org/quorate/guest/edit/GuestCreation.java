@@ -19,6 +19,7 @@ import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -59,8 +60,15 @@ public final class GuestCreation {
 
   public void create(VmId vmid, Map<String, String> options, Progress progress)
       throws IOException, InterruptedException {
+    create(vmid, options, GuestPlacement.NONE, progress);
+  }
+
+  public void create(
+      VmId vmid, Map<String, String> options, GuestPlacement placement, Progress progress)
+      throws IOException, InterruptedException {
     SortedMap<String, String> values = edit.checked(vmid, options);
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid);
+        GuestPlacement.Pending placing = placement.begin(newDisksFactory.context(), vmid)) {
       NewDisks made = take(vmid);
       boolean created = false;
       try {
@@ -70,9 +78,11 @@ public final class GuestCreation {
         for (Map.Entry<String, String> option : all.entrySet()) {
           config = edit.with(vmid, config, option.getKey(), option.getValue());
         }
+        placing.record(config);
         edit.write(vmid, values, config, made);
         created = true;
         made.keep();
+        placing.complete(progress);
         OptionWarnings.tell(config.values(), values.keySet(), progress);
       } finally {
         if (!created) {

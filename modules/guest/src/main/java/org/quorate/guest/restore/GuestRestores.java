@@ -11,6 +11,7 @@ import java.util.UUID;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.RecordedVolumes;
@@ -139,7 +140,8 @@ public abstract class GuestRestores<C extends GuestConfig> {
   }
 
   /** Runs a restore whose planner calls {@link #replaceable}. */
-  protected final void run(Path archive, VmId vmid, Planner<C> planner, Progress progress)
+  protected final void run(
+      Path archive, VmId vmid, Planner<C> planner, GuestPlacement placement, Progress progress)
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = guests.locker().lock(vmid)) {
       FileVersion version = FileVersion.of(archive);
@@ -151,7 +153,8 @@ public abstract class GuestRestores<C extends GuestConfig> {
               .with("vmid", vmid)
               .withAllocated(old.map(this::snapshots).orElse(List.of()));
       try (TrackedOperation tracked =
-          record.allocated().isEmpty() ? () -> {} : guests.context().journal().track(record)) {
+              record.allocated().isEmpty() ? () -> {} : guests.context().journal().track(record);
+          GuestPlacement.Pending placing = placement.begin(guests.context(), vmid)) {
         RecordedVolumes<C> allocated = old.isPresent() ? guests.record(vmid) : reserveFree(vmid);
         boolean done = false;
         try {
@@ -162,7 +165,9 @@ public abstract class GuestRestores<C extends GuestConfig> {
                     .formatted(guests.label(vmid), archive));
           }
           allocated.replace(restored.replaced());
-          allocated.name(old.isPresent() ? keeping(vmid, old.get(), restored) : restored.config());
+          C config = old.isPresent() ? keeping(vmid, old.get(), restored) : restored.config();
+          placing.record(config);
+          allocated.name(config);
           done = true;
         } finally {
           if (!done) {
@@ -171,6 +176,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
         }
         try {
           allocated.keepAndFree(progress);
+          placing.complete(progress);
         } finally { // also in a cancelled task, or a template would stay locked
           Uninterruptible.run(
               () -> {

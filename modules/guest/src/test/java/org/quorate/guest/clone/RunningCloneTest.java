@@ -28,6 +28,7 @@ import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.ZeroFilter;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -246,8 +247,7 @@ class RunningCloneTest {
             () -> {
               node.guests
                   .clones()
-                  .clone(
-                      VM, request, 1024, () -> {}, GuestClones.Registration.NONE, Progress.SILENT);
+                  .clone(VM, request, 1024, () -> {}, GuestPlacement.NONE, Progress.SILENT);
               return true;
             });
     Thread worker = Thread.ofPlatform().start(task);

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.StoppedGuests;
-import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
@@ -184,12 +183,6 @@ record EndedCommand(String name, Work before, Work work) {
     void begin(RecoveryListener findings) throws Exception {
       GuestWiring wiring = node.wiring();
       NextDaemon.recoverOnce(wiring.recovery, findings);
-      // The API daemon registers this kind, because it needs the pools.
-      wiring.runtime.journal.register(
-          GuestClones.PLACEMENT,
-          (record, log) ->
-              node.guests.clones().recover(record, GuestClones.Registration.NONE.registry(), log));
-      wiring.runtime.journal.recoverNow(GuestClones.PLACEMENT);
       requireTidy(command + ", " + place.getFileName());
       assertThat(node.guests.configs().everywhere()).containsKey(VM);
       for (VmId vmid : node.guests.configs().everywhere().keySet()) {

@@ -24,6 +24,7 @@ import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.guest.restore.GuestRestores;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -162,7 +163,12 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
    * @param rights gets the result of {@link #check} under the lock, and throws to refuse
    */
   public void restore(
-      Path archive, VmId vmid, Request request, Consumer<ContainerConfig> rights, Progress progress)
+      Path archive,
+      VmId vmid,
+      Request request,
+      Consumer<ContainerConfig> rights,
+      GuestPlacement placement,
+      Progress progress)
       throws IOException, InterruptedException {
     Planner<ContainerConfig> planner =
         () -> {
@@ -179,7 +185,7 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
                 plan.replacedBy(config));
           };
         };
-    run(archive, vmid, planner, progress);
+    run(archive, vmid, planner, placement, progress);
     progress.line("restored CT " + vmid);
   }
 

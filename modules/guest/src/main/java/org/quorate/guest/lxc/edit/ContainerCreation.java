@@ -20,6 +20,7 @@ import org.quorate.guest.lxc.template.TemplateInstallation;
 import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.MountedTree;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -62,10 +63,11 @@ public record ContainerCreation(
     var unused = plan(request);
   }
 
-  public void create(CreationRequest request, Progress progress)
+  public void create(CreationRequest request, GuestPlacement placement, Progress progress)
       throws IOException, InterruptedException {
     VmId vmid = request.vmid();
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lock(vmid);
+        GuestPlacement.Pending placing = placement.begin(newVolumes.context(), vmid)) {
       Plan plan = plan(request);
       NewVolumes made = plan.replaced.isPresent() ? newVolumes.of(vmid) : reserve(vmid);
       boolean created = false;
@@ -79,6 +81,7 @@ public record ContainerCreation(
           old.removeIf(volume -> config.volumes().stream().anyMatch(volume::isSameAs));
           made.replace(old);
         }
+        placing.record(config);
         made.name(config);
         created = true;
       } finally {
@@ -87,6 +90,7 @@ public record ContainerCreation(
         }
       }
       made.keepAndFree(progress);
+      placing.complete(progress);
     }
   }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.setup.Credentials;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
@@ -143,7 +144,8 @@ class ContainerRestoresTest extends WithCopyNode {
             0,
             false);
     Path hooked = node.plainArchive(ROOT + "unprivileged: 1\nlxc.hook.pre-start: /bin/true\n");
-    assertThatThrownBy(() -> restores.restore(hooked, CT, tenant, _ -> {}, node))
+    assertThatThrownBy(
+            () -> restores.restore(hooked, CT, tenant, _ -> {}, GuestPlacement.NONE, node))
         .hasMessageContaining("only root@pam");
     Path plain =
         node.plainArchive(
@@ -157,6 +159,7 @@ class ContainerRestoresTest extends WithCopyNode {
                     plan -> {
                       throw new Refused(plan.text());
                     },
+                    GuestPlacement.NONE,
                     node))
         .hasMessageContainingAll("rootfs: pool:0.03125", "bridge=vmbr9")
         .hasMessageNotContaining("02:00:00:00:00:01");
@@ -182,6 +185,7 @@ class ContainerRestoresTest extends WithCopyNode {
         force,
         checked ->
             assertThat(checked.text()).contains("rootfs: pool:", "mp0: store:", "mp1: pool:"),
+        GuestPlacement.NONE,
         node);
 
     assertThat(node.config(CT).text()).contains("rootfs: pool:", "mp0: store:", "mp1: pool:");

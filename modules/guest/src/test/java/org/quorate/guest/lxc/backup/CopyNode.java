@@ -35,6 +35,7 @@ import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
@@ -175,7 +176,9 @@ public final class CopyNode implements Progress {
 
   public void restore(Path archive, VmId vmid, boolean replace, Map<String, String> options)
       throws IOException, InterruptedException {
-    containers.restores().restore(archive, vmid, request(replace, options), _ -> {}, this);
+    containers
+        .restores()
+        .restore(archive, vmid, request(replace, options), _ -> {}, GuestPlacement.NONE, this);
   }
 
   /** Backs up {@link #CT} with vzdump's options. */

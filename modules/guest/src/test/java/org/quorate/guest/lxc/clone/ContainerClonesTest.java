@@ -13,6 +13,7 @@ import org.quorate.guest.clone.GuestClones;
 import org.quorate.guest.lxc.backup.CopyNode;
 import org.quorate.guest.lxc.backup.WithCopyNode;
 import org.quorate.guest.lxc.config.RootOnly;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.testing.Suite;
@@ -105,7 +106,7 @@ class ContainerClonesTest extends WithCopyNode {
                     () -> {
                       throw new Refused(RootOnly.inConfig(node.config(CT)).toString());
                     },
-                    GuestClones.Registration.NONE,
+                    GuestPlacement.NONE,
                     node))
         .hasMessage("[mp1 (a bind mount)]");
     assertThat(node.containers.configs().local()).containsExactly(CT);

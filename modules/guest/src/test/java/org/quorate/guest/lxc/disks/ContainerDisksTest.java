@@ -24,6 +24,7 @@ import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.guest.lxc.setup.Credentials;
 import org.quorate.guest.lxc.volume.VolumeNode;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.StorageId;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.Recovery.Outcome;
@@ -231,6 +232,7 @@ class ContainerDisksTest {
                 false,
                 false,
                 0),
+            GuestPlacement.NONE,
             node);
     containers.driver().start(CT, StartOptions.DEFAULT, node);
     try {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.lxc.setup.Credentials;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.StorageId;
 
 /** The refusals, which come before anything is allocated. */
@@ -49,7 +50,7 @@ class ContainerCreationTest {
     List<String> before = node.volumes();
     assertThatThrownBy(() -> node.wiring.edit.creation.check(request))
         .hasMessageContaining(message);
-    assertThatThrownBy(() -> node.wiring.edit.creation.create(request, node))
+    assertThatThrownBy(() -> node.wiring.edit.creation.create(request, GuestPlacement.NONE, node))
         .hasMessageContaining(message);
     assertThat(node.volumes()).isEqualTo(before);
   }

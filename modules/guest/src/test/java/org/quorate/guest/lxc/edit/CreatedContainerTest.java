@@ -28,6 +28,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.setup.Credentials;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.process.Program;
 import org.quorate.testing.BusyboxTemplate;
@@ -77,6 +78,7 @@ class CreatedContainerTest {
                 force,
                 false,
                 0),
+            GuestPlacement.NONE,
             node);
   }
 
@@ -333,6 +335,7 @@ class CreatedContainerTest {
               false,
               false,
               50_000),
+          GuestPlacement.NONE,
           node);
     }
   }
