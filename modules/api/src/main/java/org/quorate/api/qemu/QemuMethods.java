@@ -44,7 +44,6 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
-import org.quorate.operations.tasks.TaskBody;
 
 /** Creates, changes and queries guests; {@link PowerMethods} has their power operations. */
 public final class QemuMethods implements MethodSet {
@@ -365,7 +364,8 @@ public final class QemuMethods implements MethodSet {
     Map<String, String> options = GuestOptions.givenAtCreation(call);
     call.ignore("storage", "", "without 'archive', each disk names its own storage");
     guests.creation().check(vmid, options);
-    TaskBody work = log -> guests.creation().create(vmid, options, log);
+    GuestRegistrations.Creation work =
+        (placement, log) -> guests.creation().create(vmid, options, placement, log);
     return registrations.create(
         call, "qmcreate", guests.configs(), GuestStarter.of(guests, haRules), haRules, work);
   }
