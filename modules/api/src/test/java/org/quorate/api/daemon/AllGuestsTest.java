@@ -28,6 +28,7 @@ import org.quorate.guest.bulk.action.HaControl;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -86,7 +87,10 @@ class AllGuestsTest implements HaControl {
     guests
         .containers()
         .creation()
-        .create(CreationRequest.of(vmid, BusyboxTemplate.archive().toString(), options), lines);
+        .create(
+            CreationRequest.of(vmid, BusyboxTemplate.archive().toString(), options),
+            GuestPlacement.NONE,
+            lines);
   }
 
   @AfterEach

@@ -22,6 +22,7 @@ import org.quorate.guest.lxc.rootfs.Tar;
 import org.quorate.guest.lxc.rootfs.TestRoot;
 import org.quorate.guest.lxc.setup.Credentials;
 import org.quorate.guest.lxc.template.ImageArchive;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.testing.BusyboxTemplate;
 import org.quorate.testing.Suite;
 
@@ -61,6 +62,7 @@ class CreationFromArchivesTest {
                 false,
                 false,
                 0),
+            GuestPlacement.NONE,
             node);
   }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.guest.lxc.launch.LaunchFiles;
+import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.testing.Checkout;
 import org.quorate.testing.Suite;
 
@@ -50,7 +51,10 @@ class DebianContainerTest {
             "net0", "name=eth0,bridge=ctbr0,ip=198.51.100.7/24,gw=198.51.100.1");
     host.containers
         .creation()
-        .create(CreationRequest.of(CT, "files:vztmpl/debian.tar.zst", options), host);
+        .create(
+            CreationRequest.of(CT, "files:vztmpl/debian.tar.zst", options),
+            GuestPlacement.NONE,
+            host);
     host.driver.start(CT, StartOptions.DEFAULT, host);
     host.awaitSystemd();
     assertThat(host.inside("hostname; cat /proc/1/comm")).isEqualTo("web\nsystemd");
