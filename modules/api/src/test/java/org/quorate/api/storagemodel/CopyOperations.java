@@ -110,7 +110,9 @@ final class CopyOperations {
 
   static Optional<Plan> cloneGuest(Context c) {
     int newId = c.command().other();
-    if (!c.isAvailable() || c.model().guests.containsKey(newId) || c.guest().running) {
+    if (!c.isAvailable()
+        || c.model().guests.containsKey(newId)
+        || (c.guest().running && !c.command().asks("running"))) {
       return Optional.empty();
     }
     String node = c.guest().node;

@@ -124,6 +124,7 @@ record Scenario(String name, List<Command> setup, Command subject) {
 
   private static final List<Scenario> VMS_ONLY =
       List.of(
+          of("clone-running", step(CREATE), step(START), step(WRITE), step(CLONE).with("running")),
           of("resize-running", step(CREATE), step(START), step(WRITE), step(RESIZE)),
           of(
               "move-running",
