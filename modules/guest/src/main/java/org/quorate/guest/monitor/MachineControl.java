@@ -53,13 +53,12 @@ public final class MachineControl {
         }
         qmp.execute(paused ? "stop" : asleep ? "system_wakeup" : "cont", QemuProcesses.QMP_LIMIT);
       }
-      if (!paused) {
+      if (paused) {
+        processes.blocks(vmid).forgetPause();
+      } else {
         standstills.request(vmid, false);
       }
       refreshState(vmid);
-    }
-    if (paused) {
-      processes.blocks(vmid).forgetPause();
     }
   }
 

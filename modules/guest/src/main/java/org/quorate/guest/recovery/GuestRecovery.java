@@ -5,6 +5,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.quorate.guest.RecoveryListener;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.Restores;
@@ -27,6 +31,7 @@ import org.quorate.guest.migration.live.OrphanedMigrationDisks;
 import org.quorate.guest.migration.offline.VmDepartures;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
+import org.quorate.guest.snapshot.SnapshotTree;
 import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.model.VmId;
@@ -103,13 +108,17 @@ public record GuestRecovery(
   }
 
   private void register(ReattachBarrier barrier, Reports reports) {
-    journal.register(Reattach.KIND, (operation, log) -> reattach(operation, barrier, reports));
+    Map<VmId, Reattach.Attempts> unattached = new ConcurrentHashMap<>();
+    journal.register(
+        Reattach.KIND, (operation, log) -> reattach(operation, unattached, barrier, reports));
     journal.register(
         Allocation.KIND, afterHelpers(barrier.before(reports.of(allocations::recover))));
     journal.register(ReassignmentRecord.KIND, barrier.before(reports.of(reassignment::recover)));
     journal.register(Disks.RESIZE, barrier.before(reports.of(disks::recoverResize)));
     journal.register(Restores.KIND, barrier.before(reports.of(restores::recover)));
-    journal.register(Snapshots.KIND, barrier.before(reports.of(snapshots::recover)));
+    journal.register(
+        Snapshots.KIND,
+        barrier.before(afterResume(unattached.keySet(), reports.of(snapshots::recover))));
     journal.register(
         Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(clones.templates()::recover)));
     journal.register(Hibernation.KIND, afterHelpers(barrier.before(reports.of(hibernations))));
@@ -132,20 +141,41 @@ public record GuestRecovery(
     journal.register(StorageRecovery.KIND, storages::recover);
   }
 
-  private Outcome reattach(Operation operation, ReattachBarrier barrier, Reports reports)
+  /**
+   * @param unattached the guests from their first attempt until one succeeds
+   */
+  private Outcome reattach(
+      Operation operation,
+      Map<VmId, Reattach.Attempts> unattached,
+      ReattachBarrier barrier,
+      Reports reports)
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
+    Consumer<String> faults = fault -> reports.findings().fault(vmid, fault);
+    Reattach.Attempts attempts =
+        unattached.computeIfAbsent(
+            vmid,
+            _ ->
+                reattach
+                .new Attempts(vmid, reports.toInterruptedTasks(vmid), faults, journal::detected));
     try {
-      reattach
-          .recover(
-              vmid,
-              reports.toInterruptedTasks(vmid),
-              fault -> reports.findings().fault(vmid, fault))
-          .ifPresent(journal::detected);
-      return Outcome.DONE;
+      Outcome outcome = attempts.next();
+      if (outcome == Outcome.DONE) {
+        unattached.remove(vmid);
+      }
+      return outcome;
     } finally {
       barrier.open(vmid);
     }
+  }
+
+  /** Only the lock of an incomplete snapshot tells {@link Reattach} to resume the guest. */
+  private static Recovery afterResume(Set<VmId> unattached, Recovery recovery) {
+    return (operation, log) ->
+        operation.phase().equals(SnapshotTree.PREPARE)
+                && unattached.contains(VmId.parse(operation.subject()))
+            ? Outcome.RETRY
+            : recovery.recover(operation, log);
   }
 
   /**

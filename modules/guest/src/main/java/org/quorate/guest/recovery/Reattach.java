@@ -10,6 +10,7 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.backup.Backups;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.cleanup.ExitWatcher;
 import org.quorate.guest.cleanup.RuntimeCleanup;
@@ -35,6 +36,7 @@ import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -49,6 +51,7 @@ public record Reattach(
     GuestSettings settings,
     VmConfigStore store,
     Storages storages,
+    GuestLocks locks,
     GuestLocker locker,
     QemuProcesses processes,
     RuntimeCleanup cleanup,
@@ -57,6 +60,7 @@ public record Reattach(
     Hibernation hibernation,
     DiskMove.Factory diskMoveFactory,
     ExitWatcher exitWatcher,
+    Backups backups,
     OrphanedAllocations allocations) {
   /** The subject is the VM ID. Each guest of the node has one when the daemon starts. */
   public static final OperationKind KIND =
@@ -68,41 +72,113 @@ public record Reattach(
     return store.local().stream().map(vmid -> KIND.of(vmid.toString())).toList();
   }
 
-  /**
-   * Recovers {@link #KIND}.
-   *
-   * @param findings receives the guest's state, for its interrupted tasks
-   * @param faults receives what endangers its data
-   * @return the operation that has locked the configuration, if it can be recovered
-   */
-  Optional<Operation> recover(VmId vmid, Progress findings, Consumer<String> faults)
-      throws IOException, InterruptedException {
-    if (migrations.has(vmid)) {
-      findings.line("its migration is still in progress");
-      return Optional.empty();
+  /** The recovery of {@link #KIND} for one guest. The journal makes one attempt at a time. */
+  final class Attempts {
+    private final VmId vmid;
+    private final Progress findings;
+    private final Consumer<String> faults;
+    private final Consumer<Operation> lockOwners;
+
+    /** Set once the configuration's lock was read; a later one belongs to this daemon. */
+    private boolean repeated;
+
+    /** Set once the guest's QEMU is reported and its exit is watched. */
+    private boolean watched;
+
+    /** Set by the first failure to release QEMU. */
+    private boolean warned;
+
+    /**
+     * @param findings receives the guest's state, for its interrupted tasks
+     * @param faults receives what endangers its data
+     * @param lockOwners receives the operation that has locked the configuration, if it can be
+     *     recovered
+     */
+    Attempts(
+        VmId vmid, Progress findings, Consumer<String> faults, Consumer<Operation> lockOwners) {
+      this.vmid = vmid;
+      this.findings = findings;
+      this.faults = faults;
+      this.lockOwners = lockOwners;
     }
-    try (GuestLocks.Held held = locker.lock(vmid)) {
-      if (migrations.has(vmid)) {
-        return Optional.empty(); // it began while this waited for the lock
+
+    Outcome next() throws IOException, InterruptedException {
+      if (repeated) {
+        return repeat();
       }
-      Optional<QemuProcess> process = processes.find(vmid);
-      if (process.isPresent()) {
-        log.info("VM {} is running with PID {}", vmid, process.get().pid());
+      if (migrations.has(vmid)) {
+        findings.line("its migration is still in progress");
+        return Outcome.DONE;
+      }
+      try {
+        return attach();
+      } finally {
+        Optional<VmConfig> config = store.read(vmid);
+        if (config.isPresent() && !migrations.has(vmid) && !backups.isRunning(vmid)) {
+          lockOwner(vmid, config.get(), findings).ifPresent(lockOwners);
+        }
+        repeated = true;
+      }
+    }
+
+    private Outcome repeat() throws IOException, InterruptedException {
+      if (watched && !isBusy() && processes.find(vmid).isPresent()) {
+        processes.qmp(vmid).close(); // without the lock, which the stop of a hung QEMU needs
+      }
+      return isBusy() ? Outcome.RETRY : attach();
+    }
+
+    /** Waiting for the lock would make a replication sync yield. */
+    private boolean isBusy() throws IOException {
+      return locks.holder(vmid).isPresent() || migrations.has(vmid);
+    }
+
+    private Outcome attach() throws IOException, InterruptedException {
+      try (GuestLocks.Held held = locker.lock(vmid)) {
+        if (migrations.has(vmid)) {
+          return Outcome.RETRY; // it began while this waited for the lock
+        }
+        Optional<QemuProcess> process = processes.find(vmid);
+        if (process.isPresent()) {
+          watch(process.get());
+        }
+        if (backups.isRunning(vmid)) {
+          endPause(vmid);
+          return Outcome.RETRY;
+        }
+        if (process.isPresent()) {
+          release();
+        } else {
+          cleanup.afterExit(vmid);
+          exitWatcher.expectWrites(vmid);
+          findings.line("VM " + vmid + " is stopped");
+        }
+        removeTemporaryFiles(vmid, watched);
+        return Outcome.DONE;
+      }
+    }
+
+    private void watch(QemuProcess process) {
+      if (!watched) {
+        log.info("VM {} is running with PID {}", vmid, process.pid());
         findings.line("VM " + vmid + " is running");
         processes.tryRecordDisks(vmid);
-        releaseQemu(vmid, findings, faults);
-        exitWatcher.expect(vmid, process.get());
-      } else {
-        cleanup.afterExit(vmid);
-        exitWatcher.expectWrites(vmid);
-        findings.line("VM " + vmid + " is stopped");
+        exitWatcher.expect(vmid, process);
+        watched = true;
       }
-      removeTemporaryFiles(vmid, process.isPresent());
-    } catch (Refused busy) {
-      log.warn("{}", busy.getMessage());
     }
-    Optional<VmConfig> config = store.read(vmid);
-    return config.isEmpty() ? Optional.empty() : lockOwner(vmid, config.get(), findings);
+
+    private void release() throws IOException, InterruptedException {
+      try {
+        releaseQemu(vmid, findings, faults);
+      } catch (IOException | InvalidInput failed) {
+        if (!warned) {
+          findings.warn("a disk job may still be running: " + failed.getMessage());
+          warned = true;
+        }
+        throw failed;
+      }
+    }
   }
 
   private Optional<Operation> lockOwner(VmId vmid, VmConfig config, Progress findings)
@@ -186,25 +262,30 @@ public record Reattach(
     }
   }
 
-  private void releaseQemu(VmId vmid, Progress findings, Consumer<String> faults)
-      throws InterruptedException {
-    try {
-      processes.blocks(vmid).endPause();
-      if (PointInTimeView.isPresent(processes.blocks(vmid))) {
-        guestFreeze.recoverUnmarked(vmid, store.require(vmid));
-      }
-      diskMoveFactory.resolveInterrupted(vmid, findings::line);
-      if (store.require(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
-        Replication.releaseInterruptedSync(processes, vmid);
-      }
-      if (!hibernation.dropStalePauseMark(vmid)
-          && store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
-        hibernation.restoreRunState(vmid);
-      }
-      reportWrongVolumes(vmid, faults);
-    } catch (IOException | InvalidInput silent) {
-      log.warn("VM {}: a disk job may still be running: {}", vmid, silent.getMessage());
-      findings.warn("a disk job may still be running: " + silent.getMessage());
+  /** A newer backup may need the pause, and a newer hibernation decides itself when it ends. */
+  private void endPause(VmId vmid) throws IOException, InterruptedException {
+    BlockLayer blocks = processes.blocks(vmid);
+    if (store.read(vmid).filter(Hibernation::isLocked).isPresent()) {
+      blocks.forgetPause();
+    } else {
+      blocks.unlessPaused(blocks::endPause);
     }
+  }
+
+  private void releaseQemu(VmId vmid, Progress findings, Consumer<String> faults)
+      throws IOException, InterruptedException {
+    endPause(vmid);
+    if (!hibernation.dropStalePauseMark(vmid)
+        && store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
+      hibernation.restoreRunState(vmid);
+    }
+    if (PointInTimeView.isPresent(processes.blocks(vmid))) {
+      guestFreeze.recoverUnmarked(vmid, store.require(vmid));
+    }
+    diskMoveFactory.resolveInterrupted(vmid, findings::line);
+    if (store.require(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
+      Replication.releaseInterruptedSync(processes, vmid);
+    }
+    reportWrongVolumes(vmid, faults);
   }
 }

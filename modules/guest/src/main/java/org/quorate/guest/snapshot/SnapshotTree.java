@@ -19,7 +19,7 @@ import org.quorate.model.replication.LocalDisks;
 /** How snapshots change the sections of a VM's or a container's configuration. */
 public final class SnapshotTree {
   public static final String PARENT = "parent";
-  static final String PREPARE = "prepare";
+  public static final String PREPARE = "prepare";
   static final String DELETE = "delete";
 
   /** The section with the current options. */

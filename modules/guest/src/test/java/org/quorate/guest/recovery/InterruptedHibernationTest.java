@@ -27,7 +27,9 @@ import org.quorate.guest.FileBackupOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.TestedQemu;
+import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.guest.snapshot.Snapshots;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.NodeName;
@@ -35,6 +37,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
 import org.quorate.testing.Suite;
 
 /** A guest never runs while its saved memory is valid, and no crash leaves it paused. */
@@ -282,6 +285,93 @@ class InterruptedHibernationTest {
         .store
         .write(VM, node.guests.config(VM).with("hookscript", "store:snippets/hook"));
     return hooks;
+  }
+
+  /** Starts a daemon whose first attempt cannot reach QEMU's monitor. */
+  private Journal recoverWithoutMonitor(List<String> findings) throws Exception {
+    Path socket = node.runtime().processes.blocks(VM).beside("qmp");
+    Path hidden = Files.move(socket, dir.resolve("hidden"));
+    Journal journal = node.runtime().journal;
+    try {
+      NextDaemon.recoverOnce(node.guests.recovery(), (_, what) -> findings.add(what));
+      journal.recoverNow(Reattach.KIND);
+    } finally {
+      Files.move(hidden, socket);
+    }
+    return journal;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFailedReattachIsRepeated(boolean snapshot) throws Exception {
+    start();
+    BlockLayer blocks = node.runtime().processes.blocks(VM);
+    if (snapshot) {
+      Files.writeString(
+          node.file(VM),
+          "lock: snapshot\n" + Files.readString(node.file(VM)) + "\n[kept]\nsnapstate: prepare\n");
+    } else {
+      Files.createFile(blocks.beside("still"));
+    }
+    blocks.execute("stop", Map.of());
+    List<String> findings = new ArrayList<>();
+    Journal journal = recoverWithoutMonitor(findings);
+
+    journal.recoverNow(Reattach.KIND);
+    journal.recoverNow(Snapshots.KIND);
+
+    assertRunsWithoutSavedMemory();
+    assertThat(journal.pending()).isEmpty();
+    assertThat(findings).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aReattachWaitsForABusyLock() throws Exception {
+    start();
+    BlockLayer blocks = node.runtime().processes.blocks(VM);
+    Files.createFile(blocks.beside("still"));
+    blocks.execute("stop", Map.of());
+    try (var held = node.runtime().locker.lock(VM)) {
+      Uninterruptible.run(() -> NextDaemon.recoverOnce(node.guests.recovery(), (_, _) -> {}));
+      assertThat(state()).isEqualTo("paused");
+    }
+    node.runtime().journal.recoverNow(Reattach.KIND);
+    assertThat(state()).isEqualTo("running");
+  }
+
+  @Test
+  void aRepeatedReattachLeavesANewerBackupAlone() throws Exception {
+    start();
+    BlockLayer blocks = node.runtime().processes.blocks(VM);
+    Journal journal = recoverWithoutMonitor(new ArrayList<>());
+    BackupOptions.PointInTime retrying =
+        step -> {
+          step.run();
+          node.runtime().store.write(VM, node.guests.config(VM).without("lock")); // qm unlock
+          blocks.whilePaused(
+              () -> {
+                journal.recoverNow(Reattach.KIND);
+                assertThat(state()).isEqualTo("paused");
+              });
+        };
+    var options =
+        new BackupOptions(
+            new StorageId("none"),
+            "",
+            0,
+            FileBackupOptions.DEFAULT,
+            Optional.of(dir),
+            retrying,
+            ArchiveFormat.TAR,
+            Optional.empty());
+    node.guests.backups().take(VM, options, LocalDateTime.of(2026, 1, 1, 0, 0), Progress.SILENT);
+    assertThat(journal.list(Reattach.KIND)).hasSize(1);
+
+    Files.createFile(blocks.beside("still"));
+    node.guests.driver().pause(VM);
+    journal.recoverNow(Reattach.KIND);
+    assertThat(journal.pending()).isEmpty();
+    assertThat(state()).as("paused on request").isEqualTo("paused");
   }
 
   @Test
