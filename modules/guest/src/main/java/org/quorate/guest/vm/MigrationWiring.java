@@ -16,6 +16,7 @@ import org.quorate.guest.migration.live.OutgoingDisks;
 import org.quorate.guest.migration.live.TargetPreparation;
 import org.quorate.guest.migration.offline.OfflineMigration;
 import org.quorate.guest.migration.offline.VmDepartures;
+import org.quorate.guest.volume.OpenVolumes;
 
 /** Builds live and offline migration, for both the source and the target. */
 public final class MigrationWiring {
@@ -134,6 +135,7 @@ public final class MigrationWiring {
             runtime.store,
             runtime.locker,
             runtime.processes,
+            new OpenVolumes(runtime.storages, runtime.processes),
             runtime.migrationRecords,
             incomingDisks,
             migrationTarget,

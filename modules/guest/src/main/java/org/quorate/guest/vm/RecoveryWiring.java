@@ -31,6 +31,7 @@ final class RecoveryWiring {
             runtime.settings,
             runtime.store,
             runtime.storages,
+            runtime.locks,
             runtime.locker,
             runtime.processes,
             runtime.cleanup,
@@ -39,6 +40,7 @@ final class RecoveryWiring {
             lifecycle.hibernation,
             volumes.diskMoveFactory,
             runtime.exitWatcher,
+            copies.backups,
             allocations);
     MigrationRecovery migrations =
         new MigrationRecovery(
