@@ -40,6 +40,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PendingDisks;
 import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
@@ -277,6 +278,8 @@ public final class Backups {
       }
     }
     if (processes.findUnlessEnded(vmid).isPresent()) {
+      List<String> keys = disks.stream().map(Disk::key).toList();
+      new OpenVolumes(storages, processes).requireConfigured(vmid, config, keys::contains);
       try (RunningCopy copy = new RunningCopy(vmid, disks, target)) {
         copy.allocate();
         PointInTimeView view = copy.prepare();
@@ -462,7 +465,7 @@ public final class Backups {
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     try (GuestLocks.Held held = locker.lock(vmid)) {
-      if (running.containsKey(vmid)) {
+      if (isRunning(vmid)) {
         return Outcome.RETRY; // the lock belongs to a backup of this daemon
       }
       if (store.read(vmid).filter(Backups::isLocked).isPresent()) {
@@ -477,6 +480,11 @@ public final class Backups {
       }
       return Outcome.DONE;
     }
+  }
+
+  /** Whether this daemon is backing the guest up, which it does without the guest's lock. */
+  public boolean isRunning(VmId vmid) {
+    return running.containsKey(vmid);
   }
 
   /** Whether a backup has locked the configuration. */

@@ -19,6 +19,7 @@ import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
@@ -68,6 +69,7 @@ public record RunningSource(
     for (Drive drive : drives) {
       disks.put(drive.key(), new Disk(drive.key(), volume(drive), drive.bus().isVisibleToGuest()));
     }
+    new OpenVolumes(storages, processes).requireConfigured(vmid, config, disks::containsKey);
     List<Disk> seen = disks.values().stream().filter(Disk::seen).toList();
     List<Disk> states = disks.values().stream().filter(disk -> !disk.seen()).toList();
     BlockLayer blocks = processes.blocks(vmid);

@@ -38,6 +38,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.VolumeFile;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
@@ -162,6 +163,7 @@ public final class Hibernation {
       VmConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, false);
       processes.requireRunning(vmid);
+      new OpenVolumes(storages, processes).requireConfigured(vmid, config);
       guestFreeze.thawBeforeMemoryIsCopied(vmid, progress);
       dropStalePauseMark(vmid);
       NewDisks fresh = newDisksFactory.of(vmid);

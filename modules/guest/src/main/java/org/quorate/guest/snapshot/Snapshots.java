@@ -13,6 +13,7 @@ import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PendingDisks;
 import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
@@ -34,6 +35,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
 
   private final BorrowedDisks borrowed;
   private final QemuProcesses processes;
+  private final OpenVolumes openVolumes;
   private final Hibernation hibernation;
   private final GuestFreeze freeze;
   private final DiskSnapshots disks;
@@ -48,6 +50,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
     super(KIND, vms, disks);
     this.borrowed = new BorrowedDisks(vms.storages());
     this.processes = vms.processes();
+    this.openVolumes = new OpenVolumes(vms.storages(), processes);
     this.hibernation = hibernation;
     this.freeze = freeze;
     this.disks = disks;
@@ -70,6 +73,7 @@ public final class Snapshots extends GuestSnapshots<VmConfig> {
       throws IOException, InterruptedException {
     VmId vmid = draft.vmid();
     boolean memory = processes.findUnlessEnded(vmid).isPresent() && draft.memory();
+    openVolumes.requireConfigured(vmid, config, key -> memory || draft.options().containsKey(key));
     PendingDisks.reportOmitted(vmid, config, progress);
     borrowed.prepare(vmid, config, memory, progress);
     Uninterruptible.Action take = () -> disks.take(vmid, volumes(draft.options()), draft.name());

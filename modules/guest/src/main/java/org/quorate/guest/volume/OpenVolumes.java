@@ -8,18 +8,95 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.config.Drive;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.Image;
 import org.quorate.storage.node.Storages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Compares the volumes that a running guest uses with its configuration. */
 public record OpenVolumes(Storages storages, QemuProcesses processes) {
+  private static final Logger log = LoggerFactory.getLogger(OpenVolumes.class);
+
+  /** As {@link #requireConfigured(VmId, VmConfig, Predicate)}, for all drives. */
+  public void requireConfigured(VmId vmid, VmConfig config) throws InterruptedException {
+    requireConfigured(vmid, config, _ -> true);
+  }
+
+  /**
+   * Call before a guest's memory or disks are copied. A {@link #mismatch} alone is no proof: the
+   * storage may have been remounted or redefined, or the configuration may name an alias.
+   *
+   * @param keys the drives to check; the storages of the others may hang
+   * @throws Refused if a disk is proven to use a deleted file or another volume
+   */
+  public void requireConfigured(VmId vmid, VmConfig config, Predicate<String> keys)
+      throws InterruptedException {
+    for (Drive drive : Drive.in(config.values())) {
+      Optional<String> proven =
+          keys.test(drive.key()) ? provenMismatch(vmid, drive) : Optional.empty();
+      if (proven.isPresent()) {
+        throw new Refused("VM " + vmid + ": " + proven.get());
+      }
+    }
+  }
+
+  private Optional<String> provenMismatch(VmId vmid, Drive drive) throws InterruptedException {
+    try {
+      Optional<String> mismatch = mismatch(vmid, drive);
+      if (mismatch.isEmpty()) {
+        return mismatch;
+      }
+      BlockLayer blocks = processes.blocks(vmid);
+      String file = blocks.file(blocks.own(drive.key()));
+      if (isDeleted(vmid, file) || isOtherVolume(vmid, drive.volume().orElseThrow(), file)) {
+        return mismatch;
+      }
+    } catch (IOException | InvalidInput | Refused unknown) {
+      log.warn(
+          "VM {}: cannot check which volume {} uses: {}", vmid, drive.key(), unknown.getMessage());
+    }
+    return Optional.empty();
+  }
+
+  /** NFS and FUSE rename a file that is deleted while it is open. */
+  private boolean isDeleted(VmId vmid, String file) throws IOException {
+    Optional<QemuProcess> process = processes.find(vmid);
+    String path = ImageName.of(file).orElse("");
+    if (process.isEmpty() || !path.startsWith("/") || isDevice(path)) {
+      return false;
+    }
+    String real = Path.of(path).toFile().getCanonicalPath();
+    String directory = real.substring(0, real.lastIndexOf('/'));
+    return descriptors(process.get()).stream()
+        .map(OpenVolumes::target)
+        .anyMatch(
+            open ->
+                open.equals(real + " (deleted)")
+                    || open.startsWith(directory + "/.nfs")
+                    || open.startsWith(directory + "/.fuse_hidden"));
+  }
+
+  private boolean isOtherVolume(VmId vmid, VolumeId configured, String file) throws IOException {
+    Optional<String> name = ImageName.of(file);
+    for (VolumeId volume : storages.reachableVolumes(vmid)) {
+      if (name.isPresent() && name.equals(ImageName.of(storages.address(volume)))) {
+        return !storages.usage().same(volume, configured);
+      }
+    }
+    return false;
+  }
+
   /**
    * Describes a disk whose device does not use the configured volume. Call when no leftover block
    * node exists, because one may have that volume open.
@@ -46,8 +123,7 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
       // An open device cannot be deleted, but udev may drop its link or point it to another path.
       boolean relinked =
           matches
-              && address.startsWith("/dev/")
-              && !address.startsWith("/dev/shm/")
+              && isDevice(address)
               && (address.startsWith("/dev/disk/") || Files.notExists(Path.of(address)));
       matches =
           relinked
@@ -95,21 +171,35 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
       return false;
     }
     Path real = volume.toRealPath();
+    List<Path> descriptors = descriptors(process);
+    return descriptors.stream().anyMatch(one -> target(one).equals(real.toString()))
+        || descriptors.stream().anyMatch(one -> refersTo(one, real));
+  }
+
+  private static boolean isDevice(String path) {
+    return path.startsWith("/dev/") && !path.startsWith("/dev/shm/");
+  }
+
+  private static String target(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString();
+    } catch (IOException closed) {
+      return "";
+    }
+  }
+
+  private static List<Path> descriptors(QemuProcess process) throws IOException {
     try (Stream<Path> listed = Files.list(Path.of("/proc/" + process.pid() + "/fd"))) {
-      List<Path> descriptors = listed.toList();
-      return descriptors.stream().anyMatch(one -> refersTo(one, real, false))
-          || descriptors.stream().anyMatch(one -> refersTo(one, real, true));
+      return listed.toList();
     } catch (UncheckedIOException ended) {
       throw ended.getCause();
     }
   }
 
   /** The descriptor may have been closed, or be of another storage that has failed. */
-  private static boolean refersTo(Path descriptor, Path volume, boolean byInode) {
+  private static boolean refersTo(Path descriptor, Path volume) {
     try {
-      return byInode
-          ? Files.isSameFile(descriptor, volume)
-          : Files.readSymbolicLink(descriptor).equals(volume);
+      return Files.isSameFile(descriptor, volume);
     } catch (IOException other) {
       return false;
     }

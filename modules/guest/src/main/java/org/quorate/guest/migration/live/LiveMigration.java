@@ -35,6 +35,7 @@ import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -48,6 +49,7 @@ public final class LiveMigration {
   private final VmConfigStore store;
   private final GuestLocker locker;
   private final QemuProcesses processes;
+  private final OpenVolumes openVolumes;
   private final MigrationRecords migrationRecords;
   private final IncomingDisks incomingDisks;
   private final MigrationTarget incoming;
@@ -66,6 +68,7 @@ public final class LiveMigration {
       VmConfigStore store,
       GuestLocker locker,
       QemuProcesses processes,
+      OpenVolumes openVolumes,
       MigrationRecords migrationRecords,
       IncomingDisks incomingDisks,
       MigrationTarget incoming,
@@ -79,6 +82,7 @@ public final class LiveMigration {
     this.store = store;
     this.locker = locker;
     this.processes = processes;
+    this.openVolumes = openVolumes;
     this.migrationRecords = migrationRecords;
     this.incomingDisks = incomingDisks;
     this.incoming = incoming;
@@ -112,6 +116,7 @@ public final class LiveMigration {
               ? wanted
               : wanted.withLocalDisks(wanted.storages());
       RunningHardware hardware = running(vmid, target, progress);
+      openVolumes.requireConfigured(vmid, config);
       if (replicated) {
         progress.line("syncing the VM's replica on node '" + target + "'");
         replicaHandOverFactory

@@ -25,6 +25,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
 import org.quorate.model.Progress;
@@ -89,6 +90,9 @@ public final class VmDisks implements SourceDisks {
     if (drives.isEmpty() && detached.isEmpty()) {
       throw new Refused("VM " + vmid + " has no local disks to replicate");
     }
+    List<String> keys = drives.stream().map(Disk::key).toList();
+    new OpenVolumes(shared.storages, shared.processes)
+        .requireConfigured(vmid, shared.store.require(vmid), keys::contains);
     boolean stopped = shared.processes.findUnlessEnded(vmid).isEmpty();
     List<DiskSync> all = new ArrayList<>();
     for (List<Disk> group : List.of(drives, detached)) {

@@ -4,14 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.guest.ArchiveFormat;
+import org.quorate.guest.BackupOptions;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.FileBackupOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.clone.GuestClones;
@@ -20,6 +29,8 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeId;
+import org.quorate.storage.node.Storages;
 import org.quorate.testing.Suite;
 
 /** Replicated guests with every kind of disk migrate, fail over and fail back. */
@@ -32,6 +43,94 @@ class ReplicaMigrationTest extends ReplicaScenario {
     if (running) {
       source.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);
     }
+  }
+
+  private void backUp() throws Exception {
+    var options =
+        new BackupOptions(
+            new StorageId("none"),
+            "",
+            0,
+            FileBackupOptions.DEFAULT,
+            Optional.of(dir),
+            BackupOptions.PointInTime.PLAIN,
+            ArchiveFormat.TAR,
+            Optional.empty());
+    source.backups().take(VM, options, LocalDateTime.of(2026, 1, 1, 0, 0), progress);
+  }
+
+  /** NFS renames a file that is deleted while it is open. */
+  @ParameterizedTest
+  @CsvSource({"own,deleted", "store,.nfs0001", "own,another"})
+  void aGuestOnTheWrongImageIsNeitherCopiedNorMoved(String storage, String image) throws Exception {
+    delete(source, "virtio0"); // raw, so it has no snapshots
+    set(source, "scsi0", storage + ":0.004,format=qcow2");
+    startIf(true);
+    String value = source.config(VM).get("scsi0").orElseThrow();
+    Path disk =
+        new Storages(dir.resolve("pve/node1.cfg"), NODE1)
+            .path(VolumeId.parse(value.split(",", 2)[0]));
+    if (image.equals("another")) {
+      Files.copy(disk, disk.resolveSibling("vm-100-disk-9.qcow2"));
+      source
+          .configs()
+          .write(VM, source.config(VM).with("scsi0", value.replace("disk-0", "disk-9")));
+    } else if (image.equals("deleted")) {
+      Files.move(Files.copy(disk, dir.resolve("older")), disk, StandardCopyOption.REPLACE_EXISTING);
+    } else {
+      Files.copy(Files.move(disk, disk.resolveSibling(image)), disk);
+    }
+    var clone =
+        new GuestClones.Request(
+            new VmId(101),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            true);
+    List<ThrowingCallable> operations = new ArrayList<>();
+    if (storage.equals("own")) {
+      operations.add(() -> copy(source, NODE2));
+    }
+    operations.add(() -> migrate(source, NODE2, TERMS));
+    operations.add(this::backUp);
+    operations.add(() -> source.clones().clone(VM, clone, progress));
+    operations.add(() -> source.snapshots().take(VM, "disks", "", false, progress));
+    operations.add(() -> source.snapshots().take(VM, "memory", "", true, progress));
+    operations.add(() -> source.driver().hibernate(VM, Optional.empty(), progress));
+    String before = source.config(VM).text();
+
+    for (ThrowingCallable operation : operations) {
+      assertThatThrownBy(operation)
+          .hasMessageContaining("scsi0 does not use its configured volume");
+    }
+
+    assertThat(source.config(VM).text()).isEqualTo(before);
+    assertThat(state(source)).isEqualTo("running");
+  }
+
+  @Test
+  void aDifferenceThatProvesNoWrongImageIsNotRefused() throws Exception {
+    set(source, "scsi0", QCOW2);
+    set(source, "sata0", QCOW2);
+    set(source, "scsi1", QCOW2 + ",snapshot=1");
+    set(source, "ide2", "own:cloudinit");
+    startIf(true);
+    set(source, "sata0", QCOW2); // pending
+    backUp();
+    // As after a lazy unmount and a new mount: the open files have other paths and identities.
+    List<String> names = files(NODE1);
+    Path detached = Files.move(dir.resolve("own-node1/images/100"), dir.resolve("detached"));
+    Files.createDirectory(dir.resolve("own-node1/images/100"));
+    for (String name : names) {
+      Files.copy(detached.resolve(name), file(NODE1, name));
+    }
+    source.configs().write(VM, source.config(VM).with("scsi5", "own:100/vm-100-disk-9.raw"));
+
+    source.driver().hibernate(VM, Optional.empty(), progress);
+
+    assertThat(source.driver().isHibernated(VM)).isTrue();
   }
 
   @Test
