@@ -63,16 +63,27 @@ public final class Bitmaps {
   /** Adds a bitmap that also marks what another one of the node marks, in one atomic step. */
   public void addCopy(String node, String name, String original, boolean persistent)
       throws IOException, InterruptedException {
+    blocks.execute("transaction", copying(node, name, node, original, persistent));
+  }
+
+  /** The arguments of a transaction that adds a copy of a bitmap of any node of the same size. */
+  public static Map<String, Object> copying(
+      String node, String name, String from, String original, boolean persistent) {
     Map<String, Object> add =
         Map.of("node", node, "name", name, "persistent", persistent, "granularity", GRANULARITY);
-    Map<String, Object> merge = Map.of("node", node, "target", name, "bitmaps", List.of(original));
-    blocks.execute(
-        "transaction",
+    Map<String, Object> merge =
         Map.of(
-            "actions",
-            List.of(
-                Map.of("type", "block-dirty-bitmap-add", "data", add),
-                Map.of("type", "block-dirty-bitmap-merge", "data", merge))));
+            "node",
+            node,
+            "target",
+            name,
+            "bitmaps",
+            List.of(Map.of("node", from, "name", original)));
+    return Map.of(
+        "actions",
+        List.of(
+            Map.of("type", "block-dirty-bitmap-add", "data", add),
+            Map.of("type", "block-dirty-bitmap-merge", "data", merge)));
   }
 
   /** Merges another bitmap, from any node of the same size. */

@@ -24,6 +24,7 @@ import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.replication.files.ReplicatedGuests;
+import org.quorate.guest.replication.files.SavedBitmaps;
 import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.files.StoppedDiskTracker;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
@@ -65,6 +66,7 @@ public final class LocalReplicas {
   private final Replicas files;
   private final ReplicaRecords replicaRecords;
   private final StoppedDiskTracker still;
+  private final SavedBitmaps savedBitmaps;
   private final Storages storages;
   private final ReplicaTakeover takeover;
 
@@ -90,6 +92,7 @@ public final class LocalReplicas {
     this.files = new Replicas(storages, settings.node());
     this.replicaRecords = new ReplicaRecords(settings.replicas());
     this.still = new StoppedDiskTracker(settings.replicas());
+    this.savedBitmaps = new SavedBitmaps(settings.run());
     this.storages = storages;
     this.takeover =
         new ReplicaTakeover(
@@ -175,6 +178,7 @@ public final class LocalReplicas {
     }
     Optional<CleanupNotes.Abandoned> abandoned = notes.abandoned(node, guest);
     if (abandoned.isPresent()) {
+      savedBitmaps.discard(guest);
       takeover.setAsideAbandoned(guest, abandoned.get(), replicaRecords.read(guest));
       notes.clearAbandoned(node, guest);
     }
@@ -374,6 +378,7 @@ public final class LocalReplicas {
    * replica becomes its disks, as they were at the last complete recovery point.
    */
   public void takeOver(VmId guest) throws IOException, InterruptedException {
+    savedBitmaps.discard(guest);
     takeOverToRead(guest);
     store.catalogs().markInUse(guest);
   }
@@ -434,6 +439,10 @@ public final class LocalReplicas {
   /** Sets the receiver of a message for each failover to a replica that may lack writes. */
   public void onDataLoss(Consumer<String> receiver) {
     dataLoss = receiver;
+  }
+
+  public SavedBitmaps savedBitmaps() {
+    return savedBitmaps;
   }
 
   /** The recorded state of stopped guests' raw disks. */
