@@ -18,6 +18,9 @@ public record GuardedStop(
     /** Cleans up after a guest that does not run, and returns empty then. */
     Optional<Shutdown> beginShutdown(VmId vmid, boolean force, Progress progress)
         throws IOException, InterruptedException;
+
+    /** Undoes what a forced shutdown that failed or was aborted has set up. No lock is held. */
+    default void abandonShutdown(VmId vmid) throws IOException, InterruptedException {}
   }
 
   /**
@@ -54,6 +57,18 @@ public record GuardedStop(
 
   /** As {@link GuestDriver#shutdown(VmId, ShutdownOptions, Progress)}. */
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
+      throws IOException, InterruptedException {
+    try {
+      return runShutdown(vmid, options, progress);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      if (options.force()) {
+        Uninterruptible.run(() -> steps.abandonShutdown(vmid));
+      }
+      throw failed;
+    }
+  }
+
+  private boolean runShutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
     Optional<Shutdown> shutdown;
     try (GuestLocks.Held held = locker.lockToStop(vmid)) {

@@ -67,6 +67,7 @@ public final class RuntimeCleanup {
     HostResources.end(files, vmid);
     ZeroFilter.removeFiles(processes.blocks(vmid));
     Files.deleteIfExists(processes.pauseMark(vmid));
+    Files.deleteIfExists(processes.powerOffMark(vmid));
     processes.removePidFile(vmid);
     for (String file : files.all(vmid)) {
       Files.deleteIfExists(Path.of(file));

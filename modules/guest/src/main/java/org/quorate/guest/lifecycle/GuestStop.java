@@ -15,6 +15,7 @@ import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.replication.files.SavedBitmaps;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
@@ -38,6 +39,7 @@ public final class GuestStop implements GuardedStop.Steps {
   private final RuntimeCleanup cleanup;
   private final BootQueue bootQueue;
   private final MigrationRecords migrationRecords;
+  private final SavedBitmaps savedBitmaps;
 
   public GuestStop(
       GuestSettings settings,
@@ -49,7 +51,8 @@ public final class GuestStop implements GuardedStop.Steps {
       QemuProcesses processes,
       RuntimeCleanup cleanup,
       BootQueue bootQueue,
-      MigrationRecords migrationRecords) {
+      MigrationRecords migrationRecords,
+      SavedBitmaps savedBitmaps) {
     this.settings = settings;
     this.store = store;
     this.storages = storages;
@@ -60,6 +63,7 @@ public final class GuestStop implements GuardedStop.Steps {
     this.cleanup = cleanup;
     this.bootQueue = bootQueue;
     this.migrationRecords = migrationRecords;
+    this.savedBitmaps = savedBitmaps;
   }
 
   /** For a stop or shutdown that takes the guest's lock itself. */
@@ -172,6 +176,9 @@ public final class GuestStop implements GuardedStop.Steps {
       return Optional.empty();
     }
     sayBefore(vmid, progress);
+    PowerOffHold hold = new PowerOffHold(processes, vmid);
+    // A node that shuts down always uses force.
+    boolean held = force && isReplicated(vmid) && hold.begin(progress);
     Optional<String> deaf = request(vmid, process, force, progress);
     AtomicBoolean killed = new AtomicBoolean();
     GuardedStop.Wait exit =
@@ -179,12 +186,27 @@ public final class GuestStop implements GuardedStop.Steps {
           if (deaf.isPresent()) {
             return Optional.of(new GuardedStop.Failure("cannot shut down", deaf.get()));
           }
-          boolean ended = process.awaitEnd(limit) || process.awaitRelease();
-          killed.set(ended && processes.wasKilled(vmid, process));
+          boolean ended =
+              (held ? hold.await(process, limit) : process.awaitEnd(limit))
+                  || process.awaitRelease();
+          killed.set(ended && !process.alive() && processes.wasKilled(vmid, process));
           return ended ? Optional.empty() : Optional.of(GuardedStop.Failure.timeout(limit, ""));
         };
     return Optional.of(
         new GuardedStop.Shutdown(exit, () -> endShutdown(vmid, process, killed.get(), progress)));
+  }
+
+  private boolean isReplicated(VmId vmid) {
+    try {
+      return store.catalogs().read(vmid).isPresent();
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  @Override
+  public void abandonShutdown(VmId vmid) throws IOException, InterruptedException {
+    new PowerOffHold(processes, vmid).release();
   }
 
   private void endShutdown(VmId vmid, QemuProcess process, boolean killed, Progress progress)
@@ -193,6 +215,7 @@ public final class GuestStop implements GuardedStop.Steps {
     if (now.isEmpty()) {
       finish(vmid, settings.quitLimit().multipliedBy(FLUSH_FACTOR), progress);
     } else if (now.get().pid() == process.pid()) {
+      new PowerOffHold(processes, vmid).save(savedBitmaps, progress);
       end(vmid, process, Optional.empty(), progress);
     }
     if (killed) {

@@ -189,7 +189,9 @@ public final class PauseTracker {
   }
 
   private void report(VmId vmid, Observation now, Listener listener) {
-    if (now.standstill().isFault()) {
+    boolean requested =
+        now.standstill().state().equals("shutdown") && Files.exists(processes.powerOffMark(vmid));
+    if (now.standstill().isFault() && !requested) {
       Observation last = reported.put(vmid, now);
       if (last == null
           || last.pid() != now.pid()

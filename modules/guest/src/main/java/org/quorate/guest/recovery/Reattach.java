@@ -18,6 +18,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.DiskMove;
 import org.quorate.guest.lifecycle.Hibernation;
+import org.quorate.guest.lifecycle.PowerOffHold;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.process.QemuProcess;
@@ -171,6 +172,7 @@ public record Reattach(
     private void release() throws IOException, InterruptedException {
       try {
         releaseQemu(vmid, findings, faults);
+        new PowerOffHold(processes, vmid).release();
       } catch (IOException | InvalidInput failed) {
         if (!warned) {
           findings.warn("a disk job may still be running: " + failed.getMessage());

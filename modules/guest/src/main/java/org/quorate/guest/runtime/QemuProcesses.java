@@ -254,6 +254,11 @@ public final class QemuProcesses {
     }
   }
 
+  /** The file that exists while a shutdown keeps QEMU from exiting with its guest. */
+  public Path powerOffMark(VmId vmid) {
+    return settings.run().resolve(vmid + ".poweroff");
+  }
+
   /** The file that exists while an administrator has paused the guest. */
   public Path pauseMark(VmId vmid) {
     return settings.run().resolve(vmid + ".paused");

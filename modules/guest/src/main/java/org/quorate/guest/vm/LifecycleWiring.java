@@ -37,7 +37,8 @@ public final class LifecycleWiring {
             runtime.processes,
             runtime.cleanup,
             runtime.bootQueue,
-            runtime.migrationRecords);
+            runtime.migrationRecords,
+            runtime.replicas.savedBitmaps());
     hibernation =
         new Hibernation(
             runtime.settings,
