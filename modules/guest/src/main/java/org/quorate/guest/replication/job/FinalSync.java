@@ -1,5 +1,6 @@
 package org.quorate.guest.replication.job;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,13 +47,15 @@ public record FinalSync(
       throw new Refused(cannot + "it is still running or mounted");
     }
     List<String> failures = new ArrayList<>();
-    for (Section job : jobs.here()) {
-      if (ReplicationJob.guest(job.id()).equals(guest)) {
-        try {
-          sync(job, log);
-        } catch (IOException | InvalidInput failed) {
-          failures.add(
-              "job %s: %s (%s)".formatted(job.id(), failed.getMessage(), recoveryPoint(job)));
+    try (Closeable bitmaps = replication.offerSavedBitmaps(guest)) {
+      for (Section job : jobs.here()) {
+        if (ReplicationJob.guest(job.id()).equals(guest)) {
+          try {
+            sync(job, log);
+          } catch (IOException | InvalidInput failed) {
+            failures.add(
+                "job %s: %s (%s)".formatted(job.id(), failed.getMessage(), recoveryPoint(job)));
+          }
         }
       }
     }

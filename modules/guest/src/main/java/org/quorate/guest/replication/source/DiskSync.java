@@ -131,6 +131,7 @@ final class DiskSync {
     Bitmaps bitmaps = new Bitmaps(open.blocks(disk));
     String own = open.own(disk);
     stored.recall(there, open.blocks(disk), own);
+    restoreSavedBitmap(there);
     Set<String> reliable = new HashSet<>(bitmaps.of(own, true));
     Set<String> useless = SyncBase.useless(job, there, reliable);
     useless.addAll(bitmaps.of(own, false).stream().filter(SyncBase::isOurs).toList());
@@ -139,6 +140,19 @@ final class DiskSync {
     }
     reliable.removeAll(useless);
     return reliable;
+  }
+
+  private void restoreSavedBitmap(Replica there) throws InterruptedException {
+    Optional<String> name = SyncBase.REPLICA.bitmap(job, there);
+    try {
+      if (idle && name.isPresent()) {
+        replicas
+            .savedBitmaps()
+            .restore(vmid, name.get(), path(), open.blocks(disk), open.own(disk));
+      }
+    } catch (IOException failed) {
+      stored.progress().line(key() + ": cannot use its saved dirty bitmap: " + failed.getMessage());
+    }
   }
 
   private Path path() throws IOException {

@@ -20,6 +20,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.SyncRound;
 import org.quorate.guest.replication.files.ReplicatedGuests;
+import org.quorate.guest.replication.files.SavedBitmaps;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
@@ -184,6 +185,11 @@ public final class Replication {
   public Closeable preempt(VmId vmid) {
     replicaSourceFactory.lockWaiters().ask(vmid);
     return () -> replicaSourceFactory.lockWaiters().got(vmid);
+  }
+
+  /** As {@link SavedBitmaps#offer}. */
+  public Closeable offerSavedBitmaps(VmId vmid) {
+    return localReplicas.savedBitmaps().offer(vmid);
   }
 
   /** As {@link LocalReplicas#onDataLoss}. */
