@@ -67,6 +67,22 @@ class ReplicaMigrationTest {
   }
 
   @Test
+  void aBlockedEvacuationNamesTheNodesThatHaveAReplica() throws IOException {
+    cluster.guest(100, "node3", DISK);
+    cluster.replica(100, 0, "node4", 1);
+    cluster.guest(101, "node3", DISK);
+    cluster.job(101, 0, "node2");
+    cluster.settle();
+    cluster.stage.queue.add("enable-node-maintenance node4");
+    cluster.settle();
+    cluster.stage.queue.add("enable-node-maintenance node3");
+    cluster.settle();
+    assertThat(cluster.stage.told)
+        .anyMatch(line -> line.matches(".*vm:100.*has a replica on node4, but.*"))
+        .anyMatch(line -> line.matches(".*vm:101.*no other node has a replica.*"));
+  }
+
+  @Test
   void anOutdatedOrOldReplicaIsEnoughForAMigration() throws IOException {
     cluster.guest(100, "node3", DISK, "max-replica-age 1");
     cluster.replica(100, 0, "node4", 600);

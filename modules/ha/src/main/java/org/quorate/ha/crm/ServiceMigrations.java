@@ -3,6 +3,7 @@ package org.quorate.ha.crm;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.ha.HaEvent;
+import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -90,9 +91,8 @@ final class ServiceMigrations {
         .placement()
         .replicas()
         .guest(sid)
-        .map(
-            guest ->
-                guest.migrationObstacle().orElse("no eligible node has a replica of its disks"))
+        .filter(guest -> guest.owner().equals(round.record(sid).node())) // else it has just left
+        .map(ReplicatedGuest::whyStaying)
         .ifPresent(
             why -> round.report(HaEvent.problem("evacuation_blocked", "service", sid, "why", why)));
   }

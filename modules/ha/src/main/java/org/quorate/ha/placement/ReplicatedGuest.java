@@ -94,6 +94,20 @@ public record ReplicatedGuest(
     return replicas.migrationObstacle().or(this::neverReplicated);
   }
 
+  /** Why the scheduler may have found no node to migrate it to. */
+  public String whyStaying() {
+    String nodes =
+        replicas.replicas().keySet().stream()
+            .map(NodeName::value)
+            .collect(Collectors.joining(", "));
+    return migrationObstacle()
+        .orElse(
+            nodes.isEmpty()
+                ? "no other node has a replica of its disks"
+                : "it has a replica on %s, but cannot migrate there now: see 'ha-manager why %s'"
+                    .formatted(nodes, sid));
+  }
+
   private Optional<String> neverReplicated() {
     return replicas.replicas().values().stream()
         .flatMap(replica -> replica.gaps().stream())
