@@ -46,6 +46,7 @@ import org.quorate.guest.replication.Replica;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.files.ReplicaRecords;
+import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.replica.LocalReplicas;
@@ -145,6 +146,7 @@ final class GuestScenarios {
         sourceDisks(),
         departure(),
         replica(),
+        sourceTokens(),
         reattach(),
         ofDepartedGuest(GuestFreeze.KIND),
         ofDepartedGuest(CloudInit.KIND),
@@ -480,6 +482,33 @@ final class GuestScenarios {
             isOnPeerOnly(node, phase);
           }
         });
+  }
+
+  /** The guest has no configuration here: the record alone must do, whatever the guest's type. */
+  private static CrashScenario sourceTokens() {
+    return staged(
+        SourceTokens.KIND,
+        (node, phase) -> {
+          node.image(VM, RAW);
+          List<Operation> records = new ArrayList<>();
+          List<String> files = new ArrayList<>();
+          node.guests
+              .recovery()
+              .tokens()
+              .during(
+                  VM,
+                  List.of(VolumeId.parse("store:900210/" + RAW)),
+                  () -> {
+                    records.addAll(node.journal.list(SourceTokens.KIND));
+                    files.addAll(node.images(VM));
+                  });
+          assertThat(files).hasSize(2);
+          for (String file : files) {
+            node.image(VM, file);
+          }
+          node.journal.write(records.getFirst());
+        },
+        (node, phase) -> assertThat(node.images(VM)).containsExactly(RAW));
   }
 
   /** A first sync is discarded unless it was complete. */

@@ -29,6 +29,7 @@ import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.migration.live.MigrationRecovery;
 import org.quorate.guest.migration.live.OrphanedMigrationDisks;
 import org.quorate.guest.migration.offline.VmDepartures;
+import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.snapshot.SnapshotTree;
@@ -68,6 +69,7 @@ public record GuestRecovery(
     OrphanedMigrationDisks migrationDisks,
     VmDepartures departures,
     LocalReplicas replicas,
+    SourceTokens tokens,
     StorageRecovery storages) {
   private static final Logger LOG = LoggerFactory.getLogger(GuestRecovery.class);
   private static final Duration UNMOUNT_INTERVAL = Duration.ofSeconds(10);
@@ -138,6 +140,7 @@ public record GuestRecovery(
     journal.register(DepartureRecords.VM, afterHelpers(departures::recover));
     journal.register(StorageDaemon.KIND, (operation, log) -> StorageDaemon.recover(run, operation));
     journal.register(LocalReplicas.KIND, afterHelpers(replicas::recover));
+    journal.register(SourceTokens.KIND, tokens::recover);
     journal.register(StorageRecovery.KIND, storages::recover);
   }
 

@@ -22,7 +22,6 @@ import org.quorate.guest.lifecycle.PowerOffHold;
 import org.quorate.guest.migration.files.MigrationRecords;
 import org.quorate.guest.migration.live.IncomingQemu;
 import org.quorate.guest.process.QemuProcess;
-import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -206,20 +205,13 @@ public record Reattach(
     try {
       Set<VolumeId> disks =
           store.read(vmid).map(config -> GuestDisks.owned(vmid, config)).orElse(Set.of());
-      boolean replicated = store.catalogs().read(vmid).isPresent();
-      if (replicated) {
-        SourceTokens.removeLeftOver(storages, settings.node(), disks);
-      }
-      if (replicated || running) {
+      if (running || store.catalogs().read(vmid).isPresent()) {
         for (VolumeId disk : disks) {
           PointInTimeDisks.removeLeftOver(settings, storages, disk);
         }
       }
     } catch (IOException | InvalidInput later) {
-      log.warn(
-          "VM {}: cannot remove leftover fleecing images or replication marker files: {}",
-          vmid,
-          later.getMessage());
+      log.warn("VM {}: cannot remove leftover fleecing images: {}", vmid, later.getMessage());
     }
   }
 

@@ -85,6 +85,7 @@ final class RecoveryWiring {
         migration.orphanedMigrationDisks,
         migration.offlineMigration.departures(),
         runtime.replicas,
+        runtime.sourceTokens,
         new StorageRecovery(runtime.storages, runtime.cluster));
   }
 }

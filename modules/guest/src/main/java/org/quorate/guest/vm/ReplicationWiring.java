@@ -45,6 +45,7 @@ public final class ReplicationWiring {
             runtime.storages,
             runtime.replicas,
             runtime.lockWaiters,
+            runtime.sourceTokens,
             vmDisksFactory,
             new ContainerSync.Factory(runtime.cluster, syncViews));
     replicaHandOverFactory =

@@ -18,6 +18,7 @@ import org.quorate.guest.network.Taps;
 import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.process.VfioDevices;
 import org.quorate.guest.qemu.RunFiles;
+import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.runtime.QemuProcesses;
@@ -42,6 +43,7 @@ public final class RuntimeWiring {
   public final Taps taps;
   public final HostProbe probe;
   public final LocalReplicas replicas;
+  public final SourceTokens sourceTokens;
   public final LockWaiters lockWaiters;
   public final GuestLocker locker;
   public final QemuProcesses processes;
@@ -77,6 +79,7 @@ public final class RuntimeWiring {
     taps = new Taps(settings.nodes().resolveSibling(""));
     probe = HostProbe.of(settings.qemu());
     replicas = new LocalReplicas(settings, store, storages);
+    sourceTokens = new SourceTokens(storages, settings.node(), journal, locks);
     lockWaiters = new LockWaiters();
     locker =
         new GuestLocker(GuestType.VM, settings.lockWait(), locks, lockWaiters, replicas::takeOver);

@@ -1,24 +1,20 @@
 package org.quorate.guest.lxc.driver;
 
 import java.io.IOException;
-import org.quorate.guest.GuestLocks;
 import org.quorate.guest.clone.GuestTemplates;
 import org.quorate.guest.lxc.backup.BackupCleanup;
 import org.quorate.guest.lxc.clone.ContainerTemplates;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.guest.lxc.snapshot.ContainerSnapshots;
-import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.snapshot.GuestSnapshots;
-import org.quorate.model.InvalidInput;
-import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers the interrupted snapshots, template conversions, backups and syncs of containers. See
+ * Recovers the interrupted snapshots, template conversions and backups of containers. See
  * docs/internals/design/0016-operation-journal.md.
  */
 record CopyRecovery(SharedWithVms node, ContainerStore store, CopyWiring copies) {
@@ -49,27 +45,9 @@ record CopyRecovery(SharedWithVms node, ContainerStore store, CopyWiring copies)
                       .or(() -> GuestTemplates.detect(ContainerTemplates.KIND, vmid, config))
                       .or(() -> BackupCleanup.detect(vmid, config)))
           .ifPresent(node.journal()::detected);
-      if (store.catalogs().read(vmid).isPresent()) {
-        Thread.ofPlatform().daemon().name("tokens-" + vmid).start(() -> removeSourceTokens(vmid));
-      }
     } catch (IOException unreadable) {
       log.warn(
           "CT {}: cannot check for an interrupted operation: {}", vmid, unreadable.getMessage());
-    }
-  }
-
-  /** Runs in the background, because a storage may hang. The next sync removes them too. */
-  private void removeSourceTokens(VmId vmid) {
-    try (GuestLocks.Held held = node.locks().take(vmid, node.settings().lockWait())) {
-      if (held != null) {
-        SourceTokens.removeLeftOver(
-            node.storages(), node.settings().node(), store.require(vmid).volumes());
-      }
-    } catch (IOException | InvalidInput | Refused later) {
-      log.warn(
-          "CT {}: cannot remove leftover replication marker files: {}", vmid, later.getMessage());
-    } catch (InterruptedException ending) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,15 +1,26 @@
 package org.quorate.guest.replication.files;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import org.quorate.guest.GuestLocks;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
+import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.OperationKind;
+import org.quorate.operations.journal.Recovery.Outcome;
+import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -18,41 +29,58 @@ import org.quorate.storage.node.Storages;
  * "replica" would be the guest's own disk. The source keeps a token beside its disks while it asks
  * the target for a change, and a target that sees the token refuses.
  */
-public final class SourceTokens implements AutoCloseable {
+public record SourceTokens(Storages storages, NodeName node, Journal journal, GuestLocks locks) {
+  /** The subject is the guest's ID. The record lists the volumes beside which there are tokens. */
+  public static final OperationKind KIND = OperationKind.persistent("replication-tokens", "placed");
+
   private static final String PREFIX = ".source-";
 
-  private final List<Path> placed = new ArrayList<>();
-
-  private SourceTokens() {}
-
-  /** Places this node's tokens until closed. */
-  public static SourceTokens place(Storages storages, NodeName node, Collection<VolumeId> volumes)
-      throws IOException {
-    SourceTokens tokens = new SourceTokens();
-    try {
-      for (VolumeId volume : volumes) {
-        Optional<Path> directory = directory(storages, volume);
-        if (directory.isPresent()) {
-          tokens.placed.add(Files.write(directory.get().resolve(PREFIX + node), new byte[0]));
-        }
+  /** Places this node's tokens while the request runs. Call with the guest's lock held. */
+  public void during(VmId guest, Collection<VolumeId> volumes, Uninterruptible.Action request)
+      throws IOException, InterruptedException {
+    Set<Path> tokens = new HashSet<>();
+    for (VolumeId volume : volumes) {
+      token(volume).ifPresent(tokens::add);
+    }
+    if (tokens.isEmpty()) {
+      request.run();
+      return;
+    }
+    try (TrackedOperation tracked =
+            journal.track(KIND.of(guest.toString()).withAllocated(volumes));
+        Closeable removal = () -> remove(tokens)) {
+      for (Path token : tokens) {
+        Files.write(token, new byte[0]);
       }
-      return tokens;
-    } catch (IOException | RuntimeException failed) {
-      tokens.close();
-      throw failed;
+      request.run();
     }
   }
 
-  /** Removes the tokens that a daemon left when it was killed. Call with the guest's lock. */
-  public static void removeLeftOver(Storages storages, NodeName node, Collection<VolumeId> volumes)
-      throws IOException {
-    for (VolumeId volume : volumes) {
-      if (!storages.definition(volume.storage()).shared()) {
-        Optional<Path> directory = directory(storages, volume);
-        if (directory.isPresent()) {
-          Files.deleteIfExists(directory.get().resolve(PREFIX + node));
+  /** Recovers {@link #KIND}. The lock keeps it from removing the tokens of a new request. */
+  public Outcome recover(Operation operation, Progress progress)
+      throws IOException, InterruptedException {
+    try (GuestLocks.Held held = locks.take(VmId.parse(operation.subject()), Duration.ZERO)) {
+      if (held == null) {
+        return Outcome.RETRY;
+      }
+      for (String volume : operation.allocated()) {
+        try {
+          remove(token(VolumeId.parse(volume)).stream().toList());
+        } catch (InvalidInput unavailable) {
+          progress.warn("cannot remove a replication marker file: " + unavailable.getMessage());
         }
       }
+      return Outcome.DONE;
+    }
+  }
+
+  private Optional<Path> token(VolumeId volume) throws IOException {
+    return directory(storages, volume).map(directory -> directory.resolve(PREFIX + node));
+  }
+
+  private static void remove(Collection<Path> tokens) throws IOException {
+    for (Path token : tokens) {
+      Files.deleteIfExists(token);
     }
   }
 
@@ -86,12 +114,5 @@ public final class SourceTokens implements AutoCloseable {
     return storages.definition(volume.storage()).isDirectory()
         ? Optional.of(ReplicaFiles.directory(storages, volume)).filter(Files::isDirectory)
         : Optional.empty();
-  }
-
-  @Override
-  public void close() throws IOException {
-    for (Path token : placed) {
-      Files.deleteIfExists(token);
-    }
   }
 }

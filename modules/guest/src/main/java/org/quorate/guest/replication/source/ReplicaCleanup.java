@@ -11,7 +11,6 @@ import org.quorate.guest.files.CleanupNotes;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.ReplicatedGuests;
-import org.quorate.guest.replication.files.SourceTokens;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -58,7 +57,7 @@ public final class ReplicaCleanup {
     }
   }
 
-  private void removeLocked(VmId vmid, NodeName target) throws IOException {
+  private void removeLocked(VmId vmid, NodeName target) throws IOException, InterruptedException {
     ReplicaCatalogs catalogs = store.catalogs();
     // The point stays listed without disks, so that a destroy still finds it if this fails.
     var emptied =
@@ -69,9 +68,7 @@ public final class ReplicaCleanup {
         ReplicatedDisks.of(storages, vmid, store.require(vmid), target).disks().stream()
             .map(disk -> VolumeId.parse(disk.volume()))
             .toList();
-    try (SourceTokens tokens = SourceTokens.place(storages, settings.node(), volumes)) {
-      cluster.replicas(target).remove(vmid);
-    }
+    sources.tokens().during(vmid, volumes, () -> cluster.replicas(target).remove(vmid));
     Optional<RecoveryPoint> last = emptied.flatMap(catalog -> catalog.replica(target));
     if (last.isPresent()) {
       sources.disks(store.type(vmid)).forget(last.get().job(), volumes);

@@ -53,6 +53,7 @@ public final class ReplicaSource {
   private final Storages storages;
   private final LocalReplicas replicas;
   private final LockWaiters lockWaiters;
+  private final SourceTokens tokens;
   private final SourceDisks disks;
   private final Replication.Request request;
   private final VmId vmid;
@@ -89,6 +90,7 @@ public final class ReplicaSource {
     this.storages = factory.storages;
     this.replicas = factory.replicas;
     this.lockWaiters = factory.lockWaiters;
+    this.tokens = factory.tokens;
     this.disks = disks;
 
     this.request = request;
@@ -254,10 +256,8 @@ public final class ReplicaSource {
 
   private void announce(SyncRequest arrival) throws IOException, InterruptedException {
     List<VolumeId> volumes = arrival.disks().stream().map(ReplicaDisk::volume).toList();
-    try (SourceTokens tokens = SourceTokens.place(storages, arrival.source(), volumes)) {
-      disks.announce(host, arrival);
-      announced = true;
-    }
+    tokens.during(vmid, volumes, () -> disks.announce(host, arrival));
+    announced = true;
   }
 
   private Answer take() throws IOException, InterruptedException {
@@ -319,6 +319,7 @@ public final class ReplicaSource {
       Storages storages,
       LocalReplicas replicas,
       LockWaiters lockWaiters,
+      SourceTokens tokens,
       SourceDisks.Factory vms,
       SourceDisks.Factory containers) {
     SourceDisks.Factory disks(GuestType type) {

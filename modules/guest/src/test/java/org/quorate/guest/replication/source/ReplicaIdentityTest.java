@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.blocks.FailingTargets;
 import org.quorate.guest.disk.Reassignment;
-import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
@@ -52,14 +51,6 @@ class ReplicaIdentityTest extends ReplicaScenario {
   private void createAgain() throws Exception {
     source.creation().create(VM, Map.of("memory", "16", "scsi0", NEW_DISK), Progress.SILENT);
     fill(file(NODE1, DISK), "-P 2 1M 1M");
-  }
-
-  @Test
-  void aRestartedDaemonRemovesTheTokenOfAnInterruptedSync() throws Exception {
-    replicated();
-    Path token = Files.createFile(file(NODE1, ".source-node1"));
-    NextDaemon.start(source);
-    assertThat(token).doesNotExist();
   }
 
   @Test
