@@ -15,6 +15,8 @@ public final class FreezeLimit {
    */
   public static final Duration DEFAULT = Duration.ofMinutes(10);
 
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
   private FreezeLimit() {}
 
   /**
@@ -34,12 +36,16 @@ public final class FreezeLimit {
     Runnable thawAtLimit =
         () -> {
           try {
-            if (!ended.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            for (Duration wait = limit;
+                !ended.await(wait.toNanos(), TimeUnit.NANOSECONDS);
+                wait = RETRY) {
               expired.set(true);
-              thaw.run();
+              if (succeeds(thaw)) {
+                return;
+              }
             }
-          } catch (IOException | InterruptedException failed) {
-            // The caller thaws again, and reports the failure.
+          } catch (InterruptedException ending) {
+            Thread.currentThread().interrupt();
           }
         };
     Thread timer = Thread.ofPlatform().daemon().name("freeze-limit").start(thawAtLimit);
@@ -53,6 +59,15 @@ public final class FreezeLimit {
     }
     if (expired.get()) {
       throw exceeded.get();
+    }
+  }
+
+  private static boolean succeeds(Uninterruptible.Action thaw) throws InterruptedException {
+    try {
+      thaw.run();
+      return true;
+    } catch (IOException failed) {
+      return false; // the caller's own thaw reports a lasting failure
     }
   }
 }

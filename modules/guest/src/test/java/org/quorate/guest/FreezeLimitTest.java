@@ -1,0 +1,28 @@
+package org.quorate.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class FreezeLimitTest {
+  @Test
+  void aFailedThawIsRepeatedWhileTheWorkStalls() {
+    CountDownLatch attempts = new CountDownLatch(2);
+    assertThatThrownBy(
+            () ->
+                FreezeLimit.runWithin(
+                    Duration.ZERO,
+                    () -> {
+                      attempts.countDown();
+                      throw new IOException("the monitor is busy");
+                    },
+                    () -> new IOException("exceeded"),
+                    () -> assertThat(attempts.await(1, TimeUnit.MINUTES)).isTrue()))
+        .hasMessage("exceeded");
+  }
+}
