@@ -18,17 +18,20 @@ public record GuardedStop(
     /** Cleans up after a guest that does not run, and returns empty then. */
     Optional<Shutdown> beginShutdown(VmId vmid, boolean force, Progress progress)
         throws IOException, InterruptedException;
-
-    /** Undoes what a forced shutdown that failed or was aborted has set up. No lock is held. */
-    default void abandonShutdown(VmId vmid) throws IOException, InterruptedException {}
   }
 
   /**
    * The shutdown of one run of a guest.
    *
    * @param end stops what is left of that run, with the guest's lock held
+   * @param abandon undoes what was set up for a shutdown that failed or was aborted; no lock is
+   *     held
    */
-  public record Shutdown(Wait exit, Uninterruptible.Action end) {}
+  public record Shutdown(Wait exit, Uninterruptible.Action end, Uninterruptible.Action abandon) {
+    public Shutdown(Wait exit, Uninterruptible.Action end) {
+      this(exit, end, () -> {});
+    }
+  }
 
   /** Waits without the guest's lock, so that a stop can preempt the shutdown. */
   @FunctionalInterface
@@ -58,18 +61,6 @@ public record GuardedStop(
   /** As {@link GuestDriver#shutdown(VmId, ShutdownOptions, Progress)}. */
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
-    try {
-      return runShutdown(vmid, options, progress);
-    } catch (IOException | InterruptedException | RuntimeException failed) {
-      if (options.force()) {
-        Uninterruptible.run(() -> steps.abandonShutdown(vmid));
-      }
-      throw failed;
-    }
-  }
-
-  private boolean runShutdown(VmId vmid, ShutdownOptions options, Progress progress)
-      throws IOException, InterruptedException {
     Optional<Shutdown> shutdown;
     try (GuestLocks.Held held = locker.lockToStop(vmid)) {
       requireAllowed(vmid, options.ignoreLock());
@@ -83,13 +74,23 @@ public record GuardedStop(
     if (shutdown.isEmpty()) {
       return true;
     }
+    try {
+      return complete(vmid, shutdown.get(), options, progress);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      Uninterruptible.run(shutdown.get().abandon());
+      throw failed;
+    }
+  }
+
+  private boolean complete(VmId vmid, Shutdown shutdown, ShutdownOptions options, Progress progress)
+      throws IOException, InterruptedException {
     String guest = store.type().label(vmid);
-    Optional<Failure> failure = shutdown.get().exit().await(options.timeout());
+    Optional<Failure> failure = shutdown.exit().await(options.timeout());
     if (failure.isPresent() && !options.force()) {
       throw new IOException(guest + " " + failure.get().what() + ": " + failure.get().remedy());
     }
     try (GuestLocks.Held held = locker.lockToStop(vmid)) {
-      shutdown.get().end().run();
+      shutdown.end().run();
     }
     // Not a task warning: clients that request force would treat that as a failure.
     failure.ifPresent(

@@ -22,6 +22,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.node.Storages;
 
 /** Stops one guest, either immediately or by a graceful shutdown. */
@@ -177,9 +178,19 @@ public final class GuestStop implements GuardedStop.Steps {
     }
     sayBefore(vmid, progress);
     PowerOffHold hold = new PowerOffHold(processes, vmid);
-    // A node that shuts down always uses force.
-    boolean held = force && isReplicated(vmid) && hold.begin(progress);
-    Optional<String> deaf = request(vmid, process, force, progress);
+    // A hold that is already set belongs to an earlier shutdown, which still waits.
+    Uninterruptible.Action abandon = hold.isSet() || !force ? () -> {} : hold::release;
+    Optional<String> deaf;
+    try {
+      if (force && isReplicated(vmid)) { // a node that shuts down always uses force
+        hold.begin(progress);
+      }
+      deaf = request(vmid, process, force, progress);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      Uninterruptible.run(abandon);
+      throw failed;
+    }
+    boolean held = hold.isSet();
     AtomicBoolean killed = new AtomicBoolean();
     GuardedStop.Wait exit =
         limit -> {
@@ -193,7 +204,8 @@ public final class GuestStop implements GuardedStop.Steps {
           return ended ? Optional.empty() : Optional.of(GuardedStop.Failure.timeout(limit, ""));
         };
     return Optional.of(
-        new GuardedStop.Shutdown(exit, () -> endShutdown(vmid, process, killed.get(), progress)));
+        new GuardedStop.Shutdown(
+            exit, () -> endShutdown(vmid, process, killed.get(), progress), abandon));
   }
 
   private boolean isReplicated(VmId vmid) {
@@ -202,11 +214,6 @@ public final class GuestStop implements GuardedStop.Steps {
     } catch (IOException unreadable) {
       return false;
     }
-  }
-
-  @Override
-  public void abandonShutdown(VmId vmid) throws IOException, InterruptedException {
-    new PowerOffHold(processes, vmid).release();
   }
 
   private void endShutdown(VmId vmid, QemuProcess process, boolean killed, Progress progress)

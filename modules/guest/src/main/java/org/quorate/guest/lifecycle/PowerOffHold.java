@@ -22,8 +22,8 @@ public record PowerOffHold(QemuProcesses processes, VmId vmid) {
   private static final Logger log = LoggerFactory.getLogger(PowerOffHold.class);
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** Call with the guest's lock held. Returns whether QEMU may be held now. */
-  public boolean begin(Progress progress) throws InterruptedException {
+  /** Call with the guest's lock held. */
+  public void begin(Progress progress) throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       if (!isSet() && SavedBitmaps.areNeeded(qmp)) {
         Files.createFile(processes.powerOffMark(vmid));
@@ -33,10 +33,10 @@ public record PowerOffHold(QemuProcesses processes, VmId vmid) {
     } catch (IOException failed) {
       reportUnsaved(failed, progress);
     }
-    return isSet();
   }
 
-  private boolean isSet() {
+  /** Whether QEMU may be held. */
+  public boolean isSet() {
     return Files.exists(processes.powerOffMark(vmid));
   }
 

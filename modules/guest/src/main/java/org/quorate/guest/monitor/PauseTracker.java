@@ -189,9 +189,7 @@ public final class PauseTracker {
   }
 
   private void report(VmId vmid, Observation now, Listener listener) {
-    boolean requested =
-        now.standstill().state().equals("shutdown") && Files.exists(processes.powerOffMark(vmid));
-    if (now.standstill().isFault() && !requested) {
+    if (now.standstill().isFault()) {
       Observation last = reported.put(vmid, now);
       if (last == null
           || last.pid() != now.pid()
@@ -228,7 +226,9 @@ public final class PauseTracker {
       disks.forget(vmid);
       throw noAnswer;
     }
-    if (state.equals("running")) {
+    // A requested shutdown that holds QEMU is still in progress: HA must not see a halted guest.
+    if (state.equals("running")
+        || (state.equals("shutdown") && Files.exists(processes.powerOffMark(vmid)))) {
       seen.remove(vmid);
       return Optional.empty();
     }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.quorate.guest.RecoveryListener;
@@ -119,8 +118,7 @@ public record GuestRecovery(
     journal.register(Disks.RESIZE, barrier.before(reports.of(disks::recoverResize)));
     journal.register(Restores.KIND, barrier.before(reports.of(restores::recover)));
     journal.register(
-        Snapshots.KIND,
-        barrier.before(afterResume(unattached.keySet(), reports.of(snapshots::recover))));
+        Snapshots.KIND, barrier.before(afterResume(unattached, reports.of(snapshots::recover))));
     journal.register(
         Clones.TEMPLATE_CONVERSION, barrier.before(reports.of(clones.templates()::recover)));
     journal.register(Hibernation.KIND, afterHelpers(barrier.before(reports.of(hibernations))));
@@ -173,12 +171,15 @@ public record GuestRecovery(
   }
 
   /** Only the lock of an incomplete snapshot tells {@link Reattach} to resume the guest. */
-  private static Recovery afterResume(Set<VmId> unattached, Recovery recovery) {
-    return (operation, log) ->
-        operation.phase().equals(SnapshotTree.PREPARE)
-                && unattached.contains(VmId.parse(operation.subject()))
-            ? Outcome.RETRY
-            : recovery.recover(operation, log);
+  private static Recovery afterResume(Map<VmId, Reattach.Attempts> unattached, Recovery recovery) {
+    return (operation, log) -> {
+      Reattach.Attempts attempts = unattached.get(VmId.parse(operation.subject()));
+      return operation.phase().equals(SnapshotTree.PREPARE)
+              && attempts != null
+              && !attempts.hasResumed()
+          ? Outcome.RETRY
+          : recovery.recover(operation, log);
+    };
   }
 
   /**

@@ -88,6 +88,12 @@ public record Reattach(
     /** Set by the first failure to release QEMU. */
     private boolean warned;
 
+    /** Set while the previous daemon's {@link PowerOffHold} exists; a later one must stay. */
+    private boolean inheritedHold;
+
+    /** Set once the previous daemon's pauses have ended. */
+    private volatile boolean resumed;
+
     /**
      * @param findings receives the guest's state, for its interrupted tasks
      * @param faults receives what endangers its data
@@ -100,6 +106,10 @@ public record Reattach(
       this.findings = findings;
       this.faults = faults;
       this.lockOwners = lockOwners;
+    }
+
+    boolean hasResumed() {
+      return resumed;
     }
 
     Outcome next() throws IOException, InterruptedException {
@@ -164,14 +174,23 @@ public record Reattach(
         findings.line("VM " + vmid + " is running");
         processes.tryRecordDisks(vmid);
         exitWatcher.expect(vmid, process);
+        inheritedHold = new PowerOffHold(processes, vmid).isSet();
         watched = true;
       }
     }
 
     private void release() throws IOException, InterruptedException {
       try {
-        releaseQemu(vmid, findings, faults);
-        new PowerOffHold(processes, vmid).release();
+        resume(vmid);
+        resumed = true;
+        try {
+          releaseQemu(vmid, findings, faults);
+        } finally {
+          if (inheritedHold) {
+            new PowerOffHold(processes, vmid).release();
+            inheritedHold = false;
+          }
+        }
       } catch (IOException | InvalidInput failed) {
         if (!warned) {
           findings.warn("a disk job may still be running: " + failed.getMessage());
@@ -266,8 +285,7 @@ public record Reattach(
     }
   }
 
-  private void releaseQemu(VmId vmid, Progress findings, Consumer<String> faults)
-      throws IOException, InterruptedException {
+  private void resume(VmId vmid) throws IOException, InterruptedException {
     endPause(vmid);
     if (!hibernation.dropStalePauseMark(vmid)
         && store.require(vmid).get("lock").filter("snapshot"::equals).isPresent()) {
@@ -276,6 +294,10 @@ public record Reattach(
     if (PointInTimeView.isPresent(processes.blocks(vmid))) {
       guestFreeze.recoverUnmarked(vmid, store.require(vmid));
     }
+  }
+
+  private void releaseQemu(VmId vmid, Progress findings, Consumer<String> faults)
+      throws IOException, InterruptedException {
     diskMoveFactory.resolveInterrupted(vmid, findings::line);
     if (store.require(vmid).get("lock").isEmpty()) { // else it is a backup that has them open
       Replication.releaseInterruptedSync(processes, vmid);

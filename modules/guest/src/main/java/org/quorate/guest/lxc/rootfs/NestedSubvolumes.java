@@ -35,7 +35,7 @@ public final class NestedSubvolumes {
   /**
    * Warns of each one that is not excluded.
    *
-   * @param tops where the volumes are mounted, such as {@code ./} and {@code ./data/}
+   * @param tops where the volumes are mounted, such as {@code ./} and {@code ./PATH/}
    */
   static void warn(
       Path root,
