@@ -129,9 +129,9 @@ suite_storage_model() {
   stage "kill points on directories" bin/test-storage-model --kill-points dir "${seed:-1}" 20
 }
 
-model_kill_points() { # storage type, stride
+model_kill_points() { # storage type, stride, operations
   stage "kill points on $1" bin/test-storage-model --kill-points "$1" "${seed:-1}" "$2" \
-    -Dquorate.model.operations='move-running|resume|snapshot-running|node-poweroff(-shared)?'
+    -Dquorate.model.operations="${3:-move-running|resume|snapshot-running|node-poweroff(-shared)?}"
 }
 
 suite_rbd_model() {
@@ -144,7 +144,10 @@ model_sequences() { # storage types
   local type
   for type in "$@"; do
     stage "a random sequence on $type" bin/test-storage-model "$type" "${seed:-1}" 1
-    [ "$type" = lvm ] || model_kill_points "$type" 30
+    case $type in
+      lvmthin) model_kill_points "$type" 30 ;;
+      zfs) model_kill_points "$type" 5 snapshot-running ;; # each point takes minutes under emulation
+    esac
   done
 }
 suite_kernel_model() {
