@@ -293,10 +293,15 @@ public final class BlockLayer {
 
   /** Resumes a guest that {@link #whilePaused} paused, even if a previous daemon did that. */
   public void endPause() throws IOException, InterruptedException {
-    if (Files.exists(beside(STILL))) {
+    if (hasInternalPause()) {
       execute("cont", Map.of());
       forgetPause();
     }
+  }
+
+  /** Whether {@link #whilePaused} has paused the guest, in this daemon or a previous one. */
+  public boolean hasInternalPause() {
+    return Files.exists(beside(STILL));
   }
 
   /** Turns an internal pause into a requested one. */

@@ -235,9 +235,15 @@ public final class PauseTracker {
     Diagnosis found =
         state.equals(PauseState.IO_ERROR)
             ? ioError(vmid, failed)
-            : new Diagnosis(PauseState.of(vmid, state), false);
+            : new Diagnosis(explain(vmid, state), false);
     seen.put(vmid, new Observation(process.pid(), found.standstill()));
     return Optional.of(found);
+  }
+
+  private PauseState explain(VmId vmid, String state) {
+    return state.equals("paused") && processes.blocks(vmid).hasInternalPause()
+        ? new PauseState(state, "paused by a disk operation, which resumes it")
+        : PauseState.of(vmid, state);
   }
 
   public static String state(QmpClient qmp) throws IOException, InterruptedException {

@@ -431,6 +431,8 @@ class RunningDisksTest {
         .whilePaused(
             () -> {
               assertThat(state()).isEqualTo("paused");
+              assertThat(node.guests.driver().status(VM).reason().orElseThrow())
+                  .contains("paused by a disk operation");
               node.wiring().runtime.processes.blocks(VM).endPause();
               assertThat(state()).isEqualTo("running");
             });
