@@ -35,6 +35,8 @@ import org.quorate.storage.node.Storages;
  * @param <C> the configuration of the type of guest
  */
 public abstract class DiskOperations<C extends GuestConfig> {
+  private static final int SECTOR_BYTES = 512;
+
   private final OperationKind resizeKind;
   private final GuestVolumes<C> guests;
   private final VolumeHandover<C> handover;
@@ -116,7 +118,8 @@ public abstract class DiskOperations<C extends GuestConfig> {
   /**
    * Grows a volume, also while its guest runs. With the present size it completes a failed resize.
    *
-   * @param size the new size, {@code 40G}, or the increment, {@code +10G}
+   * @param size the new size, {@code 40G}, or the increment, {@code +10G}; the result is rounded up
+   *     to whole sectors
    */
   public final void resize(
       VmId vmid,
@@ -131,7 +134,8 @@ public abstract class DiskOperations<C extends GuestConfig> {
     try (GuestLocks.Held held = guests.locker().lock(vmid)) {
       C config = guests.unlocked(vmid, digest, ignoreLock);
       Volume now = growable(vmid, config, key);
-      DiskSize wanted = added ? new DiskSize(now.size().bytes() + given.bytes()) : given;
+      long bytes = given.bytes() + (added ? now.size().bytes() : 0);
+      DiskSize wanted = new DiskSize(Math.ceilDiv(bytes, SECTOR_BYTES) * SECTOR_BYTES);
       if (wanted.compareTo(now.size()) < 0) {
         throw new InvalidInput(
             "%s has size %s, and %ss cannot be shrunk: specify a larger size, or +SIZE"

@@ -60,6 +60,8 @@ class DisksTest {
         .isInstanceOf(InvalidInput.class)
         .hasMessage(
             "scsi1 has size 3G, and disks cannot be shrunk: specify a larger size, or +SIZE");
+    resize("scsi0", "+8");
+    assertThat(dir.resolve("store/images/100/vm-100-disk-0.raw")).hasSize((1536L << 20) + 512);
   }
 
   @Test
