@@ -99,7 +99,7 @@ public final class BackupMethods implements MethodSet {
             call.user(),
             log -> {
               for (VmId vmid : elsewhere) {
-                log.line("INFO: " + backups.whyOmitted(vmid));
+                backups.reportOmitted(vmid, log);
               }
               backups.run(
                   request,

@@ -224,7 +224,7 @@ class BackupMethodsTest {
     call(Verb.POST, VZDUMP, Map.of("vmid", "101,200,999"));
     assertThat(log)
         .contains(
-            "INFO: VM 200 is on node 'node2': run vzdump there", "INFO: VM 999 does not exist")
+            "INFO: VM 200 is on node 'node2': run vzdump there", "WARN: VM 999 does not exist")
         .endsWith("TASK OK");
   }
 

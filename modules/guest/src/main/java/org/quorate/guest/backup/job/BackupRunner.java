@@ -154,6 +154,15 @@ public final class BackupRunner {
     return sources.getFirst();
   }
 
+  /** Another node may back up a guest that it has, but none backs up one that does not exist. */
+  public void reportOmitted(VmId vmid, Progress progress) throws IOException {
+    if (source(vmid).driver().owner(vmid).isEmpty()) {
+      progress.warn(whyOmitted(vmid));
+    } else {
+      progress.line("INFO: " + whyOmitted(vmid));
+    }
+  }
+
   /** Why a run on this node omits a guest that its request names. */
   public String whyOmitted(VmId vmid) throws IOException {
     GuestDriver driver = source(vmid).driver();
