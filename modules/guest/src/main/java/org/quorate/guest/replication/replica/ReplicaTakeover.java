@@ -83,9 +83,14 @@ record ReplicaTakeover(
     boolean migrated = ConfigLock.isMigrating(config);
     boolean unlistedCounts =
         config.type() == GuestType.VM && (migrated || whole.seconds() >= disks.createdSeconds());
-    boolean sameGuest = listed.isPresent() || unlistedCounts;
     // After a cancelled migration the guest never left, and has written since the point.
     boolean arrived = !catalog.owner().equals(Optional.of(node));
+    // An interrupted takeover has replaced the point with this node's ownership of the disks.
+    boolean owned =
+        !arrived
+            && kept.disks().stream()
+                .anyMatch(disk -> catalog.disks().containsKey(disk.volume().toString()));
+    boolean sameGuest = listed.isPresent() || unlistedCounts || owned;
     for (ReplicaDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
       boolean replaced =

@@ -134,6 +134,20 @@ class ContainerReplicationTest extends ContainerNodes {
   }
 
   @Test
+  void aTakeoverThatEndedBeforeItRemovedTheReplicasRecordCanBeRepeated() throws Exception {
+    awaitApplied(NODE2);
+    Path record = wiring(NODE2).node.settings().replicas().resolve(CT.toString());
+    byte[] before = Files.readAllBytes(record);
+    failOver(NODE1, NODE2);
+    Files.write(record, before);
+
+    wiring(NODE2).run.locker.lock(CT).close();
+
+    assertHas(NODE2, content, "first");
+    assertThat(record).doesNotExist();
+  }
+
+  @Test
   void theRecoveryRecordsTheReplicaThatAMigrationLeftBehind() throws Exception {
     Path records = wiring(NODE1).node.settings().replicas();
     Path away = dir.resolve("away");
