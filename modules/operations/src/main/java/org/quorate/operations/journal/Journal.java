@@ -103,6 +103,17 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
+   * Makes one attempt, in this thread, for a record that would keep the next operation from
+   * beginning. An attempt in progress may finish first. After a failure the record stays.
+   *
+   * @param recovery must not wait for a lock that the caller holds
+   */
+  public void recoverFirst(OperationKind kind, String subject, Recovery recovery)
+      throws InterruptedException {
+    loop(kind).recoverFirst(kind, subject, recovery);
+  }
+
+  /**
    * Writes the first record of an operation and keeps the recovery away from it.
    *
    * @throws Refused if an operation with this kind and subject is running or awaits recovery

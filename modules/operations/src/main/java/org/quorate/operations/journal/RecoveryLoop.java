@@ -32,6 +32,11 @@ final class RecoveryLoop {
   /** An attempt that takes longer may hang, and no longer counts towards the limit. */
   private static final Duration SLOW = Duration.ofSeconds(1);
 
+  /** How long the next operation waits for an attempt on its predecessor's record. */
+  private static final Duration ATTEMPT_WAIT = Duration.ofSeconds(10);
+
+  private static final Duration ATTEMPT_POLL = Duration.ofMillis(20);
+
   private record Registration(OperationKind kind, Recovery recovery) {}
 
   /** The last attempt to recover a record. */
@@ -184,6 +189,20 @@ final class RecoveryLoop {
         attempt(operation, registration.recovery());
       }
     }
+  }
+
+  void recoverFirst(OperationKind kind, String subject, Recovery recovery)
+      throws InterruptedException {
+    Operation operation = kind.of(subject);
+    long beganNanos = System.nanoTime();
+    while (!claims.claim(operation.id(), State.RECOVERING)) {
+      if (claims.state(operation.id()) == State.RUNNING
+          || System.nanoTime() - beganNanos >= ATTEMPT_WAIT.toNanos()) {
+        return;
+      }
+      Thread.sleep(ATTEMPT_POLL);
+    }
+    attempt(operation, recovery);
   }
 
   /** Makes one attempt for a claimed record and releases the claim. */

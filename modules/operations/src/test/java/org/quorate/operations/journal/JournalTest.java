@@ -119,6 +119,27 @@ class JournalTest {
   }
 
   @Test
+  void theNextOperationRecoversItsPredecessorUnlessThatStillRuns() throws Exception {
+    Journal journal = start();
+    try (RunningOperation running = journal.begin(COPY.of("100"))) {
+      journal.recoverFirst(COPY, "100", this::recover);
+      assertThat(recovered).isEmpty();
+    }
+    journal.recoverFirst(
+        COPY,
+        "100",
+        (_, _) -> {
+          throw new IOException("storage is offline");
+        });
+    assertThatThrownBy(() -> journal.begin(COPY.of("100"))).isInstanceOf(Refused.class);
+
+    journal.recoverFirst(COPY, "100", this::recover);
+
+    assertThat(recovered).hasSize(1);
+    journal.begin(COPY.of("100")).close();
+  }
+
+  @Test
   void aRecordThatIsRewrittenDuringItsRecoveryStays() throws Exception {
     Journal journal = start();
     journal.write(COPY.of("100"));

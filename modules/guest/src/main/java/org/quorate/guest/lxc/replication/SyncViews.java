@@ -100,6 +100,16 @@ public record SyncViews(
    */
   Open take(VmId vmid, List<VolumeId> volumes, String snapshot, Progress progress)
       throws IOException, InterruptedException {
+    // A due job starts with the daemon, and its lock keeps the recovery loop away.
+    journal.recoverFirst(ContainerFreeze.KIND, vmid.toString(), freeze()::recover);
+    journal.recoverFirst(
+        KIND,
+        vmid.toString(),
+        (earlier, _) -> {
+          thaw(earlier);
+          remove(earlier);
+          return Outcome.DONE;
+        });
     Open views =
         new Open(journal.begin(KIND.of(vmid.toString()).withAllocated(volumes).with("thaw", 0)));
     boolean taken = false;
@@ -113,6 +123,9 @@ public record SyncViews(
                 volumes,
                 progress,
                 () -> captureFrozen(vmid, volumes, snapshot, views, progress));
+      } else if (cgroup.isRunning()) { // suspended, or still frozen by an earlier operation
+        freeze()
+            .whileProcessesFrozen(vmid, () -> capture(vmid, volumes, snapshot, views, () -> {}));
       } else {
         capture(vmid, volumes, snapshot, views, () -> {});
       }
@@ -134,6 +147,11 @@ public record SyncViews(
     }
   }
 
+  private ContainerFreeze freeze() {
+    return new ContainerFreeze(
+        new ContainerProcesses(paths, ContainerCgroup.ROOT), mounts, journal);
+  }
+
   private boolean hasSnapshot(VolumeId volume) throws IOException {
     return !volume.isSubvolume() && !storages.definition(volume.storage()).isDirectory();
   }
@@ -141,8 +159,7 @@ public record SyncViews(
   private void captureFrozen(
       VmId vmid, List<VolumeId> volumes, String snapshot, Open views, Progress progress)
       throws IOException, InterruptedException {
-    ContainerFreeze freeze =
-        new ContainerFreeze(new ContainerProcesses(paths, ContainerCgroup.ROOT), mounts, journal);
+    ContainerFreeze freeze = freeze();
     long start = System.nanoTime();
     freeze.whileProcessesFrozen(
         vmid,

@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.quorate.guest.lxc.backup.CopyNode;
 import org.quorate.guest.lxc.backup.WithCopyNode;
 import org.quorate.guest.lxc.config.ContainerConfig;
+import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.container.ContainerCgroup;
 import org.quorate.storage.VolumeId;
 import org.quorate.testing.Suite;
 
@@ -36,6 +38,23 @@ class SyncViewsTest extends WithCopyNode {
     node.containers.driver().stop(CT, true, node);
     node.start();
     assertThat(overrun(views, volumes)).isFalse();
+  }
+
+  @Test
+  void aSyncCleansUpAfterAnInterruptedOneThatIsNotRecoveredYet() throws Exception {
+    node.container("store", "32M", "");
+    node.start();
+    SyncViews views = node.containers.syncViews();
+    List<VolumeId> volumes = List.copyOf(node.config(CT).volumes());
+    ContainerCgroup.of(CT).freeze(Duration.ofSeconds(30));
+    views.journal().write(ContainerFreeze.KIND.of(CT.toString()));
+    views.journal().write(SyncViews.KIND.of(CT.toString()).withAllocated(volumes).with("thaw", 0));
+
+    views.take(CT, volumes, "", node).close();
+
+    assertThat(ContainerCgroup.of(CT).isFrozen()).isFalse();
+    assertThat(views.journal().list(SyncViews.KIND)).isEmpty();
+    node.assertClean();
   }
 
   @Test
