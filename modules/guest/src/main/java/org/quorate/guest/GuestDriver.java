@@ -26,6 +26,9 @@ import org.quorate.storage.VolumeId;
  * remains.
  */
 public interface GuestDriver {
+  /** The end of the message that refuses to start a running guest, on nodes of every release. */
+  String ALREADY_RUNNING = " already running";
+
   /** The type of the guests that this driver manages. */
   GuestType type();
 
@@ -159,4 +162,7 @@ public interface GuestDriver {
       throw refused;
     }
   }
+
+  /** Refuses a running guest that is proven to use other volumes than its configured ones. */
+  default void requireConfiguredVolumes(VmId vmid) throws IOException, InterruptedException {}
 }

@@ -21,6 +21,7 @@ import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -164,6 +165,12 @@ public final class QemuDriver implements GuestDriver {
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
     return wiring.lifecycle.guestStop.guarded().shutdown(vmid, options, progress);
+  }
+
+  @Override
+  public void requireConfiguredVolumes(VmId vmid) throws IOException, InterruptedException {
+    new OpenVolumes(wiring.runtime.storages, wiring.runtime.processes)
+        .requireConfigured(vmid, wiring.runtime.store.require(vmid));
   }
 
   @Override

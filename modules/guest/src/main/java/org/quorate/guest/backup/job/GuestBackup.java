@@ -155,6 +155,7 @@ final class GuestBackup {
 
   private Archive whileShutDown(DirectoryFiles files, String name)
       throws IOException, InterruptedException {
+    driver.requireConfiguredVolumes(vmid); // the shutdown would discard a deleted file
     hook.run(Phase.PRE_STOP);
     Downtime downtime = new Downtime(run, driver, vmid, this::restartPhase, progress);
     try {

@@ -28,6 +28,7 @@ import org.quorate.guest.GuestDriver;
 import org.quorate.guest.PendingRestart;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.BackupName;
@@ -48,6 +49,7 @@ class BackupHookTest {
   private BackupLog log = new BackupLog();
   private GuestType type = GuestType.VM;
   private boolean running = true;
+  private boolean wrongVolume;
   private boolean restartsEarly;
   private Path script;
   private Path old;
@@ -90,6 +92,12 @@ class BackupHookTest {
                   case "local" -> new TreeSet<>(List.of(GUEST));
                   case "option" -> Optional.of("web");
                   case "running" -> running;
+                  case "requireConfiguredVolumes" -> {
+                    if (wrongVolume) {
+                      throw new Refused("scsi0 does not use its configured volume");
+                    }
+                    yield null;
+                  }
                   case "start" -> running = step("START");
                   case "shutdown" -> {
                     running = false;
@@ -263,6 +271,16 @@ class BackupHookTest {
     backUp("stop");
 
     assertThat(steps()).contains("SHUTDOWN ARCHIVE pre-restart post-restart backup-end");
+  }
+
+  @Test
+  void aGuestThatUsesAnotherVolumeIsNotShutDown() throws Exception {
+    wrongVolume = true;
+
+    assertThat(catchThrowable(() -> backUp("stop"))).isInstanceOf(IOException.class);
+
+    assertThat(steps()).contains("backup-start backup-abort");
+    assertThat(running).isTrue();
   }
 
   @Test

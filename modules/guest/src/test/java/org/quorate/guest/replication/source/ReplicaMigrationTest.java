@@ -95,6 +95,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
     }
     operations.add(() -> migrate(source, NODE2, TERMS));
     operations.add(this::backUp);
+    operations.add(() -> source.driver().requireConfiguredVolumes(VM));
     operations.add(() -> source.clones().clone(VM, clone, progress));
     operations.add(() -> source.snapshots().take(VM, "disks", "", false, progress));
     operations.add(() -> source.snapshots().take(VM, "memory", "", true, progress));
