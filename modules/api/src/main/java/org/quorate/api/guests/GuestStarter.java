@@ -158,6 +158,6 @@ public final class GuestStarter {
   }
 
   private String alreadyRunning(VmId vmid) {
-    return driver.type().label(vmid) + " already running";
+    return driver.type().label(vmid) + GuestDriver.ALREADY_RUNNING;
   }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.quorate.guest.GuardedStart;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.cleanup.ExitWatcher;
@@ -210,7 +211,7 @@ public final class GuestStart {
     VmConfig config = store.require(vmid);
     endWaiting(vmid);
     if (processes.findUnlessEnded(vmid).isPresent()) {
-      throw new Refused("VM " + vmid + " already running");
+      throw new Refused("VM " + vmid + GuestDriver.ALREADY_RUNNING);
     }
     Operation plain = KIND.of(vmid.toString());
     Operation record = options.recovered() ? plain.with(RECOVERED, 1) : plain;

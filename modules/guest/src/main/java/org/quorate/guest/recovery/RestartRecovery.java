@@ -140,6 +140,10 @@ public record RestartRecovery(
       start.run();
       return Outcome.DONE;
     } catch (IOException | Refused | InvalidInput failed) {
+      if (String.valueOf(failed.getMessage()).endsWith(GuestDriver.ALREADY_RUNNING)) {
+        log.line(guest + " has been started meanwhile");
+        return Outcome.DONE;
+      }
       log.warn("the start of " + guest + " failed: " + failed.getMessage());
       return doneIfQuorate();
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.GuardedStart;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.HookScript;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
@@ -80,7 +81,7 @@ public record ContainerStart(
       throws IOException, InterruptedException {
     ContainerConfig stored = store.require(vmid);
     if (!processes.cgroup(vmid).isEmpty()) {
-      throw new Refused("CT " + vmid + " already running");
+      throw new Refused("CT " + vmid + GuestDriver.ALREADY_RUNNING);
     }
     cleanup.end(vmid, progress);
     stored.problems().forEach(problem -> progress.warn(vmid + ".conf " + problem));
