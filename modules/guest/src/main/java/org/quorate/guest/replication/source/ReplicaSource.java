@@ -256,8 +256,13 @@ public final class ReplicaSource {
 
   private void announce(SyncRequest arrival) throws IOException, InterruptedException {
     List<VolumeId> volumes = arrival.disks().stream().map(ReplicaDisk::volume).toList();
-    tokens.during(vmid, volumes, () -> disks.announce(host, arrival));
-    announced = true;
+    tokens.during(
+        vmid,
+        volumes,
+        () -> {
+          disks.announce(host, arrival);
+          announced = true;
+        });
   }
 
   private Answer take() throws IOException, InterruptedException {
