@@ -1,9 +1,12 @@
 package org.quorate.api.storagemodel;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 
 /**
@@ -81,13 +84,21 @@ final class ContainerData {
   static void writeImage(Path image, Content.Write write) throws IOException {
     Path scratch = Files.createTempDirectory("data");
     try {
-
       Host.run("mount", "-o", "loop", image, scratch);
-      try (Closeable mounted = () -> Host.run("umount", scratch)) {
+      try (Closeable mounted = () -> unmount(scratch)) {
         writeMounted(scratch, image, write);
       }
     } finally {
       Files.delete(scratch);
     }
+  }
+
+  /** A process that another thread is just starting may briefly have the written file open. */
+  private static void unmount(Path mountPoint) {
+    await()
+        .ignoreExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .untilAsserted(() -> Host.run("umount", mountPoint));
   }
 }

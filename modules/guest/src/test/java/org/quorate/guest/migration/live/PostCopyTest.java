@@ -117,6 +117,11 @@ class PostCopyTest extends TwoNodes {
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping))
         .isInstanceOf(IOException.class);
 
+    if (log.isEmpty()) { // rarely, the connection ends before QEMU has sent the devices' state
+      assertThat(destination.driver().running(VM)).isFalse();
+      fills(source);
+      return;
+    }
     assertThat(log)
         .anyMatch(line -> line.contains("the VM's memory state is lost: start the VM again"));
     await()
