@@ -84,11 +84,11 @@ public final class DeviceWatch {
     scheduler.after("guest-devices", PERIOD, PERIOD, this::poll);
   }
 
-  /** Each check has its own thread, so that a stalled QEMU or storage delays no other VM. */
+  /** Each check has a platform thread, so that a stalled QEMU or storage delays no other VM. */
   void poll() throws IOException {
     for (VmId vmid : nextRound()) {
       if (checking.add(vmid)) {
-        Thread.ofVirtual().name("devices-" + vmid).start(() -> check(vmid));
+        Thread.ofPlatform().daemon().name("devices-" + vmid).start(() -> check(vmid));
       }
     }
   }
