@@ -39,6 +39,9 @@ public final class PointInTimeView implements AutoCloseable {
   /** The own node of each drive that needs no filter; filled by {@link #prepare}. */
   private final SortedMap<String, String> unwritable = new TreeMap<>();
 
+  /** Set by {@link #prepare}. */
+  private int qemuMajor;
+
   private PointInTimeView(BlockLayer blocks) {
     this.blocks = blocks;
     this.images = new FleecingImages(blocks);
@@ -78,6 +81,7 @@ public final class PointInTimeView implements AutoCloseable {
   }
 
   private void prepare(SortedMap<String, Drive> drives) throws IOException, InterruptedException {
+    qemuMajor = blocks.execute("query-version", Map.of()).at("/qemu/major").asInt(0);
     Set<String> readOnly = readOnlyNodes(blocks);
     SortedMap<String, Drive> fleeced = new TreeMap<>();
     for (Map.Entry<String, Drive> drive : drives.entrySet()) {
@@ -123,7 +127,6 @@ public final class PointInTimeView implements AutoCloseable {
    */
   public void take(Still still, Map<String, String> bitmaps)
       throws IOException, InterruptedException {
-    int qemuMajor = blocks.execute("query-version", Map.of()).at("/qemu/major").asInt(0);
     List<Map<String, Object>> filters = new ArrayList<>();
     List<Map<String, Object>> views = new ArrayList<>();
     for (Map.Entry<String, String> drive : writable.entrySet()) {
