@@ -16,6 +16,7 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   /** Proxmox VE's limit for one disk. */
   public static final long MAX_BYTES = 128L << 40;
 
+  private static final int SECTOR_BYTES = 512;
   private static final long MEBI = 1L << 20;
   private static final Pattern FORM = Pattern.compile("([0-9]{1,15}(?:\\.[0-9]{1,9})?)([KMGT]?)");
   private static final String UNITS = "KMGT";
@@ -47,6 +48,11 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
           "'" + Quoted.of(text) + "' is not a disk size in GiB: use a number such as 8 or 0.5");
     }
     return of(new BigDecimal(text).multiply(BigDecimal.valueOf(1L << 30)), MEBI);
+  }
+
+  /** Rounds up to whole sectors. */
+  public static DiskSize inSectors(long bytes) {
+    return of(BigDecimal.valueOf(bytes), SECTOR_BYTES);
   }
 
   private static DiskSize of(BigDecimal bytes, long step) {

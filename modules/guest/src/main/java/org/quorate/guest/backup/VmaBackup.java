@@ -32,7 +32,6 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   private static final int MIN_COMPRESSED_EXTENT_BYTES = 8;
 
   /** QEMU rounds the size of an image up to this. */
-  private static final int SECTOR_BYTES = 512;
 
   /** By its name or its first bytes. Quorate's own format is never compressed as a whole. */
   static boolean isOne(Path archive) throws IOException {
@@ -79,7 +78,7 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   }
 
   private static DiskSize volumeSize(VmaDevice device) {
-    return new DiskSize(Math.max(1, Math.ceilDiv(device.bytes(), SECTOR_BYTES)) * SECTOR_BYTES);
+    return DiskSize.inSectors(Math.max(1, device.bytes()));
   }
 
   /** A few bytes must not make a restore allocate the terabytes that a header claims. */

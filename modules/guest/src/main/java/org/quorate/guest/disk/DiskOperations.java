@@ -35,7 +35,6 @@ import org.quorate.storage.node.Storages;
  * @param <C> the configuration of the type of guest
  */
 public abstract class DiskOperations<C extends GuestConfig> {
-  private static final int SECTOR_BYTES = 512;
 
   private final OperationKind resizeKind;
   private final GuestVolumes<C> guests;
@@ -135,7 +134,7 @@ public abstract class DiskOperations<C extends GuestConfig> {
       C config = guests.unlocked(vmid, digest, ignoreLock);
       Volume now = growable(vmid, config, key);
       long bytes = given.bytes() + (added ? now.size().bytes() : 0);
-      DiskSize wanted = new DiskSize(Math.ceilDiv(bytes, SECTOR_BYTES) * SECTOR_BYTES);
+      DiskSize wanted = DiskSize.inSectors(bytes);
       if (wanted.compareTo(now.size()) < 0) {
         throw new InvalidInput(
             "%s has size %s, and %ss cannot be shrunk: specify a larger size, or +SIZE"

@@ -148,7 +148,7 @@ public record DeviceReconciler(
         }
       }
     }
-    processes.qmp(vmid).close(); // fails if QEMU has not survived the change
+    processes.requireResponding(vmid); // fails if QEMU has not survived the change
     journal.remove(KIND, vmid.toString());
   }
 

@@ -133,7 +133,7 @@ public record Reattach(
 
     private Outcome repeat() throws IOException, InterruptedException {
       if (watched && !isBusy() && processes.find(vmid).isPresent()) {
-        processes.qmp(vmid).close(); // without the lock, which the stop of a hung QEMU needs
+        processes.requireResponding(vmid); // without the lock, which the stop of a hung QEMU needs
       }
       return isBusy() ? Outcome.RETRY : attach();
     }

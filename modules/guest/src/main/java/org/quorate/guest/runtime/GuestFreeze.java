@@ -169,7 +169,7 @@ public final class GuestFreeze {
 
   private void endPause(VmId vmid) throws IOException, InterruptedException {
     // Fails if QEMU is blocked: it would resume later, between two changes of its block graph.
-    processes.qmp(vmid).close();
+    processes.requireResponding(vmid);
     processes.blocks(vmid).endPause();
   }
 

@@ -201,6 +201,11 @@ public final class QemuProcesses {
     return QmpClient.connect(Path.of(files.qmp(vmid)), limit);
   }
 
+  /** Fails if QEMU has ended or its monitor is blocked. */
+  public void requireResponding(VmId vmid) throws IOException, InterruptedException {
+    qmp(vmid).close();
+  }
+
   /** The block layer of the guest's QEMU. */
   public BlockLayer blocks(VmId vmid) {
     return new BlockLayer(Path.of(files.qmp(vmid)), () -> tryRecordDisks(vmid));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.quorate.model.Quoted;
 import org.quorate.model.process.BoundProcesses;
 import org.quorate.model.process.OomScore;
 
@@ -41,10 +42,10 @@ final class StreamProgram implements AutoCloseable {
     try (BufferedReader in = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         if (LOST_ATTRIBUTE.matcher(line).lookingAt()) {
-          loss = printable(line);
+          loss = Quoted.upTo(MAX_ERROR_CHARS, line);
         }
         if (errors.length() < MAX_ERROR_CHARS) {
-          errors = printable(errors.isEmpty() ? line : errors + "; " + line);
+          errors = Quoted.upTo(MAX_ERROR_CHARS, errors.isEmpty() ? line : errors + "; " + line);
         }
       }
     } catch (IOException killed) {
@@ -81,13 +82,6 @@ final class StreamProgram implements AutoCloseable {
     if (!loss.isEmpty()) {
       throw new IOException(loss + ". Choose a storage that supports ACLs and extended attributes");
     }
-  }
-
-  /** The messages contain file names that the container has chosen. */
-  private static String printable(String message) {
-    return message
-        .substring(0, Math.min(message.length(), MAX_ERROR_CHARS))
-        .replaceAll("\\p{Cntrl}", "?");
   }
 
   void kill() {

@@ -73,7 +73,7 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
   private boolean isDeleted(VmId vmid, String file) throws IOException {
     Optional<QemuProcess> process = processes.find(vmid);
     String path = ImageName.of(file).orElse("");
-    if (process.isEmpty() || !path.startsWith("/") || isDevice(path)) {
+    if (process.isEmpty() || !path.startsWith("/") || Image.namesDevice(path)) {
       return false;
     }
     String real = Path.of(path).toFile().getCanonicalPath();
@@ -123,7 +123,7 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
       // An open device cannot be deleted, but udev may drop its link or point it to another path.
       boolean relinked =
           matches
-              && isDevice(address)
+              && Image.namesDevice(address)
               && (address.startsWith("/dev/disk/") || Files.notExists(Path.of(address)));
       matches =
           relinked
@@ -174,10 +174,6 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
     List<Path> descriptors = descriptors(process);
     return descriptors.stream().anyMatch(one -> target(one).equals(real.toString()))
         || descriptors.stream().anyMatch(one -> refersTo(one, real));
-  }
-
-  private static boolean isDevice(String path) {
-    return path.startsWith("/dev/") && !path.startsWith("/dev/shm/");
   }
 
   private static String target(Path descriptor) {

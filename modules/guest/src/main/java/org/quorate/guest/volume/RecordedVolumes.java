@@ -322,15 +322,6 @@ public abstract class RecordedVolumes<C extends GuestConfig>
     }
   }
 
-  /** Ends the operation: the disks are either referenced or to be removed completely. */
-  public void end(boolean kept) throws IOException {
-    if (kept) {
-      keep();
-    } else {
-      undo();
-    }
-  }
-
   /**
    * Frees the disks and removes a new guest. What cannot be freed stays recorded and is retried
    * later.

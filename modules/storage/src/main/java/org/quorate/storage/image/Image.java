@@ -34,12 +34,12 @@ public record Image(
 
   /** Accesses no storage: only an address in {@code /dev} counts as a device. */
   public Image(String address, DiskFormat format, boolean locked, Optional<Image> backing) {
-    this(
-        address,
-        format,
-        locked,
-        backing,
-        address.startsWith("/dev/") && !address.startsWith("/dev/shm/"));
+    this(address, format, locked, backing, namesDevice(address));
+  }
+
+  /** Whether the address alone shows a block device. */
+  public static boolean namesDevice(String address) {
+    return address.startsWith("/dev/") && !address.startsWith("/dev/shm/");
   }
 
   /**

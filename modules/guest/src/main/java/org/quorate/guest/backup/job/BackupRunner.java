@@ -156,18 +156,21 @@ public final class BackupRunner {
 
   /** Another node may back up a guest that it has, but none backs up one that does not exist. */
   public void reportOmitted(VmId vmid, Progress progress) throws IOException {
-    if (source(vmid).driver().owner(vmid).isEmpty()) {
-      progress.warn(whyOmitted(vmid));
+    Optional<NodeName> owner = source(vmid).driver().owner(vmid);
+    if (owner.isEmpty()) {
+      progress.warn(whyOmitted(vmid, owner));
     } else {
-      progress.line("INFO: " + whyOmitted(vmid));
+      progress.line("INFO: " + whyOmitted(vmid, owner));
     }
   }
 
   /** Why a run on this node omits a guest that its request names. */
   public String whyOmitted(VmId vmid) throws IOException {
-    GuestDriver driver = source(vmid).driver();
-    String guest = driver.type().label(vmid);
-    Optional<NodeName> owner = driver.owner(vmid);
+    return whyOmitted(vmid, source(vmid).driver().owner(vmid));
+  }
+
+  private String whyOmitted(VmId vmid, Optional<NodeName> owner) throws IOException {
+    String guest = source(vmid).driver().type().label(vmid);
     if (owner.isEmpty()) {
       return guest + " does not exist";
     }
