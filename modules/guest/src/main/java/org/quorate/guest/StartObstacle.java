@@ -22,7 +22,9 @@ public record StartObstacle(Kind kind, String name, String text) {
     KVM,
     /** A machine version, CPU feature, firmware or helper program. */
     MACHINE,
-    MEMORY;
+    MEMORY,
+    /** An operation on the guest that is running or awaits recovery; only on the guest's node. */
+    OPERATION;
 
     /** As the API spells it: {@code storage-full}. */
     public String word() {
@@ -31,7 +33,11 @@ public record StartObstacle(Kind kind, String name, String text) {
 
     /** Whether it commonly ends without an administrator, as after a power failure. */
     public boolean isTransient() {
-      return this == STORAGE || this == VOLUME || this == BRIDGE || this == DEVICE;
+      return this == STORAGE
+          || this == VOLUME
+          || this == BRIDGE
+          || this == DEVICE
+          || this == OPERATION;
     }
   }
 

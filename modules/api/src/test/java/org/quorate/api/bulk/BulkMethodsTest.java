@@ -33,6 +33,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.bulk.action.BootStart;
 import org.quorate.guest.bulk.action.BulkActions;
+import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.migration.nodes.Cluster;
@@ -54,6 +55,8 @@ import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Quorum;
+import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.node.Storages;
@@ -373,6 +376,35 @@ class BulkMethodsTest {
             "VM 102: started")
         .noneMatch(line -> line.contains("WARN"));
     assertThat(clusterLog).hasSize(2).allMatch(line -> line.contains("storage 'nas'"));
+  }
+
+  @Test
+  void guestsWaitForTheRecoveryOfOperationsThatAPowerFailureInterrupted() throws Exception {
+    VmId locked = new VmId(100);
+    create(100, "onboot", "1", "lock", "backup");
+    create(101, "onboot", "1");
+    Journal journal = guests.recovery().journal();
+    Operation reassignment =
+        new ReassignmentRecord(
+                new VmId(101),
+                "scsi1",
+                new VmId(102),
+                "scsi1",
+                "nas:101/vm-101-disk-1.raw",
+                List.of())
+            .toOperation();
+    journal.write(reassignment);
+    forgetLocks();
+    boot();
+    await().atMost(LIMIT).until(() -> clusterLog.size() == 2 || log.contains("startall ended"));
+    assertThat(running()).isEmpty();
+    assertThat(guests.bootQueue().reason(locked).orElseThrow()).contains("locked (backup)");
+
+    guests.configs().write(locked, guests.config(locked).without("lock"));
+    journal.remove(reassignment.kind(), reassignment.subject());
+
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+    assertThat(running()).containsExactly(100, 101);
   }
 
   @Test

@@ -21,6 +21,7 @@ import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.recovery.UnfinishedOperations;
 import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -106,7 +107,11 @@ public final class QemuDriver implements GuestDriver {
 
   @Override
   public List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException {
-    return wiring.lifecycle.startCheck.of(vmid).obstacles();
+    return UnfinishedOperations.before(
+        wiring.lifecycle.startCheck.of(vmid).obstacles(),
+        wiring.runtime.journal,
+        vmid,
+        wiring.runtime.store.requireOnAnyNode(vmid));
   }
 
   @Override

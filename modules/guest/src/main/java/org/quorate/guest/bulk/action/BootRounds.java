@@ -136,7 +136,7 @@ public final class BootRounds {
   private boolean turn(VmId vmid, SortedMap<VmId, Startup> due) throws InterruptedException {
     try {
       try {
-        if ((!isHookDue(vmid) && isBlocked(vmid)) || isHeldBack(vmid, due)) {
+        if (isBlocked(vmid, isHookDue(vmid)) || isHeldBack(vmid, due)) {
           return false;
         }
         triedNanos.put(vmid, System.nanoTime());
@@ -144,7 +144,7 @@ public final class BootRounds {
       } catch (IOException | RuntimeException failed) {
         if (!ownership.isPresent()) {
           blocked.put(vmid, List.of());
-        } else if (!isBlocked(vmid)) {
+        } else if (!isBlocked(vmid, false)) {
           throw failed;
         }
         return false;
@@ -162,9 +162,11 @@ public final class BootRounds {
         && (last == null || System.nanoTime() - last >= HOOK_RETRY.toNanos());
   }
 
-  private boolean isBlocked(VmId vmid) throws IOException, InterruptedException {
+  private boolean isBlocked(VmId vmid, boolean hookMayHelp)
+      throws IOException, InterruptedException {
     List<StartObstacle> obstacles = guest(vmid).driver().startObstacles(vmid);
-    if (obstacles.isEmpty()) {
+    if (obstacles.stream()
+        .allMatch(one -> hookMayHelp && one.kind() != StartObstacle.Kind.OPERATION)) {
       return false;
     }
     blocked.put(vmid, obstacles);

@@ -16,6 +16,7 @@ import org.quorate.guest.StartOptions;
 import org.quorate.guest.lxc.lifecycle.ContainerStatus;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
+import org.quorate.guest.recovery.UnfinishedOperations;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -94,7 +95,11 @@ public final class LxcDriver implements GuestDriver {
 
   @Override
   public List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException {
-    return wiring.run.startCheck.of(vmid).obstacles();
+    return UnfinishedOperations.before(
+        wiring.run.startCheck.of(vmid).obstacles(),
+        wiring.node.journal(),
+        vmid,
+        wiring.store.requireOnAnyNode(vmid));
   }
 
   @Override
