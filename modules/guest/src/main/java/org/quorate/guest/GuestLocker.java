@@ -2,7 +2,9 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -31,8 +33,8 @@ public final class GuestLocker {
   private final LockWaiters waiters;
   private final Takeover takeover;
 
-  /** Set once while the daemon is wired, by {@link #beforeOperations}. */
-  private volatile Takeover preparation = vmid -> {};
+  /** Filled while the daemon starts, by {@link #beforeOperations}. */
+  private final List<Takeover> preparations = new CopyOnWriteArrayList<>();
 
   public GuestLocker(
       GuestType type, Duration lockWait, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
@@ -43,9 +45,9 @@ public final class GuestLocker {
     this.takeover = takeover;
   }
 
-  /** Sets what {@link #lock(VmId)} runs after the takeover. A stop does not wait for it. */
+  /** Adds to what {@link #lock(VmId)} runs after the takeover. A stop does not wait for it. */
   public void beforeOperations(Takeover preparation) {
-    this.preparation = preparation;
+    preparations.add(preparation);
   }
 
   /** Acquires the guest's lock; close the result to release it. */
@@ -60,7 +62,9 @@ public final class GuestLocker {
 
   /** For an operation that has taken the lock and the replica itself. */
   public void prepare(VmId vmid) throws IOException, InterruptedException {
-    preparation.takeOver(vmid);
+    for (Takeover preparation : preparations) {
+      preparation.takeOver(vmid);
+    }
   }
 
   /**

@@ -87,7 +87,7 @@ public record GuestRecovery(
     detected.addAll(detect("replica updates", replicas::detect));
     detected.addAll(storages.detect());
     detected.forEach(journal::detected);
-    register(new ReattachBarrier(guests), new Reports(findings));
+    register(guests, new Reports(findings));
     scheduler.every("storage-unmount", UNMOUNT_INTERVAL, storages::unmountRemoved);
   }
 
@@ -108,8 +108,22 @@ public record GuestRecovery(
     }
   }
 
-  private void register(ReattachBarrier barrier, Reports reports) {
+  private void register(List<Operation> guests, Reports reports) {
+    ReattachBarrier barrier = new ReattachBarrier(guests);
     Map<VmId, Reattach.Attempts> unattached = new ConcurrentHashMap<>();
+    for (Operation guest : guests) {
+      VmId vmid = VmId.parse(guest.subject());
+      unattached.put(vmid, attempts(vmid, reports));
+    }
+    reattach
+        .locker()
+        .beforeOperations(
+            vmid -> {
+              Reattach.Attempts attempts = unattached.get(vmid);
+              if (attempts != null) {
+                attempts.beforeOperation();
+              }
+            });
     journal.register(
         Reattach.KIND, (operation, log) -> reattach(operation, unattached, barrier, reports));
     journal.register(
@@ -143,7 +157,7 @@ public record GuestRecovery(
   }
 
   /**
-   * @param unattached the guests from their first attempt until one succeeds
+   * @param unattached the guests for which no attempt has succeeded yet
    */
   private Outcome reattach(
       Operation operation,
@@ -152,13 +166,7 @@ public record GuestRecovery(
       Reports reports)
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
-    Consumer<String> faults = fault -> reports.findings().fault(vmid, fault);
-    Reattach.Attempts attempts =
-        unattached.computeIfAbsent(
-            vmid,
-            _ ->
-                reattach
-                .new Attempts(vmid, reports.toInterruptedTasks(vmid), faults, journal::detected));
+    Reattach.Attempts attempts = unattached.computeIfAbsent(vmid, _ -> attempts(vmid, reports));
     try {
       Outcome outcome = attempts.next();
       if (outcome == Outcome.DONE) {
@@ -168,6 +176,11 @@ public record GuestRecovery(
     } finally {
       barrier.open(vmid);
     }
+  }
+
+  private Reattach.Attempts attempts(VmId vmid, Reports reports) {
+    Consumer<String> faults = fault -> reports.findings().fault(vmid, fault);
+    return reattach.new Attempts(vmid, reports.toInterruptedTasks(vmid), faults, journal::detected);
   }
 
   /** Only the lock of an incomplete snapshot tells {@link Reattach} to resume the guest. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
@@ -94,6 +95,12 @@ public record Reattach(
     /** Set once the previous daemon's pauses have ended. */
     private volatile boolean resumed;
 
+    /** Set once its block jobs have ended too. Guarded by the guest's lock. */
+    private boolean released;
+
+    /** The thread of the attempt in progress, which releases QEMU itself. */
+    private volatile @Nullable Thread attaching;
+
     /**
      * @param findings receives the guest's state, for its interrupted tasks
      * @param faults receives what endangers its data
@@ -131,6 +138,26 @@ public record Reattach(
       }
     }
 
+    /**
+     * Releases QEMU for an operation that has got the guest's lock before an attempt succeeded. A
+     * failure does not prevent the operation, which may be the remedy.
+     */
+    void beforeOperation() throws InterruptedException {
+      if (released || Thread.currentThread().equals(attaching)) {
+        return;
+      }
+      try {
+        Optional<QemuProcess> process =
+            processes.isRecorded(vmid) ? processes.find(vmid) : Optional.empty();
+        if (process.isPresent() && !migrations.has(vmid) && !backups.isRunning(vmid)) {
+          watch(process.get());
+          release();
+        }
+      } catch (IOException | InvalidInput | Refused later) {
+        log.debug("VM {}: cannot reattach to it yet: {}", vmid, later.getMessage());
+      }
+    }
+
     private Outcome repeat() throws IOException, InterruptedException {
       if (watched && !isBusy() && processes.find(vmid).isPresent()) {
         processes.requireResponding(vmid); // without the lock, which the stop of a hung QEMU needs
@@ -144,6 +171,7 @@ public record Reattach(
     }
 
     private Outcome attach() throws IOException, InterruptedException {
+      attaching = Thread.currentThread();
       try (GuestLocks.Held held = locker.lock(vmid)) {
         if (migrations.has(vmid)) {
           return Outcome.RETRY; // it began while this waited for the lock
@@ -165,6 +193,8 @@ public record Reattach(
         }
         removeTemporaryFiles(vmid, watched);
         return Outcome.DONE;
+      } finally {
+        attaching = null;
       }
     }
 
@@ -180,6 +210,9 @@ public record Reattach(
     }
 
     private void release() throws IOException, InterruptedException {
+      if (released) {
+        return;
+      }
       try {
         resume(vmid);
         resumed = true;
@@ -191,6 +224,7 @@ public record Reattach(
             inheritedHold = false;
           }
         }
+        released = true;
       } catch (IOException | InvalidInput failed) {
         if (!warned) {
           findings.warn("a disk job may still be running: " + failed.getMessage());

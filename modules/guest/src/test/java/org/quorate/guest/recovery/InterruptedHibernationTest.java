@@ -326,6 +326,19 @@ class InterruptedHibernationTest {
   }
 
   @Test
+  void anOperationThatOvertakesTheReattachFirstEndsThePreviousDaemonsPause() throws Exception {
+    start();
+    BlockLayer blocks = node.runtime().processes.blocks(VM);
+    Files.createFile(blocks.beside("still"));
+    blocks.execute("stop", Map.of());
+    recoverWithoutMonitor(new ArrayList<>());
+
+    try (var held = node.runtime().locker.lock(VM)) {
+      assertThat(state()).isEqualTo("running");
+    }
+  }
+
+  @Test
   void aReattachWaitsForABusyLock() throws Exception {
     start();
     BlockLayer blocks = node.runtime().processes.blocks(VM);

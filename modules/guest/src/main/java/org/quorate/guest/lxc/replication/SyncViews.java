@@ -100,7 +100,7 @@ public record SyncViews(
    */
   Open take(VmId vmid, List<VolumeId> volumes, String snapshot, Progress progress)
       throws IOException, InterruptedException {
-    // A due job starts with the daemon, and its lock keeps the recovery loop away.
+    // The loop may not have recovered an interrupted sync yet, and cannot under this lock.
     journal.recoverFirst(ContainerFreeze.KIND, vmid.toString(), freeze()::recover);
     journal.recoverFirst(
         KIND,
