@@ -1,6 +1,8 @@
 package org.quorate.guest.disk;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,8 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.Volume;
@@ -45,6 +49,9 @@ public final class DiskMove {
   private static final Logger log = LoggerFactory.getLogger(DiskMove.class);
 
   private static final String JOB = "move-";
+
+  /** Suffix of the file that names a copy's node from the start of its flush until its success. */
+  private static final String FLUSHING = "flushing";
 
   private final VmConfigStore store;
   private final Storages storages;
@@ -228,14 +235,23 @@ public final class DiskMove {
   private String switchOver(VolumeId copy) throws IOException, InterruptedException {
     String address = storages.address(copy);
     Map<String, Object> node = BlockNode.of(drive, storages.image(copy), fresh);
+    // A write error is reported only once, so a repeated flush proves nothing.
+    Path flushing = blocks.beside(FLUSHING);
+    if (Files.exists(flushing) && ReadLimit.DEFAULT.readString(flushing).equals(fresh)) {
+      return "the flush of the copy failed or was interrupted";
+    }
+    DurableFile.writeUnsynced(flushing, fresh);
     AtomicReference<String> error = new AtomicReference<>("");
     try (DurableWrites writes = DurableWrites.toExisting(address)) {
       error.set(flushError(writes, node)); // most of it while the guest still runs
       if (error.get().isEmpty()) {
         blocks.whilePaused(
             () -> {
-              String last = flushError(writes, node);
-              error.set(last.isEmpty() ? blocks.complete(job) : last);
+              error.set(flushError(writes, node));
+              if (error.get().isEmpty()) {
+                Files.deleteIfExists(flushing);
+                error.set(blocks.complete(job));
+              }
             });
       }
     }

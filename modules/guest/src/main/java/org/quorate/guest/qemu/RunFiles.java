@@ -104,6 +104,7 @@ public record RunFiles(String directory) {
                 pid(vmid),
                 qmp(vmid),
                 file(vmid, "still"),
+                file(vmid, "flushing"),
                 agent(vmid),
                 firmware(vmid),
                 tpm(vmid),

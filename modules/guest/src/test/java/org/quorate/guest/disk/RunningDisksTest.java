@@ -384,6 +384,25 @@ class RunningDisksTest {
     read("scsi0", "-P 6 3M 1M");
   }
 
+  @Test
+  void aMoveWhoseFlushHasAnUnknownResultIsAborted() throws Exception {
+    write("scsi0", "-P 5 1M 1M");
+    mirrorAndNameCopy();
+    String copy =
+        blocks().nodes().stream()
+            .filter(name -> name.startsWith("drive-scsi0-"))
+            .findAny()
+            .orElseThrow();
+    Files.writeString(blocks().beside("flushing"), copy);
+
+    node.wiring().volumes.diskMoveFactory.resolveInterrupted(VM, told -> {});
+
+    assertThat(node.guests.config(VM).get("scsi0").orElseThrow()).startsWith("store:");
+    move("scsi0", "other", "raw", true);
+    assertThat(blocks().beside("flushing")).doesNotExist();
+    read("scsi0", "-P 5 1M 1M");
+  }
+
   /** The check of docs/upgrading.md: the names of the drives' nodes. */
   private List<String> shownNodes(String command) throws Exception {
     return node.guests
