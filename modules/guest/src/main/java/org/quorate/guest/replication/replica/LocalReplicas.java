@@ -365,6 +365,13 @@ public final class LocalReplicas {
       disks.addAll(files.placed(arriving));
     }
     SourceTokens.requireNone(storages, settings.node(), volumes(disks));
+    if (kept.replica().phase() == Phase.COMPLETE) {
+      // Without its incoming data, the point would count as applied, and any volume as placed.
+      Replica unlisted =
+          new Replica(Optional.of(SyncPoint.of(-1, 0)), kept.replica().arriving(), Phase.WRITING);
+      replicaRecords.write(
+          guest, new ReplicaInventory(kept.job(), unlisted, disks, arriving, kept.legacySync()));
+    }
     files.drop(kept, arriving, List.of());
     for (VolumeId volume : volumes(disks)) {
       files.free(guest, volume);

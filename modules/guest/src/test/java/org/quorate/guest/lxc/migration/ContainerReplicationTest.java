@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +24,7 @@ import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.job.FinalSync;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.SyncRequest;
+import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.replication.ReplicaState;
@@ -243,6 +245,32 @@ class ContainerReplicationTest extends ContainerNodes {
 
     assertThat(files(NODE2, "own")).isEmpty();
     assertHas(NODE1, content, "first");
+  }
+
+  @Test
+  void aRepeatedRemovalKeepsAVolumeThatOnlyHasTheNameOfAnIncomingCopy() throws Exception {
+    awaitApplied(NODE2);
+    Path foreign = Files.write(path(NODE2, "own", CT + "/vm-900320-disk-4.raw"), content);
+    Files.write(foreign.resolveSibling(".vm-900320-disk-4.raw.arriving"), new byte[1 << 20]);
+    Path obstacle =
+        Files.createDirectories(
+            foreign.resolveSibling(".vm-900320-disk-5.qcow2.arriving/not-empty"));
+    Files.writeString(
+        wiring(NODE2).node.settings().replicas().resolve(CT.toString()),
+        """
+        arriving 89abcdef01234567 1766520900 COMPLETE before.sync
+        next own:900320/vm-900320-disk-4.raw RAW 1048576 NOTHING
+        next own:900320/vm-900320-disk-5.qcow2 QCOW2 1048576 NOTHING
+        """,
+        StandardOpenOption.APPEND);
+    LocalReplicas replicas = guests(NODE2).recovery().replicas();
+    assertThatThrownBy(() -> replicas.remove(CT)).isInstanceOf(IOException.class);
+    Files.delete(obstacle);
+
+    replicas.remove(CT);
+
+    assertThat(files(NODE2, "own")).containsExactly(CT + "/vm-900320-disk-4.raw");
+    assertThat(foreign).hasBinaryContent(content);
   }
 
   @Test
