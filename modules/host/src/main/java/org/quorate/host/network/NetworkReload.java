@@ -182,7 +182,10 @@ public final class NetworkReload {
       } else {
         files.keep();
       }
+    } else {
+      load(log); // a rollback may have restored the file and not yet loaded it
     }
+    reconnect(log);
     return Recovery.Outcome.DONE;
   }
 }

@@ -270,6 +270,31 @@ class NetworkChangesTest {
     assertThat(file.resolveSibling("interfaces.before")).doesNotExist();
   }
 
+  @Test
+  void aRollbackThatHasOnlyRestoredTheFileIsCompleted() throws Exception {
+    Journal journal = Journal.in(root);
+    journal.write(NetworkReload.KIND.of("interfaces"));
+    List<String> steps = new ArrayList<>();
+    HostCommands host =
+        argv -> {
+          steps.add(argv.getFirst());
+          return "";
+        };
+    new NetworkReload(
+            root,
+            new NetworkFiles(root),
+            host,
+            Set::of,
+            Duration.ZERO,
+            _ -> steps.add("reconnect"),
+            journal)
+        .registerRecovery();
+
+    journal.recoverNow(NetworkReload.KIND);
+
+    assertThat(steps).containsExactly("ifreload", "reconnect");
+  }
+
   private void recover(NetworkFiles files, HostCommands host) throws Exception {
     Journal journal = Journal.in(root);
     new NetworkReload(root, files, host, () -> members, Duration.ZERO, lines -> {}, journal)
