@@ -50,7 +50,7 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
     return of(new BigDecimal(text).multiply(BigDecimal.valueOf(1L << 30)), MEBI);
   }
 
-  /** Rounds up to whole sectors. */
+  /** Rounds up to whole sectors, as QEMU does. */
   public static DiskSize inSectors(long bytes) {
     return of(BigDecimal.valueOf(bytes), SECTOR_BYTES);
   }

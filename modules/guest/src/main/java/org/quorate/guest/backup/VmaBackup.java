@@ -31,8 +31,6 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   /** Half of an extent's MD5 digest, which no compressor can shorten. */
   private static final int MIN_COMPRESSED_EXTENT_BYTES = 8;
 
-  /** QEMU rounds the size of an image up to this. */
-
   /** By its name or its first bytes. Quorate's own format is never compressed as a whole. */
   static boolean isOne(Path archive) throws IOException {
     if (archive.toString().matches(".*\\.vma(\\.[a-z]+)?")
