@@ -30,7 +30,9 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartOptions;
+import org.quorate.guest.backup.Backups;
 import org.quorate.guest.bulk.action.BootStart;
 import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.disk.ReassignmentRecord;
@@ -57,6 +59,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.tree.Quorum;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
+import org.quorate.operations.journal.Recovery;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.operations.tasks.TaskBody;
 import org.quorate.storage.node.Storages;
@@ -394,6 +397,11 @@ class BulkMethodsTest {
                 List.of())
             .toOperation();
     journal.write(reassignment);
+    journal.write(Backups.KIND.of("100"));
+    create(103, "onboot", "1", "lock", "clone");
+    for (var kind : List.of(Backups.KIND, PendingRestart.KIND)) {
+      journal.register(kind, (_, _) -> Recovery.Outcome.RETRY);
+    }
     forgetLocks();
     boot();
     await().atMost(LIMIT).until(() -> clusterLog.size() == 2 || log.contains("startall ended"));
@@ -405,6 +413,7 @@ class BulkMethodsTest {
 
     await().atMost(LIMIT).until(() -> log.contains("startall ended"));
     assertThat(running()).containsExactly(100, 101);
+    assertThat(log).anyMatch(line -> line.contains("VM 103 is locked (clone)"));
   }
 
   @Test

@@ -3,12 +3,15 @@ package org.quorate.guest.recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.disk.ReassignmentRecord;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.PendingOperation;
 
 /** The operations that must end, or be recovered, before a guest starts unattended. */
 public final class UnfinishedOperations {
@@ -19,15 +22,25 @@ public final class UnfinishedOperations {
       List<StartObstacle> others, Journal journal, VmId vmid, GuestConfig config)
       throws IOException {
     List<StartObstacle> found = new ArrayList<>();
-    config
-        .get("lock")
-        .filter(_ -> !ConfigLock.isHibernated(config))
-        .ifPresent(lock -> found.add(obstacle("lock", "it is locked (" + lock + ")")));
+    Optional<String> lock = config.get("lock").filter(_ -> !ConfigLock.isHibernated(config));
+    if (lock.isPresent() && mayUnlock(journal, vmid)) {
+      found.add(obstacle("lock", "it is locked (" + lock.get() + ")"));
+    }
     if (ReassignmentRecord.isPendingFor(journal, vmid)) {
       found.add(obstacle("reassign", "the reassignment of a disk has not finished"));
     }
     found.addAll(others);
     return found;
+  }
+
+  /** A lock that only an administrator removes is no obstacle: the start reports it. */
+  private static boolean mayUnlock(Journal journal, VmId vmid) throws IOException {
+    // The daemon registers this kind once it has detected the interrupted operations.
+    return !journal.kinds().contains(PendingRestart.KIND)
+        || journal.pending().stream()
+            .map(PendingOperation::operation)
+            .filter(operation -> !operation.kind().equals(PendingRestart.KIND))
+            .anyMatch(operation -> operation.subject().split("\\.", 2)[0].equals(vmid.toString()));
   }
 
   private static StartObstacle obstacle(String name, String text) {
