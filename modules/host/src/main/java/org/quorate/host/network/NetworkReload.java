@@ -16,6 +16,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
+import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery;
 import org.quorate.operations.journal.TrackedOperation;
@@ -29,6 +30,10 @@ public final class NetworkReload {
   public static final OperationKind KIND = OperationKind.persistent("network-reload", "testing");
 
   private static final String SUBJECT = "interfaces";
+
+  /** The detail of a record whose rollback has begun. */
+  private static final String RESTORING = "restoring";
+
   private static final long POLL_MS = 500;
 
   private final Path root;
@@ -110,7 +115,7 @@ public final class NetworkReload {
       }
       throw new IOException("after the network change, this node lost contact with " + lost);
     } catch (IOException | InterruptedException failed) {
-      rollBack();
+      rollBack(log);
       Uninterruptible.run(() -> reconnect(log));
       log.line("restored the previous network configuration; the changes are still pending");
       throw failed;
@@ -152,7 +157,12 @@ public final class NetworkReload {
     }
   }
 
-  private void rollBack() throws IOException {
+  private void rollBack(Progress log) throws IOException {
+    try {
+      journal.write(KIND.of(SUBJECT).with(RESTORING, 1));
+    } catch (IOException full) {
+      log.warn("cannot record the rollback: " + full.getMessage());
+    }
     // An interrupt would abort the synced writes.
     var unused =
         Uninterruptible.get(
@@ -160,30 +170,33 @@ public final class NetworkReload {
               files.restore();
               return host.run(List.of("ifreload", "--all"));
             });
+    journal.remove(KIND, SUBJECT);
   }
 
   /** Registers the recovery, and reports a reload that an earlier daemon did not finish. */
   public void registerRecovery() {
-    journal.register(KIND, (operation, log) -> recover(log));
+    journal.register(KIND, this::recover);
     if (files.isApplying()) {
       journal.detected(KIND.of(SUBJECT));
     }
   }
 
   /** Keeps the new configuration if the node has quorum with it; otherwise rolls back. */
-  private Recovery.Outcome recover(Progress log) throws IOException, InterruptedException {
-    if (files.isHalfRestored()) {
-      rollBack();
+  private Recovery.Outcome recover(Operation operation, Progress log)
+      throws IOException, InterruptedException {
+    if (operation.details().containsKey(RESTORING)) {
+      Uninterruptible.run(files::restore);
+      load(log);
+    } else if (files.isHalfRestored()) {
+      rollBack(log);
     } else if (files.isApplying()) {
       Thread.sleep(rejoinLimit);
       if (members.get().isEmpty()) {
         log.warn("no quorum after a network change: restoring the previous configuration");
-        rollBack();
+        rollBack(log);
       } else {
         files.keep();
       }
-    } else {
-      load(log); // a rollback may have restored the file and not yet loaded it
     }
     reconnect(log);
     return Recovery.Outcome.DONE;

@@ -273,11 +273,14 @@ class NetworkChangesTest {
   @Test
   void aRollbackThatHasOnlyRestoredTheFileIsCompleted() throws Exception {
     Journal journal = Journal.in(root);
-    journal.write(NetworkReload.KIND.of("interfaces"));
+    Files.writeString(file.resolveSibling("interfaces.before"), "iface vmbr0 inet dhcp\n");
     List<String> steps = new ArrayList<>();
     HostCommands host =
         argv -> {
           steps.add(argv.getFirst());
+          if (steps.size() == 1) {
+            throw new IOException("killed");
+          }
           return "";
         };
     new NetworkReload(
@@ -292,7 +295,9 @@ class NetworkChangesTest {
 
     journal.recoverNow(NetworkReload.KIND);
 
-    assertThat(steps).containsExactly("ifreload", "reconnect");
+    journal.recoverNow(NetworkReload.KIND);
+
+    assertThat(steps).containsExactly("ifreload", "ifreload", "reconnect");
   }
 
   private void recover(NetworkFiles files, HostCommands host) throws Exception {
