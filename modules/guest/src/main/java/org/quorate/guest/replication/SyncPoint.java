@@ -14,6 +14,9 @@ import org.quorate.model.Quoted;
 public record SyncPoint(String id, long seconds) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
+  /** Stands in for the point of a replica that is being removed, and may be a mix of two. */
+  public static final SyncPoint DISCARDED = of(-1, 0);
+
   public SyncPoint {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput("'" + Quoted.of(id) + "' is not a valid recovery point ID");

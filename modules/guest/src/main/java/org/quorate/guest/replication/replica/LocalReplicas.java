@@ -362,15 +362,19 @@ public final class LocalReplicas {
     List<ReplicaDisk> arriving = files.available(kept.arriving());
     List<ReplicaDisk> disks = files.available(kept.disks());
     if (kept.replica().phase() == Phase.COMPLETE) {
-      disks.addAll(files.placed(arriving));
+      for (ReplicaDisk placed : files.placed(arriving)) {
+        if (!Replicas.contains(disks, placed.volume())) {
+          disks.add(placed);
+        }
+      }
     }
     SourceTokens.requireNone(storages, settings.node(), volumes(disks));
     if (kept.replica().phase() == Phase.COMPLETE) {
       // Without its incoming data, the point would count as applied, and any volume as placed.
-      Replica unlisted =
-          new Replica(Optional.of(SyncPoint.of(-1, 0)), kept.replica().arriving(), Phase.WRITING);
+      Replica discarded =
+          new Replica(Optional.of(SyncPoint.DISCARDED), kept.replica().arriving(), Phase.WRITING);
       replicaRecords.write(
-          guest, new ReplicaInventory(kept.job(), unlisted, disks, arriving, kept.legacySync()));
+          guest, new ReplicaInventory(kept.job(), discarded, disks, arriving, kept.legacySync()));
     }
     files.drop(kept, arriving, List.of());
     for (VolumeId volume : volumes(disks)) {

@@ -90,7 +90,8 @@ record ReplicaTakeover(
         !arrived
             && kept.disks().stream()
                 .anyMatch(disk -> catalog.disks().containsKey(disk.volume().toString()));
-    boolean sameGuest = listed.isPresent() || unlistedCounts || owned;
+    boolean sameGuest =
+        (listed.isPresent() || unlistedCounts || owned) && !whole.equals(SyncPoint.DISCARDED);
     for (ReplicaDisk disk : kept.disks()) {
       String volume = disk.volume().toString();
       boolean replaced =
