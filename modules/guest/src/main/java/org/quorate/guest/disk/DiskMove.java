@@ -240,7 +240,11 @@ public final class DiskMove {
     if (Files.exists(flushing) && ReadLimit.DEFAULT.readString(flushing).equals(fresh)) {
       return "the flush of the copy failed or was interrupted";
     }
-    DurableFile.writeUnsynced(flushing, fresh);
+    try {
+      DurableFile.writeUnsynced(flushing, fresh);
+    } catch (IOException unrecorded) {
+      return "cannot write '" + flushing + "': " + unrecorded.getMessage();
+    }
     AtomicReference<String> error = new AtomicReference<>("");
     try (DurableWrites writes = DurableWrites.toExisting(address)) {
       error.set(flushError(writes, node)); // most of it while the guest still runs
