@@ -170,12 +170,13 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
     }
   }
 
-  /** It only shortens the downtime, so the migration goes on without it. */
-  private void catchUp() throws InterruptedException {
+  /** It only shortens the downtime, so the migration goes on without it if the target responds. */
+  private void catchUp() throws IOException, InterruptedException {
     progress.line("syncing the replica on node '" + there + "' while " + guest + " runs");
     try {
       replica.catchUp(this::isTargetOnline);
     } catch (IOException | Refused failed) {
+      var responds = node.cluster().replicas(there).holding(vmid);
       progress.line("all changes will be sent after the shutdown: " + failed.getMessage());
     }
   }

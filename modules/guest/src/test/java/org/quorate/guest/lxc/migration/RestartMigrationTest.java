@@ -225,6 +225,30 @@ class RestartMigrationTest extends ContainerNodes {
   }
 
   @Test
+  void itIsNotShutDownIfTheTargetStopsRespondingDuringTheFirstSync() throws Exception {
+    start("own:0.0625");
+    replicateTo(NODE2);
+    sync(NODE1, NODE2);
+    hook =
+        step -> {
+          if (step.equals("before openStream")) {
+            hook =
+                _ -> {
+                  throw new IOException("connection refused");
+                };
+            hook.at(step);
+          }
+        };
+
+    assertThatThrownBy(
+            () -> containers(NODE1).migration().migrate(request(HaRole.NONE, false, true), this))
+        .hasMessageContaining("connection refused");
+
+    assertThat(log).noneMatch(line -> line.contains("shutting down"));
+    assertThat(containers(NODE1).driver().running(CT)).isTrue();
+  }
+
+  @Test
   void theMigrationLogsFirewallRulesThatAreNotEnforced() throws Exception {
     start("store:0.0625");
     Files.createDirectories(etcPve().resolve("firewall"));
