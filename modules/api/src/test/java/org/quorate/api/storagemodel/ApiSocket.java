@@ -74,9 +74,14 @@ final class ApiSocket implements AutoCloseable {
         return;
       }
       cluster.restartIfKilled(node);
+      JsonNode request = JSON.readTree(call.payload());
+      String target = request.at("/params/target").asString("");
+      if (!target.isEmpty()) { // systemd has restarted it when HA repeats a migration
+        cluster.restartIfKilled(target);
+      }
       Map<String, Object> answer;
       try {
-        answer = Map.of("status", 200, "data", answer(JSON.readTree(call.payload())));
+        answer = Map.of("status", 200, "data", answer(request));
       } catch (ApiException failed) {
         if (failed.status() >= Daemon.CONNECT_FAILED) {
           return;

@@ -294,7 +294,8 @@ final class Daemon implements NodeForwarder, InstantSource {
   private void reach(String point) {
     DaemonProcess.outside(
         () -> {
-          if (point.startsWith("run:") || point.startsWith("qmp:")) {
+          // A container's start ends with a write.
+          if (point.startsWith("run:") || point.startsWith("qmp:") || point.startsWith("write:")) {
             cluster.ha().ifPresent(ha -> ha.checker.noteStarts(node));
           }
           cluster.faults().checkpoint(this, point);
