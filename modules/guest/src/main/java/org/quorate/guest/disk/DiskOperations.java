@@ -35,7 +35,6 @@ import org.quorate.storage.node.Storages;
  * @param <C> the configuration of the type of guest
  */
 public abstract class DiskOperations<C extends GuestConfig> {
-
   private final OperationKind resizeKind;
   private final GuestVolumes<C> guests;
   private final VolumeHandover<C> handover;

@@ -54,6 +54,11 @@ class SyncViewsTest extends WithCopyNode {
 
     assertThat(ContainerCgroup.of(CT).isFrozen()).isFalse();
     assertThat(views.journal().list(SyncViews.KIND)).isEmpty();
+
+    ContainerCgroup.of(CT).freeze(Duration.ofSeconds(30));
+    views.take(CT, volumes, "", node).close();
+    assertThat(ContainerCgroup.of(CT).isFrozen()).as("suspended on request").isTrue();
+    ContainerCgroup.of(CT).thaw();
     node.assertClean();
   }
 
