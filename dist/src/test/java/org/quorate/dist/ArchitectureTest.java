@@ -143,6 +143,7 @@ class ArchitectureTest {
           "org.quorate.ha.explain",
           "org.quorate.ha.fencing",
           "org.quorate.ha.forecast",
+          "org.quorate.ha.hold",
           "org.quorate.ha.lrm",
           "org.quorate.ha.order",
           "org.quorate.ha.placement",

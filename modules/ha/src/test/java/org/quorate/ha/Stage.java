@@ -277,6 +277,7 @@ final class Stage {
             unhealthy,
             leftLock(node, self),
             locked,
+            Set.of(),
             Set.of());
     node.finished.clear();
     var done =

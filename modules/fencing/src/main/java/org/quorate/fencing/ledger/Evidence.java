@@ -30,6 +30,8 @@ public record Evidence(Kind kind, Timestamp at, NodeName by, String detail) {
     FENCE_FAILED("fence-failed"),
     /** The node's lock expired, by which time its watchdog has fired. */
     LEASE_EXPIRED("lease-expired"),
+    /** The node itself confirmed that its HA guests cannot write, so it was not powered off. */
+    GUESTS_HELD("guests-held"),
     /** An operator confirmed that the node is off. */
     OPERATOR_CONFIRMED("operator-confirmed"),
     /** The node was switched on again after the proof, which stays valid while it boots. */

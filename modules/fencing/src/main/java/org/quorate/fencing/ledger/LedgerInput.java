@@ -84,6 +84,14 @@ public sealed interface LedgerInput {
     }
   }
 
+  /**
+   * The node has answered that its HA guests are held. That is proof only under the conditions of a
+   * {@link Promise}, and only if it was asked during this absence.
+   *
+   * @param askedMs monotonic; before the question was sent
+   */
+  record GuestsHeld(long askedMs) implements LedgerInput {}
+
   /** An operator confirms that the node is off; ignored while it is a member. */
   record OperatorConfirmed(String user) implements LedgerInput {}
 

@@ -42,6 +42,9 @@ import org.quorate.model.NodeName;
  * node has been missing for longer than its own promise and the arithmetic of {@link
  * org.quorate.fencing.lease.Lease} require.
  *
+ * <p>A node with a usable device can also confirm the end of its lease itself ({@link
+ * LedgerInput.GuestsHeld}). Without a device the others wait, which lets it return in time.
+ *
  * <p>A device is proven when its agent reported success for "off" <em>and then</em> as many
  * read-backs in a row as the policy requires said "off". Any other result, or a timeout, sets the
  * device back to "off" after a pause; after the policy's attempts, or one that failed slowly, the
@@ -83,6 +86,7 @@ public final class LedgerMachine {
       case LedgerInput.Promise promise -> turn.promised(promise);
       case LedgerInput.OperatorConfirmed operator ->
           turn.vouched(Evidence.Kind.OPERATOR_CONFIRMED, Proof.OPERATOR, operator.user());
+      case LedgerInput.GuestsHeld(long askedMs) -> turn.guestsHeld(askedMs);
       case LedgerInput.Tick ignored -> {}
     }
     // These can precede the view of their round, and the previous view may be outdated.

@@ -130,6 +130,21 @@ final class LedgerStep {
     }
   }
 
+  /** Like a fence device, whose place it takes, the answer is used only once the delay is over. */
+  void guestsHeld(long askedMs) {
+    if (absence != null
+        && absence.victimEndMs().isPresent()
+        && askedMs > Math.max(absence.sinceMs(), absence.leaseFromMs())
+        && view.needed()
+        && !usable().isEmpty()
+        && !(phase instanceof Phase.Settling)) {
+      vouched(
+          Evidence.Kind.GUESTS_HELD,
+          Proof.LEASE,
+          "it confirmed over another network that its lease has ended and its HA guests are held");
+    }
+  }
+
   /** Records external evidence that proves the node off by itself. */
   void vouched(Evidence.Kind kind, Proof proof, String detail) {
     switch (phase) {

@@ -130,7 +130,8 @@ final class LrmInput {
         remedies.open(),
         leftLock.getAsBoolean(),
         locked == null ? Set.of() : locked,
-        missing());
+        missing(),
+        Set.of());
   }
 
   private Set<NodeName> missing() {

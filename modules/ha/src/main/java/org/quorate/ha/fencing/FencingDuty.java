@@ -29,7 +29,11 @@ import org.quorate.model.config.Sites;
  *
  * <p>A node that was itself without quorum gives the others as much time to rejoin as it needed, up
  * to {@link #GATHERING_MAX_MS}. A network does not recover everywhere at once, and a node that is
- * slightly late must not be fenced.
+ * slightly late must not be fenced. After a longer outage, the nodes that may be holding their
+ * guests get {@link Outage#RETURN_MS}, during which not even an expired lease starts their
+ * failover.
+ *
+ * <p>A node that answers on another network is not powered off while its lease runs out.
  *
  * <p>A lost node must be proven off only while it holds an HA lock: a node that released its locks
  * cleanly runs no service. A node that released them because HA was disarmed may still run
@@ -73,6 +77,7 @@ public final class FencingDuty {
    * @param leasesCount every lock refresh is acknowledged by a majority of the nodes, so a node
    *     that is missing from a quorate membership cannot have refreshed a lock since
    * @param sites of the nodes
+   * @param selfFencing nodes that have just answered that they hold their guests, or will
    */
   public record Situation(
       long nowMs,
@@ -84,11 +89,13 @@ public final class FencingDuty {
       Set<ServiceId> unwanted,
       Map<NodeName, Loss> losses,
       boolean leasesCount,
-      Sites sites) {
+      Sites sites,
+      Set<NodeName> selfFencing) {
     public Situation {
       nodes = List.copyOf(nodes);
       unwanted = Set.copyOf(unwanted);
       losses = Map.copyOf(losses);
+      selfFencing = Set.copyOf(selfFencing);
     }
 
     /** For a single-site cluster without a QDevice. */
@@ -101,7 +108,18 @@ public final class FencingDuty {
         Set<ServiceId> unwanted,
         Map<NodeName, Loss> losses,
         boolean leasesCount) {
-      this(nowMs, self, quorate, false, nodes, status, unwanted, losses, leasesCount, Sites.NONE);
+      this(
+          nowMs,
+          self,
+          quorate,
+          false,
+          nodes,
+          status,
+          unwanted,
+          losses,
+          leasesCount,
+          Sites.NONE,
+          Set.of());
     }
 
     Loss loss(NodeName lost) {
@@ -157,6 +175,7 @@ public final class FencingDuty {
    * @param leased nodes that were last seen while leases could be trusted
    * @param aloneSinceMs since when this node has had no quorum; empty while it has quorum
    * @param gatheringUntilMs no node is fenced before this time
+   * @param outage the last loss of quorum
    * @param proven lock digests of the nodes that this node proved off, until they rejoin
    * @param firstProofs the {@link Loss#proof} of each absent node when its ledger was first read
    */
@@ -165,6 +184,7 @@ public final class FencingDuty {
       Set<NodeName> leased,
       OptionalLong aloneSinceMs,
       long gatheringUntilMs,
+      Outage outage,
       Map<NodeName, Set<String>> proven,
       Map<NodeName, OptionalLong> firstProofs) {
     public Memory {
@@ -176,7 +196,13 @@ public final class FencingDuty {
 
     public static Memory initial() {
       return new Memory(
-          Map.of(), Set.of(), OptionalLong.empty(), Long.MIN_VALUE, Map.of(), Map.of());
+          Map.of(),
+          Set.of(),
+          OptionalLong.empty(),
+          Long.MIN_VALUE,
+          Outage.NONE,
+          Map.of(),
+          Map.of());
     }
 
     /** For a node without locks, no digest distinguishes one loss from the next. */
@@ -241,7 +267,13 @@ public final class FencingDuty {
     long gatheringUntil = memory.gatheringUntilMs(now.quorate(), now.nowMs());
     Set<NodeName> onDuty = new TreeSet<>();
     Set<NodeName> toSwitchOff = new TreeSet<>();
-    OptionalLong again = OptionalLong.empty();
+    Set<NodeName> leased = leased(memory, now);
+    Set<NodeName> byLease = new TreeSet<>(lostSince.keySet());
+    byLease.retainAll(leased);
+    Outage outage = memory.outage().after(now.quorate(), byLease, now.nowMs());
+    needed.removeAll(outage.awaited());
+    OptionalLong again =
+        outage.awaited().isEmpty() ? OptionalLong.empty() : OptionalLong.of(outage.untilMs());
     if (now.quorate()) {
       for (Map.Entry<NodeName, Long> lost : lostSince.entrySet()) {
         int turn = turns(now, lost.getKey()).indexOf(now.self());
@@ -270,9 +302,7 @@ public final class FencingDuty {
         .filter(NodeReading::online)
         .map(NodeReading::name)
         .forEach(toSwitchOff::remove);
-    Set<NodeName> leased = leased(memory, now);
-    Set<NodeName> byLease = new TreeSet<>(lostSince.keySet());
-    byLease.retainAll(leased);
+    toSwitchOff.removeIf(lost -> byLease.contains(lost) && now.selfFencing().contains(lost));
     OptionalLong alone =
         now.quorate()
             ? OptionalLong.empty()
@@ -283,6 +313,7 @@ public final class FencingDuty {
             leased,
             alone,
             gatheringUntil,
+            outage,
             proven,
             now.quorate() ? firstProofs(memory, now, lostSince.keySet()) : Map.of()),
         onDuty,

@@ -114,6 +114,7 @@ final class Jobs {
           && isOpen(service)
           && !waits(entry.getKey(), service)
           && !isInOtherHands(entry.getKey(), service)
+          && !reading.held().contains(entry.getKey())
           && !running.containsKey(entry.getKey())) {
         queue.put(
             entry.getKey(),

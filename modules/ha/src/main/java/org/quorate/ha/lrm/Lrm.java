@@ -279,7 +279,8 @@ public final class Lrm {
         boolean disarmed =
             mode == LrmMode.DISARM
                 || reading.armsFirst() && shutdown != null && seen.disarm() != null;
-        boolean wanted = !fenceRequested() && (disarmed ? mustFinishDisarming() : needed);
+        boolean wanted =
+            !fenceRequested() && (holdsGuests() || (disarmed ? mustFinishDisarming() : needed));
         if (wanted && reading.quorate() && takeLock()) {
           become(LrmState.ACTIVE);
         }
@@ -373,10 +374,14 @@ public final class Lrm {
     become(LrmState.WAIT_FOR_AGENT_LOCK);
   }
 
-  /** Starts queued jobs; returns true if none is queued or running. */
+  /** Starts queued jobs; returns true if none is queued or running, and no guest is held. */
   private boolean noWorkLeft() {
     jobs.run(seen);
-    return jobs.noneLeft();
+    return jobs.noneLeft() && !holdsGuests();
+  }
+
+  private boolean holdsGuests() {
+    return !reading.held().isEmpty();
   }
 
   /**

@@ -39,6 +39,7 @@ import org.quorate.model.config.Workers;
  *     start is in progress; set for an LRM that waits for work
  * @param locked services whose guest is locked by another operation, such as a backup
  * @param missing nodes that are not members, which the master may not have recorded yet
+ * @param held services whose guest is held; only a new lease can decide whether it resumes
  */
 public record LrmReading(
     long nowMs,
@@ -59,7 +60,8 @@ public record LrmReading(
     Map<ServiceId, Remedy> unhealthy,
     boolean leftLock,
     Set<ServiceId> locked,
-    Set<NodeName> missing) {
+    Set<NodeName> missing,
+    Set<ServiceId> held) {
 
   public static final int MAX_WORKERS_DEFAULT = Workers.DEFAULT;
   public static final int WITHIN_THE_ROUND = 0;
@@ -72,6 +74,7 @@ public record LrmReading(
     unhealthy = Map.copyOf(unhealthy);
     locked = Set.copyOf(locked);
     missing = Set.copyOf(missing);
+    held = Set.copyOf(held);
   }
 
   /** For callers without health probes, guest locks or stale agent locks. */
@@ -109,6 +112,7 @@ public record LrmReading(
         Map.of(),
         false,
         Set.of(),
+        Set.of(),
         Set.of());
   }
 
@@ -135,6 +139,7 @@ public record LrmReading(
         unhealthy,
         leftLock,
         locked,
-        missing);
+        missing,
+        held);
   }
 }

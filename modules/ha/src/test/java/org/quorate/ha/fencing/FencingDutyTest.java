@@ -133,7 +133,8 @@ class FencingDutyTest {
                 Set.of(),
                 lost.losses(),
                 true,
-                Sites.NONE));
+                Sites.NONE,
+                Set.of()));
 
     assertThat(readOnly.toSwitchOff()).isEmpty();
     assertThat(FencingDuty.decide(readOnly.memory(), lost).toSwitchOff()).containsExactly(THREE);

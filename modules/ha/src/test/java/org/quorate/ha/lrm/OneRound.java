@@ -62,7 +62,8 @@ public final class OneRound {
         Map.of(),
         leftLock,
         Set.of(),
-        missing);
+        missing,
+        Set.of());
   }
 
   public Step.Done<LrmMemory, LrmCommand> after(LrmMemory memory) {

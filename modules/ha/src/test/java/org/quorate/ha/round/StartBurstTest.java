@@ -56,7 +56,7 @@ class StartBurstTest {
     step(
         new LrmReading(
             0, 0, SELF, true, true, status, configs, Set.of(), List.of(), null, workers, true,
-            Set.of(), true, false, Map.of(), false, Set.of(), Set.of()));
+            Set.of(), true, false, Map.of(), false, Set.of(), Set.of(), Set.of()));
   }
 
   private void step(LrmReading reading) {

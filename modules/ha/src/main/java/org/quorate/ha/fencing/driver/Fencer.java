@@ -278,7 +278,8 @@ public final class Fencer implements AutoCloseable {
                 reading.unwanted(),
                 losses(reading),
                 reading.leasesCount(),
-                reading.sites()));
+                reading.sites(),
+                Set.of()));
     read = reading;
     OpenEpoch epoch = info.map(ClusterInfo::epoch).orElse(OpenEpoch.NONE);
     leaseStart = leaseStart.seeing(epoch.number(), epoch.formingMs(), now.monotonicMs());
@@ -418,7 +419,7 @@ public final class Fencer implements AutoCloseable {
           writer.gather(ledger, read.digests(ledger.node()));
         }
       }
-      case STORAGE_FENCE, FENCE_FAILED, LEASE_EXPIRED, OPERATOR_CONFIRMED, POWER_ON ->
+      case STORAGE_FENCE, FENCE_FAILED, LEASE_EXPIRED, GUESTS_HELD, OPERATOR_CONFIRMED, POWER_ON ->
           writer.open(ledger, read.digests(ledger.node()));
     }
   }

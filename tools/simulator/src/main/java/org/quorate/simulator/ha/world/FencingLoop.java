@@ -115,7 +115,8 @@ final class FencingLoop {
                 unwanted(),
                 losses(nodes),
                 !self.seesForeigners(),
-                world.around.sites()));
+                world.around.sites(),
+                Set.of()));
     duty = decision.memory();
     Membership now = self.membership;
     leaseStart =

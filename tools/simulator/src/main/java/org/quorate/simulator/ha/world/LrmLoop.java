@@ -189,7 +189,8 @@ final class LrmLoop {
         remedies(),
         memory.state() == LrmState.WAIT_FOR_AGENT_LOCK && self.busy.isEmpty() && holdsLock(),
         Set.of(),
-        missing());
+        missing(),
+        Set.of());
   }
 
   private Set<NodeName> missing() {

@@ -1,0 +1,78 @@
+package org.quorate.ha.hold;
+
+import java.util.Optional;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.hold.DiskEvidence;
+
+/**
+ * Decides whether a held guest may resume. Its memory matches its disks only if no other node has
+ * owned it since it last ran (docs/internals/design/0024-held-guests.md).
+ */
+public final class ResumeRule {
+  private ResumeRule() {}
+
+  /**
+   * What a quorate, synchronized node has read about a held guest.
+   *
+   * @param leased a lease was fresh enough for a start before the rest was read
+   * @param complete the tree has every change that another node was told to be done, which lowered
+   *     expected votes and pmxcfs do not guarantee
+   * @param before the last stamp that was read under the previous lease
+   * @param now empty if the configuration is not this node's
+   * @param state in the master's status; empty if it has no record
+   */
+  public record Facts(
+      boolean leased,
+      boolean complete,
+      Optional<OwnerStamp> before,
+      Optional<OwnerStamp> now,
+      Optional<ServiceState> state) {}
+
+  /** The decision. */
+  public sealed interface Verdict {}
+
+  /** The guest stays held. */
+  public record Wait() implements Verdict {}
+
+  /** The guest is killed, and none of its queued writes may be sent. */
+  public record Discard(String reason) implements Verdict {}
+
+  /** The decision needs the evidence of the disks. */
+  public record CheckDisks() implements Verdict {}
+
+  /** The guest resumes, if the lease under which the facts were read is still fresh. */
+  public record Resume() implements Verdict {}
+
+  /**
+   * @param disks empty until they were checked under this lease
+   */
+  public static Verdict decide(Facts facts, Optional<DiskEvidence> disks) {
+    if (facts.now().isEmpty()) {
+      return new Discard("its configuration is no longer on this node");
+    }
+    // The master moves such a guest without taking this node's lock again.
+    boolean recovering =
+        facts
+            .state()
+            .filter(state -> state == ServiceState.FENCE || state == ServiceState.RECOVERY)
+            .isPresent();
+    if (!facts.leased() || recovering) {
+      return new Wait();
+    }
+    if (facts.before().filter(facts.now().get()::continues).isEmpty()) {
+      return new Discard("its configuration was moved or changed while it was held");
+    }
+    if (disks.isEmpty()) {
+      return new CheckDisks();
+    }
+    return switch (disks.get()) {
+      case CHANGED -> new Discard("another host has used its disks");
+      case UNCHANGED -> new Resume();
+      case NONE ->
+          facts.complete()
+              ? new Resume()
+              : new Discard(
+                  "without a majority of the nodes, it is unknown whether it ran elsewhere");
+    };
+  }
+}

@@ -1,0 +1,3 @@
+/** The rules for guests that are held while their node has no lease. */
+@org.jspecify.annotations.NullMarked
+package org.quorate.ha.hold;

@@ -1,0 +1,176 @@
+package org.quorate.model.hold;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.quorate.model.ServiceId;
+import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.SystemCalls;
+
+/**
+ * Records which guests are held, and how recent holds have ended. Only quorate-ha writes them. A
+ * guest's record exists from before it is suspended until it has resumed or is proven to have
+ * ended, and meanwhile nothing else may resume it or write to its volumes.
+ *
+ * @param directory survives the daemons but not a reboot: {@code /run/quorate/ha-held}
+ */
+public record HoldRecords(Path directory) {
+  /** The name of the directory below {@code /run/quorate}. */
+  public static final String NAME = "ha-held";
+
+  private static final String BEGAN = "began";
+  private static final String ENDED = "ended";
+
+  /**
+   * A hold.
+   *
+   * @param since for display
+   * @param sinceBootMs on {@link SystemCalls#bootMs}
+   */
+  public record Hold(ServiceId guest, Instant since, long sinceBootMs) {
+    public Duration age() {
+      return Duration.ofMillis(SystemCalls.bootMs() - sinceBootMs);
+    }
+  }
+
+  /**
+   * A hold that has ended.
+   *
+   * @param reason why the guest was stopped instead; empty if it has resumed
+   */
+  public record Ended(Hold hold, Duration duration, String reason) {
+    public boolean resumed() {
+      return reason.isEmpty();
+    }
+  }
+
+  /**
+   * @param run normally {@code /run}
+   */
+  public static HoldRecords below(Path run) {
+    return new HoldRecords(run.resolve("quorate").resolve(NAME));
+  }
+
+  /** Where the guest type keeps its files about a hold; they are removed when that ends. */
+  public Path stateOf(ServiceId guest) {
+    return directory.resolve(guest.toString());
+  }
+
+  public boolean isHeld(ServiceId guest) {
+    return Files.exists(stateOf(guest).resolve(BEGAN));
+  }
+
+  /** Records the beginning of a hold, unless the guest is held already. */
+  public void begin(ServiceId guest) throws IOException {
+    if (!isHeld(guest)) {
+      removeState(guest); // of a daemon that died in end
+      DurableFile.writeUnsynced(
+          stateOf(guest).resolve(BEGAN),
+          lines(new Hold(guest, Instant.now(), SystemCalls.bootMs())));
+    }
+  }
+
+  /**
+   * Records the end of a hold, if there is one.
+   *
+   * @param reason see {@link Ended}
+   */
+  public Optional<Ended> end(ServiceId guest, String reason) throws IOException {
+    Optional<Ended> ended =
+        of(guest).map(hold -> new Ended(hold, hold.age(), reason.replace('\n', ' ')));
+    if (ended.isPresent()) {
+      List<String> lines = new ArrayList<>(lines(ended.get().hold()));
+      lines.add(Long.toString(ended.get().duration().toMillis()));
+      lines.add(ended.get().reason());
+      DurableFile.writeUnsynced(stateOf(guest).resolve(ENDED), lines);
+      Files.delete(stateOf(guest).resolve(BEGAN));
+      removeState(guest);
+    }
+    return ended;
+  }
+
+  /** Empty unless the guest is held. */
+  public Optional<Hold> of(ServiceId guest) throws IOException {
+    return read(guest, BEGAN, lines -> hold(guest, lines));
+  }
+
+  /** The guests that are held now. */
+  public List<Hold> all() throws IOException {
+    List<Hold> holds = new ArrayList<>();
+    for (ServiceId guest : guests()) {
+      of(guest).ifPresent(holds::add);
+    }
+    return holds;
+  }
+
+  /** The last completed hold of each guest since the boot. */
+  public List<Ended> ended() throws IOException {
+    List<Ended> ended = new ArrayList<>();
+    for (ServiceId guest : guests()) {
+      read(
+              guest,
+              ENDED,
+              lines ->
+                  new Ended(
+                      hold(guest, lines),
+                      Duration.ofMillis(Long.parseLong(lines.get(2))),
+                      lines.get(3)))
+          .ifPresent(ended::add);
+    }
+    return ended;
+  }
+
+  private static List<String> lines(Hold hold) {
+    return List.of(Long.toString(hold.since().toEpochMilli()), Long.toString(hold.sinceBootMs()));
+  }
+
+  private static Hold hold(ServiceId guest, List<String> lines) {
+    return new Hold(
+        guest, Instant.ofEpochMilli(Long.parseLong(lines.get(0))), Long.parseLong(lines.get(1)));
+  }
+
+  private <T> Optional<T> read(ServiceId guest, String name, Function<List<String>, T> parser)
+      throws IOException {
+    Path file = stateOf(guest).resolve(name);
+    try {
+      return Optional.of(parser.apply(ReadLimit.DEFAULT.readLines(file)));
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    } catch (NumberFormatException | IndexOutOfBoundsException damaged) {
+      throw new IOException("the record '" + file + "' is damaged", damaged);
+    }
+  }
+
+  private List<ServiceId> guests() throws IOException {
+    return names(directory).stream()
+        .filter(name -> name.matches("(vm|ct):[0-9]+"))
+        .map(ServiceId::parse)
+        .sorted()
+        .toList();
+  }
+
+  private void removeState(ServiceId guest) throws IOException {
+    for (String name : names(stateOf(guest))) {
+      if (!name.equals(ENDED)) {
+        Files.deleteIfExists(stateOf(guest).resolve(name));
+      }
+    }
+  }
+
+  private static List<String> names(Path parent) throws IOException {
+    try (Stream<Path> entries = Files.list(parent)) {
+      return entries.map(entry -> String.valueOf(entry.getFileName())).toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
+  }
+}
