@@ -11,8 +11,14 @@ import java.util.Set;
  * @param guarded this node never continues on the device's vote after another partition did
  * @param nodes the IDs of the nodes in it; empty while none is open
  * @param hungDisks the IDs of the nodes whose disk hangs, or has just hung
+ * @param strong it is open, and does not rely on lowered expected votes
  */
 public record Continuity(
-    long formingMs, boolean device, boolean guarded, Set<Integer> nodes, Set<Integer> hungDisks) {
-  public static final Continuity NONE = new Continuity(0, false, false, Set.of(), Set.of());
+    long formingMs,
+    boolean device,
+    boolean guarded,
+    Set<Integer> nodes,
+    Set<Integer> hungDisks,
+    boolean strong) {
+  public static final Continuity NONE = new Continuity(0, false, false, Set.of(), Set.of(), false);
 }

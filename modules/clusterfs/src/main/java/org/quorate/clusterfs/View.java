@@ -23,6 +23,9 @@ public interface View {
   /** The holder of a lock directory (child of priv/lock), or empty when it is free. */
   Optional<LockHolder> lockHolder(String path);
 
+  /** Empty if there is no such entry. */
+  Optional<EntryVersion> entryVersion(String path);
+
   /** A node's status value. */
   Optional<byte[]> status(String node, String key);
 

@@ -2,9 +2,11 @@ package org.quorate.ha.daemon;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
+import org.quorate.fencing.barrier.NftBarrier;
 import org.quorate.fencing.watchdog.Watchdog;
 import org.quorate.ha.guestcalls.ContainerFence;
 import org.quorate.ha.guestcalls.EmbeddedGuests;
@@ -14,11 +16,11 @@ import org.quorate.ha.guestcalls.LocalContainers;
 import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.watch.Cluster;
-import org.quorate.ha.watchdog.Protection;
 import org.quorate.ha.watchdog.WatchdogKeeper;
 import org.quorate.model.NodeName;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.container.VolumeRecords;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -55,10 +57,12 @@ public final class EmbeddedManager implements AutoCloseable {
         new LocalContainers(ContainerCgroup.ROOT, VolumeRecords.below(run));
     GuestGuard guard =
         new GuestGuard(
-            settings.run().resolve(Protection.GUESTS),
-            GuestProcesses.of(settings.guestRun(), ContainerFence.of(containers)));
+            settings.run(),
+            GuestProcesses.of(settings.guestRun(), ContainerFence.of(containers)),
+            Map.of(),
+            new NftBarrier(HoldRecords.below(run)));
     WatchdogKeeper keeper = HaNode.keeper(settings, (_, _) -> watchdog);
-    keeper.stopGuestsBy(guard::stopAll);
+    HaNode.holdAtLeaseEnd(keeper, guard);
     keeper.start();
     node =
         new HaNode(

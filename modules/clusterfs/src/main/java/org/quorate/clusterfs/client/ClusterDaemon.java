@@ -63,4 +63,9 @@ public interface ClusterDaemon {
    * @return false if the lock changed or vanished meanwhile; read it again
    */
   boolean lockBreak(String path, String digest) throws IOException;
+
+  /** The last changes of these entries below {@code /etc/pve}; empty beside pmxcfs. */
+  default Optional<EntryVersions> versions(List<String> paths) throws IOException {
+    return Optional.empty();
+  }
 }

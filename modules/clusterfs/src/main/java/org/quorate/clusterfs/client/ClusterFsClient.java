@@ -133,6 +133,13 @@ public final class ClusterFsClient implements ClusterDaemon {
     return Lines.holder(ask(op("lock-holder").put("path", path)));
   }
 
+  @Override
+  public Optional<EntryVersions> versions(List<String> paths) throws IOException {
+    ObjectNode request = op("versions");
+    paths.forEach(request.putArray("paths")::add);
+    return Optional.of(Lines.versions(ask(request)));
+  }
+
   /**
    * Runs the work in this thread, which must be a platform thread; the history attributes its
    * changes in {@code /etc/pve} to the user. See {@link ChangeAuthor#inherited} for helper threads.

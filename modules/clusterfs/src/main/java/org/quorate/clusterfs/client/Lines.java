@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -146,6 +148,22 @@ public final class Lines {
         .valueStream()
         .map(nodeid -> nodeid.asInt(0))
         .collect(Collectors.toSet());
+  }
+
+  static EntryVersions versions(JsonNode answer) {
+    Map<String, EntryVersions.Entry> entries = new HashMap<>();
+    answer
+        .path("entries")
+        .forEachEntry(
+            (path, entry) ->
+                entries.put(
+                    path,
+                    new EntryVersions.Entry(
+                        number(entry, "inode"),
+                        number(entry, "version"),
+                        (int) number(entry, "writer"))));
+    return new EntryVersions(
+        (int) number(answer, "nodeid"), flag(answer, "synced"), flag(answer, "majority"), entries);
   }
 
   static Durability durability(JsonNode answer) {

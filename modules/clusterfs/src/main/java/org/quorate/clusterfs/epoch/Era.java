@@ -29,7 +29,7 @@ public record Era(
     nodeids = new TreeSet<>(nodeids);
   }
 
-  boolean strong() {
+  public boolean strong() {
     return majorityOf > 0;
   }
 

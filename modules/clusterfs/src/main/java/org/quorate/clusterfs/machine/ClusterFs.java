@@ -464,7 +464,8 @@ public final class ClusterFs implements Machine {
             device.hasDevice(),
             device.isEffective(),
             durability.epoch() == 0 ? Set.of() : tree.epochs().record().eras().getLast().nodeids(),
-            stalls.hungDisks());
+            stalls.hungDisks(),
+            durability.epoch() != 0 && tree.epochs().record().eras().getLast().strong());
     InfoParts next =
         new InfoParts(cluster, synced, durability, continuity, status.online(), status.table());
     if (!next.isSame(parts)) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.quorate.clusterfs.Attributes;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.ClusterNode;
+import org.quorate.clusterfs.EntryVersion;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.LockHolder;
@@ -133,6 +134,12 @@ record Snapshot(
   @Override
   public long version() {
     return tree.version();
+  }
+
+  @Override
+  public Optional<EntryVersion> entryVersion(String path) {
+    return Optional.ofNullable(tree.find(path))
+        .map(entry -> new EntryVersion(entry.inode(), entry.version(), entry.writer()));
   }
 
   @Override

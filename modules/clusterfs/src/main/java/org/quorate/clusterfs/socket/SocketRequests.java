@@ -91,6 +91,7 @@ final class SocketRequests {
         yield ok;
       }
       case "lock-holder" -> holder(ok, node.view().lockHolder(text(request, "path", KEY_MAX)));
+      case "versions" -> versions(ok, node.view(), request);
       case "lock-break" ->
           ok.put(
               "broken",
@@ -101,8 +102,8 @@ final class SocketRequests {
               "'"
                   + Quoted.of(op)
                   + "' is not an operation: use info, durability, watch, author, batches, status-set,"
-                  + " status-get, log, log-get, lock-holder, lock-break, history, history-get or"
-                  + " stats");
+                  + " status-get, log, log-get, lock-holder, lock-break, versions, history,"
+                  + " history-get or stats");
     };
   }
 
@@ -153,6 +154,30 @@ final class SocketRequests {
             info.continuity().guarded(),
             info.continuity().nodes(),
             info.continuity().hungDisks()));
+  }
+
+  private static ObjectNode versions(ObjectNode ok, View view, ObjectNode request) {
+    var info = view.info();
+    boolean open = info.durability().epoch() != 0 || info.foreign();
+    ok.put("nodeid", info.nodeid())
+        .put("synced", info.quorate() && info.synced() && open)
+        .put("majority", info.continuity().strong());
+    ObjectNode entries = ok.putObject("entries");
+    JsonNode paths = request.path("paths");
+    if (!paths.isArray() || !paths.valueStream().allMatch(JsonNode::isString)) {
+      throw new InvalidInput("'paths' is missing or not an array of strings");
+    }
+    for (JsonNode path : paths) {
+      view.entryVersion(path.asString())
+          .ifPresent(
+              entry ->
+                  entries
+                      .putObject(path.asString())
+                      .put("inode", entry.inode())
+                      .put("version", entry.version())
+                      .put("writer", entry.writer()));
+    }
+    return ok;
   }
 
   private static ObjectNode holder(ObjectNode ok, Optional<LockHolder> holder) {

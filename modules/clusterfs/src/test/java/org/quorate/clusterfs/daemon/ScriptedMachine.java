@@ -10,6 +10,7 @@ import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.Continuity;
 import org.quorate.clusterfs.Durability;
+import org.quorate.clusterfs.EntryVersion;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.Input;
@@ -81,6 +82,11 @@ public final class ScriptedMachine implements Machine {
           new Durability(true, true, 7, new TreeSet<>(), ""),
           Continuity.NONE,
           List.of(new ClusterInfo.Node("node1", 1, true, true, Optional.of("10.70.3.1"))));
+    }
+
+    @Override
+    public Optional<EntryVersion> entryVersion(String path) {
+      return Optional.of(new EntryVersion(2, version, 3)).filter(_ -> path.equals("storage.cfg"));
     }
 
     @Override

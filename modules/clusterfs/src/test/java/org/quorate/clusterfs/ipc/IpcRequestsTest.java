@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.Attributes;
 import org.quorate.clusterfs.ClusterInfo;
 import org.quorate.clusterfs.Digest;
+import org.quorate.clusterfs.EntryVersion;
 import org.quorate.clusterfs.Errno;
 import org.quorate.clusterfs.FsException;
 import org.quorate.clusterfs.LockHolder;
@@ -226,6 +227,11 @@ class IpcRequestsTest {
     @Override
     public long version() {
       return empty.version();
+    }
+
+    @Override
+    public Optional<EntryVersion> entryVersion(String path) {
+      return Optional.empty();
     }
 
     @Override

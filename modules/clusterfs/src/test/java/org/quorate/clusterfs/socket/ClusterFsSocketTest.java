@@ -41,6 +41,7 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsRefused;
 import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DiscardedMerge;
+import org.quorate.clusterfs.client.EntryVersions;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
 import org.quorate.clusterfs.client.Lines;
@@ -175,6 +176,8 @@ class ClusterFsSocketTest {
     client().log(6, "root@pam", "pvedaemon", "hello \"you\"");
     assertThat(client().logGet(10)).singleElement().extracting("message").isEqualTo("hello");
     assertThat(client().lockHolder("priv/lock/x")).isEmpty();
+    assertThat(client().versions(List.of("storage.cfg", "none")).orElseThrow().entries())
+        .isEqualTo(Map.of("storage.cfg", new EntryVersions.Entry(2, 5, 3)));
     assertThat(client().lockBreak("priv/lock/x", "ab".repeat(32))).isTrue();
     assertThat(client().lockBreak("priv/lock/y", "ab".repeat(32))).isFalse();
     assertThat(asked).containsExactly("k=100", "6 root@pam pvedaemon hello \"you\"");

@@ -371,4 +371,28 @@ class LedgerMachineTest {
     world.give(new LedgerInput.Promise(OptionalLong.empty()));
     assertThat(world.after(3_600_000).phase()).isEqualTo("Waiting");
   }
+
+  @Test
+  void aNodesOwnAnswerReplacesItsDeviceOnlyIfItWasAskedDuringThisAbsence() {
+    LedgerInput promise = new LedgerInput.Promise(OptionalLong.of(50_000));
+    LedgerInput spared =
+        new LedgerInput.View(true, false, false, true, LinkReachability.NONE, 4_000);
+    World world = new World().devices(BMC).member().give(spared);
+    long lostMs = world.nowMs;
+    LedgerInput held = new LedgerInput.GuestsHeld(lostMs + 1);
+    assertThat(world.give(promise).after(3_999).give(held).phase()).isEqualTo("Settling");
+    assertThat(world.after(1).give(new LedgerInput.GuestsHeld(lostMs)).phase())
+        .as("an old question")
+        .isEqualTo("Waiting");
+    assertThat(world.give(new LedgerInput.Promise(OptionalLong.empty())).give(held).phase())
+        .as("no promise")
+        .isEqualTo("Waiting");
+    assertThat(world.give(promise).devices().give(held).phase())
+        .as("no device")
+        .isEqualTo("Waiting");
+    assertThat(world.devices(BMC).give(held).ledger.provenOff().orElseThrow().proof())
+        .isEqualTo(Proof.LEASE);
+    assertThat(world.kinds()).containsExactly(MEMBERSHIP_LOST, Evidence.Kind.GUESTS_HELD);
+    assertThat(world.ran()).isEmpty();
+  }
 }

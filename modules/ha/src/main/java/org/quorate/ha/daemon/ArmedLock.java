@@ -46,7 +46,10 @@ final class ArmedLock {
     } catch (IOException unarmed) {
       once.warn("watchdog", "this node cannot run HA guests: " + unarmed.getMessage());
       boolean inherited = node.watchdog().armedBy(Holder.LRM);
-      if (rules.unarmed(state, inherited, node.monotonicMs().getAsLong())) {
+      // The proof that the guests are held may come at any moment, and they wait for the next
+      // lease.
+      boolean ending = inherited && node.watchdog().state().over();
+      if (!ending && rules.unarmed(state, inherited, node.monotonicMs().getAsLong())) {
         giveBack();
       }
       return false;

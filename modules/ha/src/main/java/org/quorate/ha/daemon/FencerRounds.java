@@ -48,6 +48,7 @@ final class FencerRounds implements Rounds.Round {
 
   private final Node node;
   private final CrmRounds crm;
+  private final SelfFencingRounds selfFencing;
   private final BooleanSupplier leasesCount;
   private final Runnable wake;
   private final LogOnce once = new LogOnce(LOG);
@@ -75,7 +76,13 @@ final class FencerRounds implements Rounds.Round {
   /** The nodes' sites as last read; kept while the file cannot be read. */
   private volatile Sites sites = Sites.NONE;
 
-  FencerRounds(Node node, CrmRounds crm, BooleanSupplier leasesCount, Runnable wake) {
+  FencerRounds(
+      Node node,
+      CrmRounds crm,
+      SelfFencingRounds selfFencing,
+      BooleanSupplier leasesCount,
+      Runnable wake) {
+    this.selfFencing = selfFencing;
     this.node = node;
     this.crm = crm;
     this.leasesCount = leasesCount;
@@ -100,7 +107,8 @@ final class FencerRounds implements Rounds.Round {
                 linked,
                 withStorages(devices.config(), locks),
                 devices,
-                sites));
+                sites,
+                selfFencing.answers()));
   }
 
   FenceStates states() {

@@ -118,8 +118,8 @@ public final class HaDaemon {
         HaNode.keeper(settings, (name, seconds) -> driver(name, seconds, calls));
     killer.ifPresent(timer -> watchdog.killedBy(timer::at));
     GuestGuard guard = HaNode.guard(settings);
-    guard.ordersBy(() -> true); // until the LRM has loaded its jobs, a start may be in progress
-    watchdog.stopGuestsBy(guard::stopAll);
+    guard.ordersBy(_ -> true); // until the LRM has loaded its jobs, a start may be in progress
+    HaNode.holdAtLeaseEnd(watchdog, guard);
     watchdog.start(); // before any wait: a killed daemon's watchdog is still counting down
     AtomicReference<@Nullable HaNode> node = new AtomicReference<>();
     CountDownLatch known = new CountDownLatch(1);
@@ -147,6 +147,7 @@ public final class HaDaemon {
       ClusterInfo info = cluster.info().orElseThrow();
       HaNode wired = wire(settings, host, info, cluster, client, watchdog, guard);
       node.set(wired);
+      wired.answerAt(SelfFencingRounds.Endpoint.DEFAULT);
       wired.start();
       wired.takeDrills(new Systemd());
       LockedMemory.lock(LOG::warn);

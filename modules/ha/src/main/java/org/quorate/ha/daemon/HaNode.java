@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.barrier.NftBarrier;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.ledger.Timestamp;
 import org.quorate.ha.LockName;
@@ -20,6 +21,7 @@ import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.GuestProcesses;
 import org.quorate.ha.guestcalls.Guests;
+import org.quorate.ha.hold.HoldDeadlines;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.LockStore;
@@ -31,7 +33,9 @@ import org.quorate.ha.watch.Links;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.ha.watchdog.Protection;
 import org.quorate.ha.watchdog.WatchdogKeeper;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 
@@ -69,6 +73,11 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds announcement;
   private final Rounds lostHolds;
   private final Rounds cephRounds;
+  private final Rounds ownership;
+  private final Rounds holdSteps;
+  private final SelfFencingRounds selfFencing;
+  private final Rounds questions;
+  private final Rounds addresses;
 
   /** Set once, if the daemon accepts requests for watchdog drills. */
   private volatile @Nullable Rounds drills;
@@ -122,7 +131,21 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.crm = new CrmRounds(node, settings, this::leasesCount, this::wakeCrm);
     RemedyQueue remedies = new RemedyQueue();
     this.lrm =
-        new LrmRounds(node, settings, guests, guard, readiness, remedies, this::nextLrmRound);
+        new LrmRounds(
+            node,
+            settings,
+            guests,
+            guard,
+            readiness,
+            remedies,
+            this::nextLrmRound,
+            this::wakeHolds);
+    HoldRounds holds = new HoldRounds(node, guard, lrm::leasesCount, this::wakeLrm);
+    this.ownership = new Rounds("ownership", settings.period(), holds);
+    this.holdSteps = new Rounds("holds", settings.period(), holds::maintain);
+    this.selfFencing = new SelfFencingRounds(node, this::wakeFencer);
+    this.questions = new Rounds("questions", settings.period(), selfFencing);
+    this.addresses = new Rounds("addresses", settings.period(), selfFencing::exchange);
     this.health =
         new HealthRounds(
             node,
@@ -158,7 +181,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             this::wakeLrm);
     this.managerLease =
         lease("crm-lease", Holder.CRM, LockName.MANAGER, crm::isInOffice, this::wakeCrm);
-    this.fencer = new FencerRounds(node, crm, lrm::leasesCount, this::wakeFencer);
+    this.fencer = new FencerRounds(node, crm, selfFencing, lrm::leasesCount, this::wakeFencer);
     this.crmRounds = new Rounds("crm", settings.period(), crm);
     this.lrmRounds = new Rounds("lrm", settings.period(), lrm);
     this.fencerRounds = new Rounds("fencer", settings.period(), fencer);
@@ -172,7 +195,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 () -> crm.status().masterNode(),
                 new Links()::to,
                 HaNode::monotonicMs,
-                node.fencer()::expect));
+                this::expectLoss));
     this.guests = guests;
     this.guard = guard;
     this.peers = new ShutdownPeers(node);
@@ -215,9 +238,26 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   static GuestGuard guard(HaSettings settings) {
+    Host host = Host.of(settings);
+    HoldRecords records = new HoldRecords(settings.run().resolve(HoldRecords.NAME));
     return new GuestGuard(
-        settings.run().resolve(Protection.GUESTS),
-        GuestProcesses.of(settings.guestRun(), Host.of(settings).containers()));
+        settings.run(),
+        GuestProcesses.of(settings.guestRun(), host.containers()),
+        host.holds(records),
+        new NftBarrier(records));
+  }
+
+  static void holdAtLeaseEnd(WatchdogKeeper watchdog, GuestGuard guard) {
+    watchdog.stopGuestsBy(
+        () ->
+            guard.holdAll(
+                HoldDeadlines.of(watchdog.terms().orElseThrow().lease()),
+                watchdog.overdueMs().orElse(0)));
+  }
+
+  /** Lets the other nodes ask whether this one fences itself; call before {@link #start}. */
+  void answerAt(SelfFencingRounds.Endpoint endpoint) {
+    selfFencing.answerAt(endpoint);
   }
 
   void start() {
@@ -265,6 +305,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         startRounds,
         haltedRounds,
         watchRounds,
+        ownership,
+        holdSteps,
+        questions,
+        addresses,
         agentLease,
         managerLease);
   }
@@ -284,6 +328,18 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
 
   private void wakeFencer() {
     fencerRounds.wake();
+  }
+
+  private void expectLoss(Set<NodeName> nodes) {
+    if (selfFencing.suspect(nodes)) {
+      questions.wake();
+    }
+    node.fencer().expect(nodes);
+  }
+
+  private void wakeHolds() {
+    ownership.wake();
+    holdSteps.wake();
   }
 
   private void rejoined() {
@@ -330,6 +386,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     lostHolds.wake();
     lossReads.wake();
     fenceReadiness.wake();
+    questions.wake();
     wakeChecks();
     powerOns.wake();
     wakeFencer();
@@ -349,6 +406,9 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     }
     if (path.isEmpty() || path.equals(ProbesFile.PATH)) {
       health.reread();
+    }
+    if (GuestType.isConfigOf(node.self(), path)) {
+      ownership.wake();
     }
     crm.changed(path);
     lrm.changed(path);
@@ -412,6 +472,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   public void close() {
     rounds().forEach(Rounds::close);
     Optional.ofNullable(drills).ifPresent(Rounds::close);
+    selfFencing.close();
     node.fencer().close();
     node.watchdog().close();
     tree.close();

@@ -25,6 +25,7 @@ import org.quorate.ha.guestcalls.LocalStorages;
 import org.quorate.ha.guestcalls.RunningGuests;
 import org.quorate.ha.guestcalls.host.GuestAgent;
 import org.quorate.ha.guestcalls.host.HostGuests;
+import org.quorate.ha.hold.vm.VmHold;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.EtcPveLocks;
@@ -33,8 +34,12 @@ import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.network.GuestProbes;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.container.ContainerHold;
+import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
@@ -61,6 +66,11 @@ interface Host {
 
   /** The adapter that ends containers when the lease expires. */
   ContainerFence containers();
+
+  /** The adapters that hold guests. Proxmox VE's programs would not respect a hold. */
+  default Map<GuestType, GuestHold> holds(HoldRecords records) {
+    return Map.of();
+  }
 
   /** The adapter that probes guests. */
   GuestProbes probes(NodeName self);
@@ -116,6 +126,16 @@ interface Host {
     @Override
     public ContainerFence containers() {
       return ContainerFence.of(LocalContainers.ofThisHost());
+    }
+
+    @Override
+    public Map<GuestType, GuestHold> holds(HoldRecords records) {
+      LocalContainers containers = LocalContainers.ofThisHost();
+      return Map.of(
+          GuestType.VM,
+          new VmHold(settings.guestRun(), records),
+          GuestType.CONTAINER,
+          new ContainerHold(containers.cgroups(), containers.records(), records));
     }
 
     @Override

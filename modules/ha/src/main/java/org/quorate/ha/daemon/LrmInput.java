@@ -81,7 +81,8 @@ final class LrmInput {
   LrmReading read(
       Supplier<List<FinishedJob>> finished,
       @Nullable ShutdownRequest shutdown,
-      BooleanSupplier leftLock) {
+      BooleanSupplier leftLock,
+      Set<ServiceId> held) {
     Reader reader = new Reader(once);
     HaFiles files = node.files();
     // First: if this fails, the master's status is unknown too, and the LRM publishes nothing.
@@ -131,7 +132,7 @@ final class LrmInput {
         leftLock.getAsBoolean(),
         locked == null ? Set.of() : locked,
         missing(),
-        Set.of());
+        held);
   }
 
   private Set<NodeName> missing() {

@@ -57,6 +57,9 @@ final class LrmRounds implements Rounds.Round {
   /** The delay after the round that published this node's lease: the LRM may now become active. */
   private static final Duration AT_ONCE = Duration.ofMillis(50);
 
+  /** Held guests wait for the lock, which the master or the watchdog may refuse for a moment. */
+  private static final Duration WHILE_HELD = Duration.ofMillis(500);
+
   private final Node node;
   private final HaSettings settings;
   private final Guests guests;
@@ -89,6 +92,7 @@ final class LrmRounds implements Rounds.Round {
 
   private final RemedyQueue remedies;
   private final Runnable nextRound;
+  private final Runnable roundEnded;
 
   /** Input for guest health checks; replaced by each round that reaches a decision. */
   private volatile @Nullable LastRound lastRound;
@@ -106,7 +110,9 @@ final class LrmRounds implements Rounds.Round {
       GuestGuard guard,
       Readiness readiness,
       RemedyQueue remedies,
-      Runnable nextRound) {
+      Runnable nextRound,
+      Runnable roundEnded) {
+    this.roundEnded = roundEnded;
     this.node = node;
     this.settings = settings;
     this.guests = guests;
@@ -189,14 +195,21 @@ final class LrmRounds implements Rounds.Round {
       boolean unknown = node.watchdog().terms().isEmpty();
       takeOver();
       lease.choose();
-      LrmReading reading = input.read(this::collectFinished, shutdown, this::hasLeftLock);
+      LrmReading reading =
+          input.read(this::collectFinished, shutdown, this::hasLeftLock, guard.holds().guests());
       protect(reading);
       round(reading, true);
       releaseInheritedWatchdog(reading);
       lease.show();
       once.over("round");
       boolean known = node.watchdog().terms().isPresent();
-      return unknown && known ? AT_ONCE : node.period(settings.period());
+      roundEnded.run();
+      if (unknown && known) {
+        return AT_ONCE;
+      }
+      return reading.quorate() && !reading.held().isEmpty()
+          ? WHILE_HELD
+          : node.period(settings.period());
     } catch (IOException failed) {
       burst.inputChanged();
       once.warn(

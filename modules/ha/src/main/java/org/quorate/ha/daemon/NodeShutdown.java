@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It waits for the nodes that need its vote or replicate to it.
  * </ol>
  *
- * <p>The lease stays in force throughout: a node that loses quorum kills its HA guests as usual.
+ * <p>The lease stays in force throughout: a node that loses quorum kills its HA guests, as it does
+ * those that are held.
  */
 final class NodeShutdown {
   private static final Logger LOG = LoggerFactory.getLogger("shutdown");
@@ -115,6 +116,7 @@ final class NodeShutdown {
   /** Returns whether the watchdog is closed. */
   boolean run(ShutdownRequest request) throws InterruptedException {
     powersOff = request.kind() == ShutdownRequest.Kind.POWER_OFF_NODE;
+    discardHeldGuests();
     peers.announce(phase);
     markPowerOff();
     endManagers(request);
@@ -137,6 +139,14 @@ final class NodeShutdown {
     }
     keepVote();
     return closed;
+  }
+
+  /** If their queued writes do not end with them, the watchdog resets the host meanwhile. */
+  private void discardHeldGuests() throws InterruptedException {
+    guard.holds().shutDown();
+    while (guard.holds().hasQueuedWrites()) {
+      pause();
+    }
   }
 
   private void endManagers(ShutdownRequest asked) throws InterruptedException {

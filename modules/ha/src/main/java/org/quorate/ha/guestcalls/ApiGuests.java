@@ -26,6 +26,7 @@ import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.container.VolumeRelease;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.GuestLockFiles;
 import org.quorate.model.writes.PendingWrites;
@@ -81,6 +82,7 @@ public final class ApiGuests implements Guests {
   private final Path nodes;
   private final NodeName self;
   private final LocalContainers containers;
+  private final HoldRecords holds;
   private final Failures failures;
   private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
 
@@ -145,6 +147,7 @@ public final class ApiGuests implements Guests {
     this.processes = new RunningGuests(run, Path.of("/proc"));
     this.node = "/nodes/" + self;
     this.tasks = new TaskRecord(tasks);
+    this.holds = new HoldRecords(tasks.resolveSibling(HoldRecords.NAME));
   }
 
   @Override
@@ -293,7 +296,8 @@ public final class ApiGuests implements Guests {
           ? condition.insteadOfApi(sid, () -> release(sid))
           : awaitWrites(sid, STOP) && !mayWrite(sid);
     }
-    boolean force = onlyVolumes || (timeoutSeconds != null && timeoutSeconds == 0);
+    boolean force =
+        onlyVolumes || holds.isHeld(sid) || (timeoutSeconds != null && timeoutSeconds == 0);
     int seconds = timeoutSeconds == null ? GuestTimes.shutdownSeconds(config(sid)) : timeoutSeconds;
     String action = force ? STOP : SHUTDOWN;
     Duration limit = TASK_MARGIN.plusSeconds(seconds);
@@ -486,7 +490,12 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean anyStartUnderWay() {
-    return tasks.any(Set.of(START, MIGRATE));
+    return anyStartUnderWay(Set.of());
+  }
+
+  @Override
+  public boolean anyStartUnderWay(Set<ServiceId> held) {
+    return tasks.any(Set.of(START, MIGRATE), held);
   }
 
   @Override

@@ -161,14 +161,17 @@ public final class GuestJobs {
    * Returns whether a job that may start a guest on this node is still running, and asks
    * quorate-api to cancel it. False while the lease is too old for starts means that no guest can
    * come up any more.
+   *
+   * @param held guests whose jobs do not count
    */
-  public boolean cancelStarts() {
+  public boolean cancelStarts(Set<ServiceId> held) {
     List<Job> starting;
     synchronized (this) {
       starting = running.stream().filter(job -> mayBringUp(job.command())).toList();
     }
     starting.forEach(job -> guests.cancel(job.service()));
-    return !starting.isEmpty() || guests.anyStartUnderWay();
+    return starting.stream().anyMatch(job -> !held.contains(job.service()))
+        || guests.anyStartUnderWay(held);
   }
 
   /** A migration that fails may leave its guest running here. */

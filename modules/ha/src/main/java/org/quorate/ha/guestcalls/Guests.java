@@ -99,6 +99,11 @@ public interface Guests {
     return false;
   }
 
+  /** The same without the operations on these held guests. */
+  default boolean anyStartUnderWay(Set<ServiceId> held) {
+    return anyStartUnderWay();
+  }
+
   /** Requests cancellation of the guest's operation in progress; returns immediately. */
   default void cancel(ServiceId sid) {}
 }

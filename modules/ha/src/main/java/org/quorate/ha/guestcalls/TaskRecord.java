@@ -3,6 +3,7 @@ package org.quorate.ha.guestcalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -70,9 +71,11 @@ final class TaskRecord {
                     && task.getValue().equals(UNKNOWN));
   }
 
-  /** Whether any task of these actions is open. */
-  synchronized boolean any(Set<String> actions) {
-    return tasks.keySet().stream().anyMatch(key -> actions.contains(key.action()));
+  /** Whether any task of these actions is open, except for those guests. */
+  synchronized boolean any(Set<String> actions, Set<ServiceId> except) {
+    List<String> ignored = except.stream().map(ServiceId::toString).toList();
+    return tasks.keySet().stream()
+        .anyMatch(key -> actions.contains(key.action()) && !ignored.contains(key.service()));
   }
 
   synchronized void begun(ServiceId service, String action, String upid) {

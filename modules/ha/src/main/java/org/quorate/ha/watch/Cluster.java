@@ -1,9 +1,11 @@
 package org.quorate.ha.watch;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.EntryVersions;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.NodeReading;
 import org.quorate.model.NodeName;
@@ -42,6 +44,11 @@ public interface Cluster {
 
   /** The node's software version in Proxmox VE's numbering; empty if unknown. */
   default Optional<String> version(NodeName node) {
+    return Optional.empty();
+  }
+
+  /** The last changes of these entries below {@code /etc/pve}; empty beside pmxcfs. */
+  default Optional<EntryVersions> versions(List<String> paths) throws IOException {
     return Optional.empty();
   }
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.clusterfs.client.EntryVersions;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.rules.ManagerVersion;
 import org.quorate.model.NodeName;
@@ -114,6 +115,11 @@ public final class ClusterStream implements Cluster, AutoCloseable {
       LOG.debug("cannot read status '{}' of node {}: {}", key, node, away.getMessage());
       return Optional.empty();
     }
+  }
+
+  @Override
+  public Optional<EntryVersions> versions(List<String> paths) throws IOException {
+    return client.versions(paths);
   }
 
   /** Quorate nodes support all features; a foreign node publishes its version. */

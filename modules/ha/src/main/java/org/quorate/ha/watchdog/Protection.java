@@ -16,7 +16,7 @@ import org.quorate.model.ServiceId;
  */
 public final class Protection {
   public static final String WATCHDOG = "ha-watchdog";
-  public static final String GUESTS = "ha-guests";
+  public static final String GUESTS = GuestGuard.RECORD;
 
   private final Path watchdog;
   private final Path guests;

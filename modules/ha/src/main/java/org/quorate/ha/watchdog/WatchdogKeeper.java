@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
+import org.quorate.fencing.lease.SelfFencing;
 import org.quorate.fencing.lease.WatchdogUse;
 import org.quorate.fencing.lease.WatchdogUse.Duty;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
@@ -22,11 +23,11 @@ import org.slf4j.LoggerFactory;
  * LRM report when each successful refresh of their lock <em>began</em>. The loop checks the leases
  * after waking and immediately before feeding.
  *
- * <p>Once a lease reaches its stopping age, the loop stops the node's HA guests, if so configured.
- * When they are proven gone, nothing is left to protect and the watchdog is closed cleanly. When a
- * lease expires, feeding ends permanently: the loop releases the device, and the node is reset
- * unless its guests are proven gone first. If the process is stalled at that time, the kernel kills
- * it, which closes the device.
+ * <p>Once a lease reaches its stopping age, the loop holds or stops the node's HA guests, if so
+ * configured. When it is proven that they cannot write, nothing is left to protect and the watchdog
+ * is closed cleanly. When a lease expires, feeding ends permanently: the loop releases the device,
+ * and the node is reset unless that proof comes first. If the process is stalled at that time, the
+ * kernel kills it, which closes the device.
  *
  * <p>Leases are stored in a file, so a daemon that was killed and restarted resumes feeding
  * immediately, but never for longer than the old one would have: a takeover extends no lease.
@@ -46,7 +47,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     Watchdog of(String name, int timeoutSeconds);
   }
 
-  /** Stops the node's HA guests; true when it is proven that none runs and none is about to. */
+  /** Holds or stops the node's HA guests; true when it is proven that none can write or start. */
   @FunctionalInterface
   public interface GuestStop {
     boolean stopAll();
@@ -104,6 +105,18 @@ public final class WatchdogKeeper implements AutoCloseable {
 
   /** Whether the device is armed and deliberately not fed; true for the duration of a drill. */
   private boolean drilling;
+
+  /** Whether the host is to be reset; the device is then neither fed nor closed any more. */
+  private boolean resetting;
+
+  /** Counts the LRM's leases; one that is renewed before the guests must stop remains the same. */
+  private long leaseNumber;
+
+  /** Whether the LRM's last lease ended with the proof that no guest writes; reset by the next. */
+  private boolean guestsHeld;
+
+  /** When another node was last told of that proof; an earlier refresh gives no lease. */
+  private long confirmedMs = Long.MIN_VALUE;
 
   /** The content of the file; null = unknown. */
   private @Nullable WatchdogRecord written;
@@ -211,7 +224,7 @@ public final class WatchdogKeeper implements AutoCloseable {
    */
   public synchronized void renewed(Holder holder, long beganMs) throws IOException {
     if (look() == Duty.OVER) {
-      throw new IOException("the watchdog is no longer fed: this node will be reset");
+      throw new IOException("the watchdog is no longer fed: this node will be reset" + condition());
     }
     Watchdog device = watchdog;
     if (drilling) {
@@ -221,7 +234,7 @@ public final class WatchdogKeeper implements AutoCloseable {
       throw new IOException("this node's lease has not been published to the other nodes yet");
     }
     WatchdogUse next = use.renewed(holder, beganMs);
-    if (look(next).duty() == Duty.OVER) {
+    if (look(next).duty() == Duty.OVER || beganMs <= confirmedMs) {
       throw new IOException("this node's HA lock was not renewed in time");
     }
     if (held) {
@@ -230,6 +243,10 @@ public final class WatchdogKeeper implements AutoCloseable {
       arm(device, next);
     }
     boolean news = !use.armedBy(holder);
+    if (holder == Holder.LRM && lease().isEmpty()) {
+      leaseNumber++;
+      guestsHeld = false;
+    }
     use = next;
     write();
     if (news) {
@@ -352,6 +369,61 @@ public final class WatchdogKeeper implements AutoCloseable {
     return terms != null && armed && age.isPresent() && terms.lease().mayStart(age.getAsLong());
   }
 
+  /** The number of the LRM's lease; empty without one, and once its guests must stop. */
+  public synchronized OptionalLong lease() {
+    OptionalLong overdue = overdueMs();
+    return armed && !use.over() && overdue.isPresent() && overdue.getAsLong() < 0
+        ? OptionalLong.of(leaseNumber)
+        : OptionalLong.empty();
+  }
+
+  /** The time since the guests had to stop, negative before that; empty without the LRM's lease. */
+  public synchronized OptionalLong overdueMs() {
+    WatchdogSettings now = terms;
+    OptionalLong age = use.ageMs(Holder.LRM, bootMs.getAsLong());
+    return now == null || age.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(age.getAsLong() - now.lease().stopGuestsMs());
+  }
+
+  /**
+   * Answers a node that misses this one. A host that has outlived its watchdog promises nothing.
+   */
+  public synchronized SelfFencing answer() {
+    WatchdogSettings now = terms;
+    long nowMs = bootMs.getAsLong();
+    if (guestsHeld && look() == Duty.IDLE) {
+      confirmedMs = nowMs;
+      return SelfFencing.DONE;
+    }
+    boolean pending =
+        now != null
+            && mayBeSaved(now)
+            && use.leftMs(now.lease(), nowMs).orElseThrow() + now.lease().grantMs() > 0;
+    return pending ? SelfFencing.PENDING : SelfFencing.NONE;
+  }
+
+  /**
+   * Lets the watchdog reset the host, which discards the writes that it has queued.
+   *
+   * @throws IOException if no watchdog can be armed
+   */
+  public synchronized void resetHost() throws IOException {
+    if (watchdog == null) { // a daemon that was restarted without quorum has chosen no terms
+      WatchdogRecord.read(record).terms().ifPresent(this::workBy);
+    }
+    Watchdog device = watchdog;
+    if (device == null) {
+      throw new IOException("no watchdog is available");
+    }
+    if (!armed) {
+      arm(device, use);
+    }
+    resetting = true;
+    use = new WatchdogUse(use.beganMs(), true);
+    letGo(device);
+  }
+
   /** The state for display. */
   public synchronized WatchdogState state() {
     WatchdogSettings now = terms;
@@ -441,9 +513,14 @@ public final class WatchdogKeeper implements AutoCloseable {
           "an HA lock could not be refreshed for {} s: the watchdog is no longer fed, this"
               + " node will be reset{}",
           now.lease().feedMs() / 1_000,
-          mayBeSaved(now) ? " unless all its HA guests are confirmed stopped first" : "");
+          condition());
     }
     return look.duty();
+  }
+
+  private String condition() {
+    WatchdogSettings now = terms;
+    return now != null && mayBeSaved(now) ? " unless its HA guests are held or stopped first" : "";
   }
 
   private WatchdogUse.Look look(WatchdogUse at) {
@@ -453,9 +530,9 @@ public final class WatchdogKeeper implements AutoCloseable {
         : at.look(now.lease(), now.guestsFirst() && guests != null, bootMs.getAsLong());
   }
 
-  /** Whether a proof that no guest is left would spare the host its reset. */
+  /** Whether a proof that no guest can write would spare the host its reset. */
   private boolean mayBeSaved(WatchdogSettings now) {
-    return now.guestsFirst() && guests != null && use.armedBy(Holder.LRM);
+    return now.guestsFirst() && guests != null && use.armedBy(Holder.LRM) && !resetting;
   }
 
   private void stopGuests() {
@@ -463,7 +540,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     if (stop != null && !stopping) {
       stopping = true;
       LOG.warn(
-          "this node's HA lock could not be refreshed: stopping its HA guests before the"
+          "this node's HA lock could not be refreshed: holding its HA guests before the"
               + " watchdog resets the host");
       Thread.ofPlatform().daemon().name("guest-stop").start(() -> stopGuests(stop));
     }
@@ -473,7 +550,8 @@ public final class WatchdogKeeper implements AutoCloseable {
     try {
       boolean done = false;
       while (!done && mustStop()) {
-        done = stop.stopAll() && releaseIfStillNeeded();
+        long ended = leaseNumber();
+        done = stop.stopAll() && releaseIfStillNeeded(ended);
         if (!done) {
           Thread.sleep(STOP_PERIOD);
         }
@@ -485,6 +563,10 @@ public final class WatchdogKeeper implements AutoCloseable {
     } finally {
       stopped();
     }
+  }
+
+  private synchronized long leaseNumber() {
+    return leaseNumber;
   }
 
   private synchronized void stopped() {
@@ -502,20 +584,22 @@ public final class WatchdogKeeper implements AutoCloseable {
   /**
    * A lease that was refreshed meanwhile stays valid, and the LRM continues.
    *
+   * @param ended the lease at whose end the proof began; guests may have resumed under a later one
    * @return false while another holder's lease has expired; that holder may still be released
    */
-  private synchronized boolean releaseIfStillNeeded() throws IOException {
+  private synchronized boolean releaseIfStillNeeded(long ended) throws IOException {
     if (!mustStop()) {
       return true;
     }
     WatchdogUse rest = use.guestsGone();
-    if (rest.over()) {
+    if (rest.over() || ended != leaseNumber) {
       return false;
     }
     use = rest;
+    guestsHeld = true;
     write();
     LOG.warn(
-        "no HA guest is running here any more: {}",
+        "no HA guest can write here any more: {}",
         use.armedBy(Holder.CRM)
             ? "the watchdog stays armed for the HA master"
             : "the watchdog is closed and the host stays up");

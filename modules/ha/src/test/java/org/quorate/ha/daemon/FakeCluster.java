@@ -92,7 +92,7 @@ final class FakeCluster implements AutoCloseable {
     Tree tree = new Tree(etcPve, settings.fileLimit());
     WatchdogKeeper keeper = HaNode.keeper(settings, (name, seconds) -> watchdog(id));
     GuestGuard guard = HaNode.guard(settings);
-    keeper.stopGuestsBy(guard::stopAll);
+    HaNode.holdAtLeaseEnd(keeper, guard);
     keeper.start();
     HaNode daemon =
         new HaNode(

@@ -333,4 +333,57 @@ class FencingDutyTest {
     Memory mixed = FencingDuty.decide(pure, beside).memory();
     assertThat(FencingDuty.decide(mixed, lost).byLease()).as("a foreign node was there").isEmpty();
   }
+
+  private static Situation seeing(Situation now, boolean quorate, Set<NodeName> selfFencing) {
+    return new Situation(
+        now.nowMs(),
+        now.self(),
+        quorate,
+        false,
+        now.nodes(),
+        now.status(),
+        now.unwanted(),
+        now.losses(),
+        true,
+        Sites.NONE,
+        selfFencing);
+  }
+
+  @Test
+  void aNodeIsNotPoweredOffWhileItAnswersThatItFencesItself() {
+    Memory together = decide(at(0, TWO, TWO, true, true, true)).memory();
+    Situation lost = at(1000, TWO, TWO, true, true, false);
+    Situation answering = seeing(lost, true, Set.of(THREE));
+    Decision spared = FencingDuty.decide(together, answering);
+    assertThat(spared.toSwitchOff()).isEmpty();
+    assertThat(spared.needed()).containsExactly(THREE);
+    assertThat(FencingDuty.decide(spared.memory(), lost).toSwitchOff()).containsExactly(THREE);
+    assertThat(decide(answering).toSwitchOff())
+        .as("its lease is not trusted")
+        .containsExactly(THREE);
+  }
+
+  @Test
+  void afterAnOutageOfAllNodesALateOneIsNeitherFencedNorRecovered() {
+    Memory together = decide(at(0, TWO, TWO, true, true, true)).memory();
+    Memory alone =
+        FencingDuty.decide(
+                together, seeing(at(1000, TWO, TWO, false, true, false), false, Set.of()))
+            .memory();
+    Memory back = FencingDuty.decide(alone, at(15_000, TWO, TWO, true, true, false)).memory();
+    long endMs = 15_000 + Outage.RETURN_MS;
+    Decision waiting = FencingDuty.decide(back, at(endMs - 1, TWO, TWO, true, true, false));
+    assertThat(waiting.needed()).isEmpty();
+    assertThat(waiting.toSwitchOff()).isEmpty();
+    assertThat(waiting.askAgainAtMs()).hasValue(endMs);
+    assertThat(
+            FencingDuty.decide(waiting.memory(), at(endMs, TWO, TWO, true, true, false))
+                .toSwitchOff())
+        .containsExactly(THREE);
+
+    Memory complete = FencingDuty.decide(back, at(20_000, TWO, TWO, true, true, true)).memory();
+    assertThat(FencingDuty.decide(complete, at(26_000, TWO, TWO, true, true, false)).toSwitchOff())
+        .as("a new failure")
+        .containsExactly(THREE);
+  }
 }

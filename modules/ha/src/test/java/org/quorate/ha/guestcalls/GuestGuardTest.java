@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.fencing.barrier.NftBarrier;
 import org.quorate.model.ServiceId;
+import org.quorate.model.hold.HoldRecords;
 
 /** Guests count as stopped only if the set of guests is known and none is about to arrive. */
 class GuestGuardTest {
@@ -23,9 +26,11 @@ class GuestGuardTest {
   /** A daemon's guard, on a host where nothing runs. */
   private GuestGuard started() {
     return new GuestGuard(
-        record(),
+        record().getParent(),
         new GuestProcesses(
-            directory, Path.of("/proc"), new ContainerFence.Foreign(directory.resolve("lxc"))));
+            directory, Path.of("/proc"), new ContainerFence.Foreign(directory.resolve("lxc"))),
+        Map.of(),
+        new NftBarrier(HoldRecords.below(directory)));
   }
 
   @Test
@@ -49,7 +54,7 @@ class GuestGuardTest {
   void aStartUnderWayMayStillBringOneUp() throws IOException {
     GuestGuard guard = started();
     guard.protect(GUESTS);
-    guard.ordersBy(() -> true);
+    guard.ordersBy(_ -> true);
     assertThat(guard.stopAll()).isFalse();
   }
 }

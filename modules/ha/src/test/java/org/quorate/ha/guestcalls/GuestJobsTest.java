@@ -125,13 +125,13 @@ class GuestJobsTest {
   @Test
   void whatMayBringUpAGuestIsAskedToEndAndCountsUntilItDid() {
     GuestJobs jobs = jobs();
-    assertThat(jobs.cancelStarts()).isFalse();
+    assertThat(jobs.cancelStarts(Set.of())).isFalse();
     jobs.start(START, Optional.empty(), sid -> false);
     await().until(() -> did.contains("start vm:100"));
-    assertThat(jobs.cancelStarts()).isTrue();
+    assertThat(jobs.cancelStarts(Set.of())).isTrue();
     assertThat(did).contains("cancel vm:100");
     goOn.countDown();
-    await().until(() -> !jobs.cancelStarts());
+    await().until(() -> !jobs.cancelStarts(Set.of()));
   }
 
   @Test

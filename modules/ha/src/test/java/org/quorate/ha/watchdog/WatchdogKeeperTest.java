@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.fencing.lease.Lease;
+import org.quorate.fencing.lease.SelfFencing;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
 import org.quorate.fencing.watchdog.Watchdog;
 import org.quorate.testing.Patience;
@@ -364,5 +365,75 @@ class WatchdogKeeperTest {
         new WatchdogRecord(
             java.util.Optional.of(GUESTS_FIRST), java.util.Map.of(Holder.LRM, 1_000_000L));
     assertThat(WatchdogRecord.parse(record.text())).isEqualTo(record);
+  }
+
+  @Test
+  void aNodeThatHasConfirmedItsHoldAcceptsNoEarlierRefresh() throws IOException {
+    AtomicBoolean held = new AtomicBoolean();
+    keeper.adopt(FAST);
+    keeper.stopGuestsBy(held::get);
+    assertThat(keeper.answer())
+        .as("frozen guests may run without a lease")
+        .isEqualTo(SelfFencing.NONE);
+    renew(Holder.LRM);
+    OptionalLong first = keeper.lease();
+    long delayed = nowMs.addAndGet(FAST.lease().stopGuestsMs());
+    keeper.start();
+    assertThat(keeper.lease()).isEmpty();
+    assertThat(keeper.answer()).isEqualTo(SelfFencing.PENDING);
+    held.set(true);
+    await().atMost(LIMIT).until(() -> keeper.answer() == SelfFencing.DONE);
+
+    nowMs.incrementAndGet();
+    assertThatThrownBy(() -> keeper.renewed(Holder.LRM, delayed))
+        .hasMessageContaining("not renewed in time");
+    renew(Holder.LRM);
+    assertThat(keeper.lease()).isPresent().isNotEqualTo(first);
+    keeper.release(Holder.LRM);
+    assertThat(keeper.answer()).isEqualTo(SelfFencing.NONE);
+  }
+
+  @Test
+  void aHostThatOutlivesItsWatchdogPromisesNothing() throws IOException {
+    keeper.adopt(FAST);
+    keeper.stopGuestsBy(() -> false);
+    renew(Holder.LRM);
+    nowMs.addAndGet(FAST.lease().feedMs() + FAST.lease().grantMs());
+    assertThat(keeper.answer()).isEqualTo(SelfFencing.NONE);
+  }
+
+  @Test
+  void aProofFromTheEndOfAnEarlierLeaseDoesNotCloseTheWatchdog() throws IOException {
+    AtomicInteger asked = new AtomicInteger();
+    keeper.adopt(GUESTS_FIRST);
+    keeper.stopGuestsBy(
+        () -> {
+          if (asked.incrementAndGet() > 1) {
+            return false;
+          }
+          try {
+            renew(Holder.LRM); // the guests resume while this thread is paused
+          } catch (IOException impossible) {
+            throw new IllegalStateException(impossible);
+          }
+          nowMs.addAndGet(LEASE.stopGuestsMs());
+          return true;
+        });
+    renew(Holder.LRM);
+    nowMs.addAndGet(LEASE.stopGuestsMs());
+    keeper.start();
+    await().atMost(LIMIT).until(() -> asked.get() > 1 || !armed);
+    assertThat(armed).isTrue();
+  }
+
+  @Test
+  void nothingCancelsARequestedReset() throws IOException {
+    keeper.adopt(FAST);
+    keeper.stopGuestsBy(() -> true);
+    keeper.resetHost();
+    assertThatThrownBy(() -> renew(Holder.LRM)).hasMessageEndingWith("will be reset");
+    keeper.release(Holder.LRM);
+    assertThat(armed).isTrue();
+    assertThat(open).isFalse();
   }
 }

@@ -20,6 +20,7 @@ import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
+import org.quorate.fencing.lease.SelfFencing;
 import org.quorate.fencing.ledger.Absence;
 import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.Evidence;
@@ -35,6 +36,7 @@ import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.fencing.LeaseStart;
 import org.quorate.ha.fencing.Loss;
 import org.quorate.ha.fencing.device.DeviceQueue;
+import org.quorate.ha.fencing.query.QuerySocket;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.round.AbsentLocks;
@@ -89,6 +91,7 @@ public final class Fencer implements AutoCloseable {
    * @param devices the configured switches, and the storages that can fence a lost node
    * @param states which switches are verified, and the delays
    * @param sites of the nodes
+   * @param answers of the nodes that are alive and fence themselves
    */
   public record Reading(
       Optional<ClusterInfo> info,
@@ -100,7 +103,8 @@ public final class Fencer implements AutoCloseable {
       Set<NodeName> linked,
       FenceConfig devices,
       FenceStates states,
-      Sites sites) {
+      Sites sites,
+      Map<NodeName, QuerySocket.Answer> answers) {
     private static final Reading NOTHING =
         new Reading(
             Optional.empty(),
@@ -112,7 +116,8 @@ public final class Fencer implements AutoCloseable {
             Set.of(),
             FenceConfig.empty(),
             FenceStates.NONE,
-            Sites.NONE);
+            Sites.NONE,
+            Map.of());
 
     private LinkReachability reach(NodeName lost) {
       if (linked.contains(lost)) {
@@ -235,6 +240,11 @@ public final class Fencer implements AutoCloseable {
     agents.prepare();
   }
 
+  /** Whether the node is lost, and a recovery waits for its fencing. May be called at any time. */
+  public boolean needsProof(NodeName node) {
+    return duty.needed().contains(node);
+  }
+
   /** Lost nodes that this node must power off. May be called at any time. */
   public Set<NodeName> switchingOff() {
     return duty.toSwitchOff();
@@ -279,7 +289,7 @@ public final class Fencer implements AutoCloseable {
                 losses(reading),
                 reading.leasesCount(),
                 reading.sites(),
-                Set.of()));
+                reading.answers().keySet()));
     read = reading;
     OpenEpoch epoch = info.map(ClusterInfo::epoch).orElse(OpenEpoch.NONE);
     leaseStart = leaseStart.seeing(epoch.number(), epoch.formingMs(), now.monotonicMs());
@@ -305,6 +315,10 @@ public final class Fencer implements AutoCloseable {
           now);
       if (!epoch.device()) {
         promised(node, told, now);
+      }
+      QuerySocket.Answer answer = reading.answers().get(node);
+      if (answer != null && answer.state() == SelfFencing.DONE) {
+        step(node, new LedgerInput.GuestsHeld(answer.askedMs()), now);
       }
     }
     for (Message message = inbox.poll(); message != null; message = inbox.poll()) {

@@ -1,0 +1,314 @@
+package org.quorate.ha.hold.driver;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.quorate.ha.hold.HoldDeadlines;
+import org.quorate.ha.hold.OwnerStamp;
+import org.quorate.ha.hold.ResumeRule;
+import org.quorate.model.GuestType;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.hold.StorageBarrier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The guests that this node holds (docs/internals/design/0024-held-guests.md). A release and the
+ * check of its lease exclude {@link #hold}, so the watchdog is never closed on an outdated proof.
+ * Needs neither {@code /etc/pve} nor quorate-api. Thread-safe.
+ */
+public final class GuestHolds {
+  private static final Logger LOG = LoggerFactory.getLogger(GuestHolds.class);
+
+  /** How long a discarded guest may take to end before only a reset can drop its queued writes. */
+  static final long DISCARD_MAX_MS = 20_000;
+
+  /** This long after the decision, the LRM takes over a guest that still waits for its storage. */
+  static final long RESUME_MAX_MS = 60_000;
+
+  private static final long VERIFY_EVERY_MS = 1_000;
+
+  /** For a hold that an earlier daemon has left incomplete. */
+  private static final Duration PAUSE_LIMIT = Duration.ofSeconds(1);
+
+  private final HoldRecords records;
+  private final OwnerStamps stamps;
+  private final Map<GuestType, GuestHold> types;
+  private final StorageBarrier barrier;
+  private final Predicate<Set<ServiceId>> kill;
+  private final LongSupplier bootMs;
+
+  /** The guests that have a record. Changed under this object's monitor, like the next two. */
+  private final Map<ServiceId, HeldGuest> held = new ConcurrentHashMap<>();
+
+  /** When each was discarded; its queued writes must never be sent. */
+  private final Map<ServiceId, Long> discardedMs = new ConcurrentHashMap<>();
+
+  /** When each was last released. */
+  private final Map<ServiceId, Long> releasedMs = new ConcurrentHashMap<>();
+
+  /** Set once, when the node shuts down. */
+  private volatile boolean shuttingDown;
+
+  /** When {@link #verify} is next due. */
+  private long verifyAtMs = Long.MIN_VALUE;
+
+  /**
+   * Takes over the holds of an earlier daemon.
+   *
+   * @param types guests of other types are not held
+   * @param kill kills guests, and returns whether they are proven to have ended
+   */
+  public GuestHolds(
+      HoldRecords records,
+      OwnerStamps stamps,
+      Map<GuestType, GuestHold> types,
+      StorageBarrier barrier,
+      Predicate<Set<ServiceId>> kill,
+      LongSupplier bootMs) {
+    this.records = records;
+    this.stamps = stamps;
+    this.types = Map.copyOf(types);
+    this.barrier = barrier;
+    this.kill = kill;
+    this.bootMs = bootMs;
+    try {
+      records.all().forEach(hold -> type(hold.guest()).ifPresent(type -> add(hold.guest(), type)));
+    } catch (IOException unreadable) {
+      LOG.error("cannot take over the held guests, so they stay held: {}", unreadable.getMessage());
+    }
+  }
+
+  private Optional<GuestHold> type(ServiceId sid) {
+    return GuestType.of(sid).filter(_ -> VmId.isValid(sid.name())).map(types::get);
+  }
+
+  private void add(ServiceId sid, GuestHold type) {
+    held.put(sid, new HeldGuest(sid, type, barrier, records));
+  }
+
+  /**
+   * The state of the guests at the end of a lease.
+   *
+   * @param proven those that are held and cannot write
+   * @param toKill those that cannot be held, or do not run
+   * @param complete whether every guest is one or the other
+   */
+  public record Progress(Set<ServiceId> proven, Set<ServiceId> toKill, boolean complete) {}
+
+  /**
+   * Begins or continues to hold these guests, and does not wait.
+   *
+   * @param overdueMs since the end of the lease
+   */
+  public synchronized Progress hold(
+      Set<ServiceId> guests, HoldDeadlines deadlines, long overdueMs) {
+    Set<ServiceId> toKill = new TreeSet<>(guests);
+    toKill.removeIf(sid -> held.containsKey(sid) || begin(sid));
+    Set<ServiceId> proven = new TreeSet<>();
+    boolean complete = true;
+    for (Map.Entry<ServiceId, HeldGuest> guest : held.entrySet()) {
+      if (guest.getValue().hold(deadlines, overdueMs)) {
+        proven.add(guest.getKey());
+      } else if (guest.getValue().stopReason().isPresent()) {
+        toKill.add(guest.getKey());
+      } else {
+        complete = false;
+      }
+    }
+    releasedMs.clear();
+    return new Progress(proven, toKill, complete);
+  }
+
+  /** A guest without a stamp could never resume. */
+  private boolean begin(ServiceId sid) {
+    GuestHold type = type(sid).orElse(null);
+    if (shuttingDown
+        || type == null
+        || stamps.of(sid).isEmpty()
+        || !type.runs(VmId.parse(sid.name()))) {
+      return false;
+    }
+    try {
+      records.begin(sid);
+      add(sid, type);
+      return true;
+    } catch (IOException failed) {
+      LOG.error("cannot hold {}: {}", sid, failed.getMessage());
+      return false;
+    }
+  }
+
+  /** Stores the stamps of the guests that are not held, if the lease has lasted until now. */
+  public synchronized void stamp(Map<ServiceId, OwnerStamp> read, BooleanSupplier leased)
+      throws IOException {
+    if (leased.getAsBoolean()) {
+      stamps.replace(read, held.keySet());
+    }
+  }
+
+  /** The stamp with which the guest was held. */
+  public Optional<OwnerStamp> stampOf(ServiceId sid) {
+    return stamps.of(sid);
+  }
+
+  /** The guests that the LRM leaves alone, and for which it needs its lock. */
+  public Set<ServiceId> guests() {
+    long nowMs = bootMs.getAsLong();
+    return select(
+        (sid, _) ->
+            !shuttingDown
+                && nowMs - releasedMs.getOrDefault(sid, discardedMs.getOrDefault(sid, nowMs))
+                    < RESUME_MAX_MS);
+  }
+
+  /** The guests that wait for {@link #decide}. */
+  public Set<ServiceId> undecided() {
+    return select((sid, guest) -> !discardedMs.containsKey(sid) && !guest.isReleased());
+  }
+
+  public boolean isEmpty() {
+    return held.isEmpty();
+  }
+
+  private Set<ServiceId> select(BiPredicate<ServiceId, HeldGuest> wanted) {
+    return held.entrySet().stream()
+        .filter(guest -> wanted.test(guest.getKey(), guest.getValue()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Applies the {@link ResumeRule}; repeat it while the guest is undecided.
+   *
+   * @param lease the number of the lease under which the facts were read
+   * @param fresh whether that lease is fresh enough for a start now
+   */
+  public synchronized void decide(
+      ServiceId sid, ResumeRule.Facts facts, long lease, BooleanSupplier fresh)
+      throws IOException, InterruptedException {
+    HeldGuest guest = held.get(sid);
+    if (guest == null || discardedMs.containsKey(sid)) {
+      return;
+    }
+    ResumeRule.Verdict verdict = ResumeRule.decide(facts, Optional.empty());
+    if (verdict instanceof ResumeRule.CheckDisks) {
+      verdict = ResumeRule.decide(facts, guest.disks(lease));
+    }
+    switch (verdict) {
+      case ResumeRule.Wait _, ResumeRule.CheckDisks _ -> {}
+      case ResumeRule.Discard(String reason) -> discard(sid, guest, reason);
+      case ResumeRule.Resume _ -> {
+        if (fresh.getAsBoolean()) {
+          guest.release();
+          releasedMs.put(sid, bootMs.getAsLong());
+        }
+      }
+    }
+  }
+
+  private void discard(ServiceId sid, HeldGuest guest, String reason) {
+    guest.stop(reason);
+    discardedMs.putIfAbsent(sid, bootMs.getAsLong());
+  }
+
+  /** Decides that no held guest resumes, and returns them. */
+  public synchronized Set<ServiceId> discardAll(String reason) {
+    held.forEach((sid, guest) -> discard(sid, guest, reason));
+    return Set.copyOf(held.keySet());
+  }
+
+  /** Discards the held guests, and holds no more. */
+  public synchronized void shutDown() {
+    shuttingDown = true;
+    var unused = kill.test(discardAll("its node was shut down"));
+  }
+
+  /** Whether a barrier is needed, which a shutdown would remove. */
+  public boolean hasQueuedWrites() {
+    return held.values().stream().anyMatch(HeldGuest::hasQueuedWrites);
+  }
+
+  /**
+   * Continues the steps of all holds, and kills the guests that do not resume. Call it often, from
+   * one thread.
+   *
+   * @param leased whether the node has a lease. Until then, the record of a guest that has ended
+   *     keeps an earlier request from starting it
+   * @return the holds that have ended
+   */
+  public List<HoldRecords.Ended> maintain(BooleanSupplier leased)
+      throws IOException, InterruptedException {
+    held.values().forEach(guest -> guest.advance(PAUSE_LIMIT));
+    Set<ServiceId> gone = select((_, guest) -> guest.stopReason().isPresent());
+    if (!gone.isEmpty() && !kill.test(gone)) {
+      gone.removeIf(sid -> !kill.test(Set.of(sid)));
+    }
+    List<HoldRecords.Ended> ended = new ArrayList<>();
+    for (ServiceId sid : Set.copyOf(held.keySet())) {
+      end(sid, gone.contains(sid), leased).ifPresent(ended::add);
+    }
+    return ended;
+  }
+
+  private synchronized Optional<HoldRecords.Ended> end(
+      ServiceId sid, boolean gone, BooleanSupplier leased)
+      throws IOException, InterruptedException {
+    HeldGuest guest = held.get(sid);
+    if (guest == null || guest.isBusy() || !(gone || guest.hasResumed())) {
+      return Optional.empty();
+    }
+    barrier.unblock(sid);
+    if (gone && !leased.getAsBoolean()) {
+      return Optional.empty();
+    }
+    Optional<HoldRecords.Ended> ended = records.end(sid, guest.stopReason().orElse(""));
+    held.remove(sid);
+    discardedMs.remove(sid);
+    releasedMs.remove(sid);
+    return ended;
+  }
+
+  /**
+   * Verifies the suspensions and barriers, on the thread of {@link #maintain}.
+   *
+   * @return why the host must be reset, if it must
+   */
+  public Optional<String> verify() throws InterruptedException {
+    long nowMs = bootMs.getAsLong();
+    if (nowMs < verifyAtMs) {
+      return Optional.empty();
+    }
+    verifyAtMs = nowMs + VERIFY_EVERY_MS;
+    for (HeldGuest guest : held.values()) {
+      guest.verify();
+    }
+    try {
+      barrier.verify();
+    } catch (IOException open) {
+      return Optional.of(
+          "the queued writes of held guests are no longer blocked: " + open.getMessage());
+    }
+    return select(
+            (sid, guest) ->
+                guest.hasQueuedWrites()
+                    && nowMs - discardedMs.getOrDefault(sid, nowMs) >= DISCARD_MAX_MS)
+        .stream()
+        .findFirst()
+        .map(sid -> "writes of " + sid + " are still queued, and it may have run on another node");
+  }
+}

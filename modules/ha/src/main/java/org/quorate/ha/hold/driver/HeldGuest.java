@@ -1,0 +1,250 @@
+package org.quorate.ha.hold.driver;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.ha.hold.HoldDeadlines;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.hold.DiskEvidence;
+import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.hold.StorageBarrier;
+import org.quorate.model.io.DurableFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One guest's hold. No method waits for a storage: each starts the step that is due, and a later
+ * call finds its result.
+ */
+final class HeldGuest {
+  private static final Logger LOG = LoggerFactory.getLogger(HeldGuest.class);
+
+  /** Disks that answer with this many errors in a row give no evidence. */
+  private static final int DISK_ERRORS_MAX = 10;
+
+  private enum Phase {
+    SUSPENDING,
+    SUSPENDED,
+    RELEASED,
+    RESUMED
+  }
+
+  /** The evidence of the disks, and the lease under which it was requested. */
+  private record Disks(long lease, DiskEvidence evidence) {}
+
+  private final ServiceId sid;
+  private final VmId vmid;
+  private final GuestHold type;
+  private final StorageBarrier barrier;
+
+  /** Exists from the proof that the writes have drained until the release. */
+  private final Path drainedMark;
+
+  /** Suspends and blocks. */
+  private final BackgroundStep control;
+
+  /** Runs the steps that wait for the storage. */
+  private final BackgroundStep storage;
+
+  /** Returns to the first if a lease ends after the release. */
+  private Phase phase = Phase.SUSPENDING;
+
+  /** Counts the releases; the result of a step from before the last one is void. */
+  private int releases;
+
+  /** Whether all its routes are blocked; reset by the release. */
+  private boolean blocked;
+
+  /** Null until the disks were checked, and after the release. */
+  private @Nullable Disks disks;
+
+  /** The failed checks of the disks; reset by the release. */
+  private int diskErrors;
+
+  /** Why the guest does not resume; set once. */
+  private @Nullable String stopReason;
+
+  HeldGuest(ServiceId sid, GuestHold type, StorageBarrier barrier, HoldRecords records) {
+    this.sid = sid;
+    this.vmid = VmId.parse(sid.name());
+    this.type = type;
+    this.barrier = barrier;
+    this.drainedMark = records.stateOf(sid).resolve("proven");
+    this.control = new BackgroundStep(sid);
+    this.storage = new BackgroundStep(sid);
+  }
+
+  /**
+   * Works towards the proof that the guest cannot write, by harsher means as time passes.
+   *
+   * @param overdueMs since the end of the lease
+   * @return whether that is proven
+   */
+  synchronized boolean hold(HoldDeadlines deadlines, long overdueMs) {
+    if (isReleased()) {
+      phase = Phase.SUSPENDING;
+    }
+    advance(Duration.ofMillis(Math.max(0, deadlines.pauseMs() - overdueMs)));
+    if (blocked || Files.exists(drainedMark)) {
+      return true;
+    }
+    if (overdueMs >= deadlines.killMs()) {
+      stop(
+          control
+              .failure()
+              .or(storage::failure)
+              .map(why -> "it could not be held (" + why + ")")
+              .orElse("it could not be held in time"));
+    } else if (overdueMs >= deadlines.blockMs() && phase == Phase.SUSPENDED && stopReason == null) {
+      control.start("block the writes that have not drained", this::block);
+    }
+    return false;
+  }
+
+  /** Starts the next step, or repeats one that has failed. */
+  synchronized void advance(Duration pauseLimit) {
+    if (phase != Phase.RESUMED && !type.runs(vmid)) {
+      stop("it ended while it was held");
+    }
+    if (stopReason != null) {
+      return;
+    }
+    int current = releases;
+    switch (phase) {
+      case SUSPENDING -> control.start("suspend it", () -> suspend(pauseLimit));
+      case SUSPENDED -> {
+        if (!blocked && !Files.exists(drainedMark)) {
+          storage.start("drain its writes", () -> drain(current));
+        }
+      }
+      case RELEASED -> storage.start("resume it", () -> finish(current));
+      case RESUMED -> {}
+    }
+  }
+
+  private void suspend(Duration limit) throws IOException, InterruptedException {
+    type.suspend(vmid, limit);
+    synchronized (this) {
+      phase = Phase.SUSPENDED;
+      advance(limit);
+    }
+  }
+
+  private void drain(int begunAt) throws IOException, InterruptedException {
+    type.drain(vmid);
+    synchronized (this) {
+      if (releases == begunAt && stopReason == null) {
+        DurableFile.writeUnsynced(drainedMark, "");
+        LOG.warn("{} is held, and its writes have drained", sid);
+      }
+    }
+  }
+
+  private void block() throws IOException, InterruptedException {
+    barrier.block(sid, type.routes(vmid));
+    synchronized (this) {
+      blocked = true;
+    }
+    LOG.warn("{} is held, and this host's traffic to its storage is blocked", sid);
+  }
+
+  private void finish(int begunAt) throws IOException, InterruptedException {
+    type.finish(vmid);
+    synchronized (this) {
+      if (releases == begunAt && phase == Phase.RELEASED) {
+        phase = Phase.RESUMED;
+      }
+    }
+  }
+
+  /** Suspends a guest again that another program has continued. */
+  synchronized void verify() throws InterruptedException {
+    if (phase == Phase.SUSPENDED && stopReason == null) {
+      try {
+        type.suspend(vmid, Duration.ZERO);
+      } catch (IOException failed) {
+        stop("it did not stay suspended (" + failed.getMessage() + ")");
+      }
+    }
+  }
+
+  /** Empty while the disks are being checked under this lease. */
+  synchronized Optional<DiskEvidence> disks(long lease) {
+    if (stopReason != null || !Files.exists(drainedMark) || diskErrors >= DISK_ERRORS_MAX) {
+      return Optional.of(DiskEvidence.NONE);
+    }
+    if (disks != null && disks.lease() == lease) {
+      return Optional.of(disks.evidence());
+    }
+    storage.start("check its disks", () -> checkDisks(lease));
+    return Optional.empty();
+  }
+
+  private void checkDisks(long lease) throws IOException, InterruptedException {
+    try {
+      DiskEvidence evidence = type.disks(vmid);
+      synchronized (this) {
+        disks = new Disks(lease, evidence);
+      }
+    } catch (IOException unreadable) {
+      synchronized (this) {
+        diskErrors++;
+      }
+      throw unreadable;
+    }
+  }
+
+  /** Lets the guest and its queued writes continue; does nothing while it is being suspended. */
+  synchronized void release() throws IOException, InterruptedException {
+    if (control.isRunning() || isReleased()) {
+      return;
+    }
+    releases++;
+    blocked = false;
+    disks = null;
+    diskErrors = 0;
+    Files.deleteIfExists(drainedMark);
+    phase = Phase.SUSPENDING; // if one of the next steps fails
+    barrier.unblock(sid);
+    if (stopReason == null) {
+      type.release(vmid);
+    }
+    phase = Phase.RELEASED;
+    advance(Duration.ZERO);
+  }
+
+  /** Decides that the guest is to be killed. */
+  synchronized void stop(String reason) {
+    if (stopReason == null) {
+      stopReason = reason;
+      LOG.warn("{} will not resume: {}", sid, reason);
+    }
+  }
+
+  synchronized Optional<String> stopReason() {
+    return Optional.ofNullable(stopReason);
+  }
+
+  /** Whether a step is running that could still suspend or block something. */
+  boolean isBusy() {
+    return control.isRunning();
+  }
+
+  synchronized boolean isReleased() {
+    return phase == Phase.RELEASED || phase == Phase.RESUMED;
+  }
+
+  synchronized boolean hasResumed() {
+    return phase == Phase.RESUMED && stopReason == null;
+  }
+
+  /** Whether only the barrier keeps writes of it from the storage. */
+  boolean hasQueuedWrites() {
+    return barrier.blocks(sid) && !Files.exists(drainedMark);
+  }
+}

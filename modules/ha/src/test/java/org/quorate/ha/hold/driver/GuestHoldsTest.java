@@ -1,0 +1,285 @@
+package org.quorate.ha.hold.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ha.hold.HoldDeadlines;
+import org.quorate.ha.hold.OwnerStamp;
+import org.quorate.ha.hold.ResumeRule;
+import org.quorate.model.GuestType;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.hold.DiskEvidence;
+import org.quorate.model.hold.GuestHold;
+import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.hold.StorageBarrier;
+import org.quorate.model.hold.WriteRoute;
+
+/** The order of a hold's steps, with a guest and a barrier that exist only in memory. */
+class GuestHoldsTest {
+  private static final ServiceId VM = ServiceId.parse("vm:100");
+  private static final OwnerStamp STAMP = new OwnerStamp(10, 12, true, 5);
+  private static final OwnerStamp MOVED_BACK = new OwnerStamp(10, 30, false, 5);
+  private static final HoldDeadlines DEADLINES = new HoldDeadlines(3_000, 4_000, 7_000);
+
+  @TempDir Path run;
+  private final AtomicLong nowMs = new AtomicLong();
+  private final Host host = new Host();
+  private HoldRecords records;
+  private GuestHolds holds;
+
+  private static final class Host implements GuestHold, StorageBarrier {
+    volatile boolean runs = true;
+    volatile boolean suspended;
+    volatile boolean blocked;
+    volatile boolean networked = true;
+    volatile boolean barrierLost;
+    volatile DiskEvidence evidence = DiskEvidence.UNCHANGED;
+    volatile CountDownLatch storage = new CountDownLatch(0);
+    final AtomicInteger drains = new AtomicInteger();
+
+    @Override
+    public boolean runs(VmId vmid) {
+      return runs;
+    }
+
+    @Override
+    public void suspend(VmId vmid, Duration limit) {
+      suspended = true;
+    }
+
+    @Override
+    public void drain(VmId vmid) throws InterruptedException {
+      CountDownLatch now = storage;
+      drains.incrementAndGet();
+      now.await();
+    }
+
+    @Override
+    public Set<WriteRoute> routes(VmId vmid) {
+      return Set.of(new WriteRoute.FileSystem("0:50"));
+    }
+
+    @Override
+    public DiskEvidence disks(VmId vmid) {
+      return evidence;
+    }
+
+    @Override
+    public void release(VmId vmid) {
+      suspended = false;
+    }
+
+    @Override
+    public void finish(VmId vmid) {}
+
+    @Override
+    public void block(ServiceId guest, Set<WriteRoute> routes) throws IOException {
+      if (!networked) {
+        throw new IOException("Fibre Channel");
+      }
+      blocked = true;
+    }
+
+    @Override
+    public void unblock(ServiceId guest) {
+      blocked = false;
+    }
+
+    @Override
+    public boolean blocks(ServiceId guest) {
+      return blocked;
+    }
+
+    @Override
+    public void verify() throws IOException {
+      if (barrierLost) {
+        throw new IOException("nft failed");
+      }
+    }
+
+    boolean kill(Set<ServiceId> guests) {
+      runs &= guests.isEmpty();
+      return storage.getCount() == 0;
+    }
+  }
+
+  @BeforeEach
+  void aStampedGuest() throws IOException {
+    records = HoldRecords.below(run);
+    startDaemon();
+    holds.stamp(Map.of(VM, STAMP), () -> true);
+  }
+
+  private void startDaemon() {
+    holds =
+        new GuestHolds(
+            records,
+            new OwnerStamps(run.resolve("stamps")),
+            Map.of(GuestType.VM, host),
+            host,
+            host::kill,
+            nowMs::get);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(5)).until(condition);
+  }
+
+  private GuestHolds.Progress hold(long overdueMs) {
+    return holds.hold(Set.of(VM), DEADLINES, overdueMs);
+  }
+
+  private void holdDrained() {
+    until(() -> hold(0).proven().contains(VM));
+  }
+
+  private void holdBlocked() {
+    host.storage = new CountDownLatch(1);
+    until(() -> !hold(DEADLINES.blockMs() - 1).complete() && host.drains.get() > 0);
+    assertThat(host.blocked).isFalse();
+    until(() -> hold(DEADLINES.blockMs()).proven().contains(VM));
+  }
+
+  private void round(OwnerStamp now, boolean fresh) throws Exception {
+    holds.decide(
+        VM,
+        new ResumeRule.Facts(true, true, holds.stampOf(VM), Optional.of(now), Optional.empty()),
+        1,
+        () -> fresh);
+    var unused = holds.maintain(() -> fresh);
+  }
+
+  private HoldRecords.Ended end(OwnerStamp now) throws IOException {
+    until(
+        () -> {
+          round(now, true);
+          return holds.isEmpty();
+        });
+    assertThat(records.isHeld(VM)).isFalse();
+    return records.ended().getFirst();
+  }
+
+  @Test
+  void aRestartedDaemonResumesTheGuest() throws Exception {
+    holdDrained();
+    startDaemon();
+    assertThat(holds.guests()).containsExactly(VM);
+    assertThat(end(STAMP).resumed()).isTrue();
+    assertThat(host.suspended).isFalse();
+    assertThat(host.runs).isTrue();
+  }
+
+  @Test
+  void aNewStampDoesNotReplaceThatOfAHeldGuest() throws Exception {
+    holds.stamp(Map.of(VM, MOVED_BACK), () -> false);
+    holdDrained();
+    holds.stamp(Map.of(VM, MOVED_BACK), () -> true);
+    startDaemon();
+    assertThat(end(MOVED_BACK).reason()).contains("was moved");
+    assertThat(host.suspended).as("it was never continued").isTrue();
+    assertThat(host.runs).isFalse();
+  }
+
+  @Test
+  void aGuestWhoseDisksHaveChangedIsKilled() throws Exception {
+    holdDrained();
+    host.evidence = DiskEvidence.CHANGED;
+    startDaemon();
+    assertThat(end(STAMP).reason()).contains("its disks");
+    assertThat(host.suspended).isTrue();
+  }
+
+  @Test
+  void queuedWritesAreSentOnlyUnderAFreshLease() throws Exception {
+    holdBlocked();
+    round(STAMP, false);
+    assertThat(host.blocked && host.suspended).isTrue();
+    until(
+        () -> {
+          round(STAMP, true);
+          return !host.blocked;
+        });
+    host.storage.countDown();
+    assertThat(end(STAMP).resumed()).isTrue();
+  }
+
+  @Test
+  void aDrainFromBeforeTheReleaseProvesNothing() {
+    holdBlocked();
+    until(
+        () -> {
+          round(STAMP, true);
+          return !host.suspended;
+        });
+    until(() -> !hold(0).complete() && host.suspended);
+    CountDownLatch first = host.storage;
+    host.storage = new CountDownLatch(1);
+    first.countDown();
+    until(() -> hold(0).complete() || host.drains.get() == 2);
+    assertThat(hold(0).proven()).isEmpty();
+  }
+
+  @Test
+  void theHostIsResetIfADiscardedGuestHasQueuedWrites() throws Exception {
+    holdBlocked();
+    round(MOVED_BACK, true);
+    assertThat(holds.verify()).isEmpty();
+    nowMs.addAndGet(GuestHolds.DISCARD_MAX_MS);
+    round(STAMP, true);
+    assertThat(host.blocked).isTrue();
+    assertThat(holds.verify().orElseThrow()).contains("still queued");
+  }
+
+  @Test
+  void theHostIsResetIfTheBarrierIsLost() throws Exception {
+    holdBlocked();
+    host.barrierLost = true;
+    assertThat(holds.verify().orElseThrow()).contains("no longer blocked");
+  }
+
+  @Test
+  void aGuestThatNeitherDrainsNorCanBeBlockedIsKilledInTime() {
+    host.storage = new CountDownLatch(1);
+    host.networked = false;
+    until(() -> !hold(DEADLINES.killMs() - 1).complete() && host.drains.get() > 0);
+    assertThat(hold(DEADLINES.killMs()).toKill()).containsExactly(VM);
+  }
+
+  @Test
+  void aGuestWithoutAStampIsKilledAtOnce() throws Exception {
+    holds.stamp(Map.of(), () -> true);
+    assertThat(hold(0).toKill()).containsExactly(VM);
+    assertThat(records.all()).isEmpty();
+  }
+
+  @Test
+  void theRecordOfAnEndedGuestLastsUntilTheNextLease() throws Exception {
+    holdDrained();
+    host.runs = false;
+    assertThat(holds.maintain(() -> false)).isEmpty();
+    assertThat(end(STAMP).reason()).isEqualTo("it ended while it was held");
+  }
+
+  @Test
+  void aShutdownKillsTheGuestAndKeepsItsBarrier() {
+    holdBlocked();
+    holds.shutDown();
+    assertThat(host.runs).isFalse();
+    assertThat(holds.hasQueuedWrites()).isTrue();
+    assertThat(holds.guests()).isEmpty();
+  }
+}
