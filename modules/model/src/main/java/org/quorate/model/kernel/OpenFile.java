@@ -81,6 +81,10 @@ public final class OpenFile implements AutoCloseable {
     var unused = lockCall(F_OFD_SETLK, F_RDLCK, offset);
   }
 
+  public void unlock(long offset) throws KernelException {
+    var unused = lockCall(F_OFD_SETLK, F_UNLCK, offset);
+  }
+
   /** Whether another description has a lock on this byte. */
   public boolean isLocked(long offset) throws KernelException {
     return lockCall(F_OFD_GETLK, F_WRLCK, offset) != F_UNLCK;

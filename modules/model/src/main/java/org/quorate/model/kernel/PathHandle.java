@@ -32,6 +32,7 @@ public final class PathHandle implements AutoCloseable {
   static final int AT_FDCWD = -100;
   static final int AT_EMPTY_PATH = 0x1000;
   static final int O_CLOEXEC = 0x80000;
+  private static final int AT_STATX_FORCE_SYNC = 0x2000;
   private static final int AT_STATX_DONT_SYNC = 0x4000;
   private static final int STATX_BASIC_STATS = 0x7ff;
   private static final int STATX_BYTES = 256;
@@ -125,14 +126,7 @@ public final class PathHandle implements AutoCloseable {
 
   private static Status status(int from, String path, String name) throws KernelException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment statx = arena.allocate(STATX_BYTES, Long.BYTES);
-      STATX.require(
-          "read the status of '" + name + "'",
-          from,
-          arena.allocateFrom(path).address(),
-          AT_EMPTY_PATH | AT_STATX_DONT_SYNC,
-          STATX_BASIC_STATS,
-          statx.address());
+      MemorySegment statx = statx(arena, from, path, name, AT_STATX_DONT_SYNC);
       return new Status(
           statx.get(JAVA_INT, 28) & 0xffff,
           statx.get(JAVA_INT, 20),
@@ -141,6 +135,36 @@ public final class PathHandle implements AutoCloseable {
           statx.get(JAVA_INT, 136) + ":" + statx.get(JAVA_INT, 140),
           statx.get(JAVA_INT, 128) + ":" + statx.get(JAVA_INT, 132));
     }
+  }
+
+  /**
+   * A word that changes when a file is written or removed: its size, its modification time and
+   * whether it has a name. A network file system asks its server.
+   */
+  public static String version(Path path) throws KernelException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment statx =
+          statx(arena, AT_FDCWD, path.toString(), path.toString(), AT_STATX_FORCE_SYNC);
+      return "%s:%s:%s:%s"
+          .formatted(
+              statx.get(JAVA_LONG, 40),
+              statx.get(JAVA_LONG, 112),
+              statx.get(JAVA_INT, 120),
+              statx.get(JAVA_INT, 16) > 0);
+    }
+  }
+
+  private static MemorySegment statx(Arena arena, int from, String path, String name, int sync)
+      throws KernelException {
+    MemorySegment statx = arena.allocate(STATX_BYTES, Long.BYTES);
+    STATX.require(
+        "read the status of '" + name + "'",
+        from,
+        arena.allocateFrom(path).address(),
+        AT_EMPTY_PATH | sync,
+        STATX_BASIC_STATS,
+        statx.address());
+    return statx;
   }
 
   /** Creates a subdirectory; returns false if the name exists. */

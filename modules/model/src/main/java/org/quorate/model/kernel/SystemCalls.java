@@ -185,7 +185,11 @@ public final class SystemCalls implements DeviceCalls {
 
   /** pidfd_send_signal(2) with SIGKILL. */
   public int kill(int pidfd) {
-    return (int) syscall(SYS_PIDFD_SEND_SIGNAL, pidfd, SIGKILL);
+    return signal(pidfd, SIGKILL);
+  }
+
+  int signal(int pidfd, int signal) {
+    return (int) syscall(SYS_PIDFD_SEND_SIGNAL, pidfd, signal);
   }
 
   /**

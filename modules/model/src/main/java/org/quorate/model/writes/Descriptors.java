@@ -1,8 +1,6 @@
 package org.quorate.model.writes;
 
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -78,18 +76,14 @@ final class Descriptors {
   }
 
   private void read() throws IOException {
-    try (DirectoryStream<Path> links = Files.newDirectoryStream(writer.directory().resolve("fd"))) {
-      for (Path link : links) {
-        try {
-          read(link, Integer.parseInt(String.valueOf(link.getFileName())));
-        } catch (IOException failed) {
-          if (Files.isSymbolicLink(link) && !(failed instanceof NoSuchFileException)) {
-            throw failed; // else the descriptor was closed, or its device removed
-          }
+    for (Path link : writer.list("fd")) {
+      try {
+        read(link, Integer.parseInt(String.valueOf(link.getFileName())));
+      } catch (IOException failed) {
+        if (Files.isSymbolicLink(link) && !(failed instanceof NoSuchFileException)) {
+          throw failed; // else the descriptor was closed, or its device removed
         }
       }
-    } catch (DirectoryIteratorException failed) {
-      throw new IOException("cannot list the files of process " + writer.pid(), failed);
     }
     if (!connections.isEmpty()) {
       readConnections();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.container.BlockDevice;
+import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.OpenFile;
@@ -62,6 +63,28 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
   }
 
   @Override
+  public boolean buffersWrites() throws IOException {
+    return !device.isGone() && (cached || hasHostCache());
+  }
+
+  @Override
+  public void drainSuspended(boolean idle) throws IOException {
+    if (!idle) {
+      new DeviceTarget(device, UNMARKED, cached).requireDrained();
+    }
+    if (buffersWrites()) { // also with what has completed since the flush above
+      try (OpenFile file = open()) {
+        flush(file);
+      }
+    }
+  }
+
+  @Override
+  public WriteRoute route() {
+    return new WriteRoute.Device(device.number());
+  }
+
+  @Override
   public void flush() throws IOException {
     if (cached && !device.isGone()) {
       try (OpenFile file = open()) {
@@ -84,12 +107,15 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
    * only where a completed write may still be in a cache of this host: behind a loop or NBD device.
    */
   private void flush(OpenFile file) throws IOException {
-    if (marker == UNMARKED
-        || stack().stream().anyMatch(layer -> name(layer).matches("(loop|nbd)[0-9].*"))) {
+    if (marker == UNMARKED || hasHostCache()) {
       file.sync();
     } else {
       file.writeBack();
     }
+  }
+
+  private boolean hasHostCache() throws IOException {
+    return stack().stream().anyMatch(layer -> name(layer).matches("(loop|nbd)[0-9].*"));
   }
 
   /** The sysfs directories of the device and of all devices below it. */

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.OpenFile;
@@ -53,8 +54,12 @@ record FileTarget(
       var orRemoved = marker != UNMARKED && at(path, this::requireUnlocked);
       return;
     }
+    pass(this::drain);
+  }
+
+  private void pass(Barrier barrier) throws IOException {
     try {
-      reach(this::drain);
+      reach(barrier);
     } catch (KernelException failed) {
       if (!isDaemonGone(failed)) {
         throw failed;
@@ -77,6 +82,27 @@ record FileTarget(
     } catch (IOException unmounted) {
       return false; // the VM itself may be the last user
     }
+  }
+
+  @Override
+  public boolean buffersWrites() {
+    return cached || kind() == FileSystemKind.FUSE;
+  }
+
+  @Override
+  public void drainSuspended(boolean idle) throws IOException {
+    if (idle) {
+      pass(OpenFile::sync);
+    } else if (kind() == FileSystemKind.FUSE && !Files.exists(waitingRequests())) {
+      throw new IOException("'" + FUSE_CONNECTIONS + "' is not mounted");
+    } else {
+      new FileTarget(path, inside, type, number, UNMARKED, cached).requireDrained();
+    }
+  }
+
+  @Override
+  public WriteRoute route() {
+    return new WriteRoute.FileSystem(number);
   }
 
   @Override
@@ -106,10 +132,14 @@ record FileTarget(
 
   /** For a daemon that keeps the locks itself. The count is that of the whole mount. */
   private void requireIdleConnection() throws IOException {
-    Path waiting = FUSE_CONNECTIONS.resolve(number.replaceFirst("^0:", "")).resolve("waiting");
+    Path waiting = waitingRequests();
     if (Files.exists(waiting) && !ReadLimit.DEFAULT.readString(waiting).strip().equals("0")) {
       throw new IOException("the FUSE daemon has unanswered requests");
     }
+  }
+
+  private Path waitingRequests() {
+    return FUSE_CONNECTIONS.resolve(number.replaceFirst("^0:", "")).resolve("waiting");
   }
 
   /** Applies the barrier to the file, wherever its file system is mounted now. */

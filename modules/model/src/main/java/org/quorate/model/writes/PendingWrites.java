@@ -66,7 +66,7 @@ public final class PendingWrites {
                   ? prove(vmid, file, entry.target())
                   : "process " + entry.writer().pid() + " has not exited";
           if (scope == Scope.ALL || entry.target().isShared()) {
-            reasons.add("writes to " + entry.target().label() + " may be pending (" + why + ")");
+            reasons.add(reason(entry.target(), why));
           }
         }
       }
@@ -74,6 +74,10 @@ public final class PendingWrites {
       reasons.add("writes may be pending (" + unknown.getMessage() + ")");
     }
     return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
+  }
+
+  static String reason(Target target, String why) {
+    return "writes to " + target.label() + " may be pending (" + why + ")";
   }
 
   /** As {@link #of}, but waits up to the limit for the proof. */

@@ -1,6 +1,7 @@
 package org.quorate.model.writes;
 
 import java.io.IOException;
+import org.quorate.model.hold.WriteRoute;
 
 /** Something that a process has open, and for which the kernel may hold writes after its exit. */
 sealed interface Target permits DeviceTarget, FileTarget, TcpTarget {
@@ -20,6 +21,19 @@ sealed interface Target permits DeviceTarget, FileTarget, TcpTarget {
    * @throws IOException says why that is not proven yet
    */
   void requireDrained() throws IOException;
+
+  /** Whether this host may hold writes that are complete for the process. It does not block. */
+  boolean buffersWrites() throws IOException;
+
+  /**
+   * As {@link #requireDrained}, for a process whose threads have all stopped. That keeps its marker
+   * lock.
+   *
+   * @param idle whether the process is known to have no asynchronous requests
+   */
+  void drainSuspended(boolean idle) throws IOException;
+
+  WriteRoute route() throws IOException;
 
   /** Writes what a running process has left in the host's page cache. */
   void flush() throws IOException;

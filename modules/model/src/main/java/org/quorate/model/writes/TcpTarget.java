@@ -2,6 +2,7 @@ package org.quorate.model.writes;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -64,18 +66,27 @@ record TcpTarget(String local, String peer, long inode) implements Target {
 
   @Override
   public String label() {
-    int colon = peer.indexOf(':');
-    ByteBuffer address = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
-    for (int word = 0; word < colon; word += 8) {
-      address.putInt(Integer.parseUnsignedInt(peer, word, word + 8, 16));
-    }
     try {
-      return InetAddress.getByAddress(address.array()).getHostAddress()
-          + " port "
-          + Integer.parseInt(peer.substring(colon + 1), 16);
+      InetSocketAddress address = address(peer);
+      return address.getAddress().getHostAddress() + " port " + address.getPort();
     } catch (UnknownHostException wrongLength) {
       return peer;
     }
+  }
+
+  /** Tells it from every other connection. */
+  String identity() {
+    return local + " " + peer + " " + inode;
+  }
+
+  private static InetSocketAddress address(String text) throws UnknownHostException {
+    int colon = text.indexOf(':');
+    ByteBuffer address = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
+    for (int word = 0; word < colon; word += 8) {
+      address.putInt(Integer.parseUnsignedInt(text, word, word + 8, 16));
+    }
+    return new InetSocketAddress(
+        InetAddress.getByAddress(address.array()), Integer.parseInt(text.substring(colon + 1), 16));
   }
 
   @Override
@@ -95,6 +106,23 @@ record TcpTarget(String local, String peer, long inode) implements Target {
     return sockets().stream()
         .filter(socket -> socket.local().equals(local) && socket.peer().equals(peer))
         .anyMatch(socket -> socket.hasData() && (socket.inode() == 0 || socket.inode() == inode));
+  }
+
+  @Override
+  public boolean buffersWrites() throws IOException {
+    return hasData();
+  }
+
+  @Override
+  public void drainSuspended(boolean idle) throws IOException {
+    if (hasData()) {
+      throw new IOException("the TCP connection has unacknowledged data");
+    }
+  }
+
+  @Override
+  public WriteRoute route() throws IOException {
+    return new WriteRoute.Connection(address(local), address(peer));
   }
 
   @Override

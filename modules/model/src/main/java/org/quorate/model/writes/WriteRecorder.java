@@ -14,10 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.OpenFile;
-import org.quorate.model.process.HostProcess;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.writes.Descriptors.Open;
 import org.quorate.model.writes.WriteRecords.Entry;
 
@@ -63,7 +62,10 @@ public final class WriteRecorder {
     }
   }
 
-  /** As {@link #record}, and makes the exit discard what the TCP connections have not sent. */
+  /**
+   * As {@link #record}, and makes the exit discard what the TCP connections have not sent. It
+   * includes {@link #killSuspendedHelpers}.
+   */
   public void beforeKill(VmId vmid, long pid) throws IOException {
     try {
       Files.createFile(stopMark(run, vmid));
@@ -73,9 +75,33 @@ public final class WriteRecorder {
     for (long process : processes(vmid, pid)) {
       discardOnExit(process, recordProcess(vmid, process));
     }
+    killSuspendedHelpers(vmid);
   }
 
-  /** The latter alone, for a helper that holds writes only while a recorded process waits. */
+  /**
+   * Records and kills the helpers of a suspended VM. They cannot exit with their QEMU, and must not
+   * continue: swtpm would write its state, which may belong to another host by now.
+   */
+  public void killSuspendedHelpers(VmId vmid) throws IOException {
+    VmProcesses processes = VmProcesses.of(run, vmid);
+    if (!processes.anySuspended()) {
+      return;
+    }
+    for (VmProcesses.Member member : processes.members().reversed()) {
+      Writer process = member.process();
+      if (member.role() != VmProcesses.Role.QEMU) {
+        if (member.role() != VmProcesses.Role.VIRTIOFS) {
+          discardOnExit(process.pid(), update(vmid, process, true));
+        }
+        process.signal(SystemCalls.SIGKILL);
+      }
+    }
+  }
+
+  /**
+   * Discards unsent TCP data at the exit, for a helper that holds writes only while a recorded
+   * process waits.
+   */
   public static void discardOnExit(long pid) throws IOException {
     Optional<Writer> writer = Writer.of(pid);
     if (writer.isPresent()) {
@@ -102,20 +128,8 @@ public final class WriteRecorder {
 
   /** swtpm writes the TPM's state volume itself, and exits with QEMU. */
   private List<Long> processes(VmId vmid, long qemu) {
-    return Stream.concat(named(run.resolve(vmid + ".swtpm.pid")).stream(), Stream.of(qemu))
+    return Stream.concat(VmProcesses.tpm(run, vmid).map(Writer::pid).stream(), Stream.of(qemu))
         .toList();
-  }
-
-  private static Optional<Long> named(Path file) {
-    try {
-      long pid = Long.parseLong(ReadLimit.DEFAULT.readString(file).strip());
-      boolean its =
-          HostProcess.of(pid).commandLine().stream()
-              .anyMatch(word -> word.endsWith("/" + file.getFileName()));
-      return its ? Optional.of(pid) : Optional.empty();
-    } catch (IOException | NumberFormatException none) {
-      return Optional.empty();
-    }
   }
 
   private List<Open> recordProcess(VmId vmid, long pid) throws IOException {

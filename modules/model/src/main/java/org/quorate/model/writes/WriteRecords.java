@@ -56,6 +56,14 @@ record WriteRecords(Path directory) {
     return list(of(vmid), "*" + SUFFIX);
   }
 
+  List<Entry> entries(VmId vmid) throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    for (Path file : files(vmid)) {
+      read(file).ifPresent(entries::add);
+    }
+    return entries;
+  }
+
   private static List<Path> list(Path parent, String glob) throws IOException {
     List<Path> entries = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, glob)) {

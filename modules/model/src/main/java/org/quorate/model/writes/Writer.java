@@ -2,10 +2,15 @@ package org.quorate.model.writes;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.ProcessSignals;
 import org.quorate.model.process.HostProcess;
 
 /**
@@ -45,10 +50,40 @@ record Writer(long pid, long startTicks) {
     return HostProcess.of(pid).directory();
   }
 
+  List<String> commandLine() {
+    return HostProcess.of(pid).commandLine();
+  }
+
+  /** The entries of one of its directories; none if it is gone. */
+  List<Path> list(String name) throws IOException {
+    List<Path> entries = new ArrayList<>();
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(directory().resolve(name))) {
+      all.forEach(entries::add);
+    } catch (IOException | DirectoryIteratorException failed) {
+      if (exists()) {
+        throw new IOException("cannot list '" + directory().resolve(name) + "'", failed);
+      }
+    }
+    return entries;
+  }
+
+  /** Whether its pid is still its own. */
+  boolean exists() throws IOException {
+    return of(pid).equals(Optional.of(this));
+  }
+
+  void signal(int signal) throws IOException {
+    try (var signals = new ProcessSignals(pid)) {
+      if (exists()) {
+        signals.send(signal);
+      }
+    }
+  }
+
   /** Whether all its threads have exited; false if that is unknown. */
   boolean hasExited() {
     try {
-      return !of(pid).equals(Optional.of(this)) || HostProcess.of(pid).ended();
+      return !exists() || HostProcess.of(pid).ended();
     } catch (IOException unknown) {
       return false;
     }

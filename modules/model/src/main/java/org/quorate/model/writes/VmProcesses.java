@@ -1,0 +1,159 @@
+package org.quorate.model.writes;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorate.model.VmId;
+import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.ProcessSignals;
+
+/**
+ * A VM's QEMU and its helpers, as they were found at one moment. A pid file or a record names each
+ * of them, and its command line confirms that. No method waits for a storage.
+ */
+public final class VmProcesses {
+  /** {@code virtiofs0} to {@code virtiofs9}. */
+  private static final int SHARES = 10;
+
+  /** In the order of their suspension: each before the one that serves it. */
+  enum Role {
+    QEMU,
+    TPM,
+    /** Presents a TPM's volume on RBD or iSCSI as a file. */
+    TPM_EXPORT,
+    VIRTIOFS
+  }
+
+  record Member(Role role, Writer process) {}
+
+  private final Set<Member> members = new LinkedHashSet<>();
+
+  private VmProcesses() {}
+
+  /**
+   * @param run guests' pid files: {@code /run/qemu-server}
+   */
+  public static VmProcesses of(Path run, VmId vmid) throws IOException {
+    Set<Writer> recorded = new HashSet<>();
+    new WriteRecords(run).entries(vmid).forEach(entry -> recorded.add(entry.writer()));
+    VmProcesses found = new VmProcesses();
+    found.add(Role.QEMU, run.resolve(vmid + ".pid"), recorded);
+    found.add(Role.TPM, tpmPidFile(run, vmid), recorded);
+    found.add(Role.TPM_EXPORT, run.resolve(exportedTpm(vmid) + ".pid"), recorded);
+    for (int share = 0; share < SHARES; share++) {
+      String socket = vmid + ".virtiofs" + share;
+      Optional<Writer> daemon = named(run.resolve(socket + ".pid"), socket);
+      if (daemon.isPresent()) {
+        found.addVirtiofs(daemon.get());
+      }
+    }
+    return found;
+  }
+
+  /** The name of the socket of quorate-ha's own QMP monitor, which quorate-api never occupies. */
+  public static String haMonitor(VmId vmid) {
+    return vmid + ".qmp-ha";
+  }
+
+  /** The name of the file that {@link Role#TPM_EXPORT} serves. */
+  static String exportedTpm(VmId vmid) {
+    return vmid + ".tpmstate";
+  }
+
+  /** The VM's swtpm, by its pid file alone. */
+  static Optional<Writer> tpm(Path run, VmId vmid) {
+    Path file = tpmPidFile(run, vmid);
+    return named(file, String.valueOf(file.getFileName()));
+  }
+
+  private static Path tpmPidFile(Path run, VmId vmid) {
+    return run.resolve(vmid + ".swtpm.pid");
+  }
+
+  private void add(Role role, Path pidFile, Set<Writer> recorded) throws IOException {
+    String name = String.valueOf(pidFile.getFileName());
+    named(pidFile, name).ifPresent(process -> members.add(new Member(role, process)));
+    for (Writer process : recorded) {
+      if (mentions(process, name) && process.exists()) {
+        members.add(new Member(role, process));
+      }
+    }
+  }
+
+  /** virtiofsd serves from a child in its sandbox. */
+  private void addVirtiofs(Writer daemon) throws IOException {
+    members.add(new Member(Role.VIRTIOFS, daemon));
+    for (ProcessHandle child :
+        ProcessHandle.of(daemon.pid()).stream().flatMap(ProcessHandle::descendants).toList()) {
+      Writer.of(child.pid()).ifPresent(process -> members.add(new Member(Role.VIRTIOFS, process)));
+    }
+  }
+
+  private static Optional<Writer> named(Path pidFile, String argument) {
+    try {
+      return Writer.of(Long.parseLong(ReadLimit.DEFAULT.readString(pidFile).strip()))
+          .filter(process -> mentions(process, argument));
+    } catch (IOException | NumberFormatException none) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean mentions(Writer process, String file) {
+    return process.commandLine().stream().anyMatch(word -> word.endsWith("/" + file));
+  }
+
+  List<Member> members() {
+    return List.copyOf(members);
+  }
+
+  public boolean hasQemu() {
+    return qemu().isPresent();
+  }
+
+  /** Empty without a QEMU. */
+  public List<String> qemuArguments() {
+    return qemu().map(Writer::commandLine).orElse(List.of());
+  }
+
+  Optional<Writer> qemu() {
+    return members.stream().filter(one -> one.role() == Role.QEMU).map(Member::process).findFirst();
+  }
+
+  /** Returns when none of them can execute another instruction. */
+  public void suspend() throws IOException, InterruptedException {
+    for (Member member : members) {
+      new Suspension(member.process()).begin();
+    }
+  }
+
+  /**
+   * Gives their threads a moment to return from system calls.
+   *
+   * @throws IOException if one of them is not suspended
+   */
+  public void awaitSuspension() throws IOException, InterruptedException {
+    for (Member member : members) {
+      new Suspension(member.process()).await();
+    }
+  }
+
+  /** Whether the suspension of any of them has begun. */
+  public boolean anySuspended() throws IOException {
+    for (Member member : members) {
+      if (new Suspension(member.process()).hasBegun()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public void resume() throws IOException {
+    for (Member member : members().reversed()) {
+      member.process().signal(ProcessSignals.SIGCONT);
+    }
+  }
+}
