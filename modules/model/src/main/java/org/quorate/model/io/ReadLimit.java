@@ -1,5 +1,6 @@
 package org.quorate.model.io;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -42,7 +43,8 @@ public record ReadLimit(int maxBytes) {
   }
 
   public byte[] readBytes(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+    // The file's own readNBytes seeks, which some files of the kernel refuse, as in fusectl.
+    try (InputStream in = new FilterInputStream(Files.newInputStream(file)) {}) {
       return readBytes(in, "'" + file + "'");
     }
   }
