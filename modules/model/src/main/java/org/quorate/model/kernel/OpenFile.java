@@ -11,9 +11,10 @@ import java.nio.file.Path;
 
 /**
  * An open file description, of this process or another: its locks and its unwritten data. Sources:
- * pidfd_getfd(2), fcntl(2), sync_file_range(2), socket(7).
+ * pidfd_getfd(2), fcntl(2), sync_file_range(2), socket(7), io_uring_register(2).
  */
 public final class OpenFile implements AutoCloseable {
+  private static final long SYS_IO_URING_REGISTER = 427;
   private static final long SYS_PIDFD_OPEN = 434;
   private static final long SYS_PIDFD_GETFD = 438;
   private static final int F_OFD_GETLK = 36;
@@ -22,6 +23,8 @@ public final class OpenFile implements AutoCloseable {
   private static final short F_WRLCK = 1;
   private static final short F_UNLCK = 2;
   private static final int WAIT_WRITE_WAIT = 1 | 2 | 4;
+  private static final int IORING_REGISTER_SYNC_CANCEL = 24;
+  private static final int CANCEL_ALL_ANY = 1 | 4;
   private static final int SOL_SOCKET = 1;
   private static final int SO_LINGER = 13;
 
@@ -131,6 +134,21 @@ public final class OpenFile implements AutoCloseable {
           SO_LINGER,
           linger.address(),
           linger.byteSize());
+    }
+  }
+
+  /** Cancels the requests of this io_uring that have not begun, and waits for no others. */
+  public void cancelRequests() throws KernelException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment request = arena.allocate(JAVA_LONG, 8); // struct io_uring_sync_cancel_reg
+      request.set(JAVA_INT, 12, CANCEL_ALL_ANY);
+      KernelCall.SYSCALL.require(
+          "cancel the requests of " + handle,
+          SYS_IO_URING_REGISTER,
+          handle.descriptor(),
+          IORING_REGISTER_SYNC_CANCEL,
+          request.address(),
+          1);
     }
   }
 

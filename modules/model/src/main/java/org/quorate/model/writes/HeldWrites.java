@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.WriteRoute;
@@ -17,10 +19,22 @@ import org.quorate.model.writes.VmProcesses.Role;
 import org.quorate.model.writes.WriteRecords.Entry;
 
 /**
- * Proves that this host holds no write of a suspended VM. Only the kernel is asked, so the proof
- * holds whatever QEMU was doing: a block job, an export, or a command of another daemon.
+ * Proves that this host holds no write of a suspended VM. The kernel is asked after all threads
+ * have stopped, so the proof holds whatever QEMU was doing: a block job, an export, or a command of
+ * another daemon.
  */
 public final class HeldWrites {
+  /**
+   * What QEMU has told before its suspension. No later command can make it untrue.
+   *
+   * @param unrelated those of {@link #connections} that lead to no storage
+   * @param completed a {@link VmProcesses#writeCount} after which QEMU has drained its requests
+   */
+  public record Known(Set<String> unrelated, Optional<String> completed) {
+    public static final Known NOTHING = new Known(Set.of(), Optional.empty());
+  }
+
+  private final Known known;
   private final VmProcesses processes;
   private final Map<Writer, List<Open>> open = new HashMap<>();
 
@@ -31,16 +45,16 @@ public final class HeldWrites {
    * Lists the VM's targets, without waiting for a storage.
    *
    * @param run guests' pid files: {@code /run/qemu-server}
-   * @param unrelated those of {@link #connections} that are known to lead to no storage
    */
-  public HeldWrites(Path run, VmId vmid, Set<String> unrelated) throws IOException {
+  public HeldWrites(Path run, VmId vmid, Known known) throws IOException {
+    this.known = known;
     processes = VmProcesses.of(run, vmid);
     List<Entry> recorded = new WriteRecords(run).entries(vmid);
     Set<Target> earlier = recorded.stream().map(Entry::target).collect(Collectors.toSet());
     for (Member member : processes.members()) {
       if (member.role() != Role.VIRTIOFS) {
         List<Open> targets = new ArrayList<>(Descriptors.of(member.process(), earlier));
-        targets.removeIf(one -> !counts(one.target(), vmid, unrelated));
+        targets.removeIf(one -> !counts(one.target(), vmid));
         if (member.process().isIntact()) {
           open.put(member.process(), targets);
         }
@@ -53,16 +67,16 @@ public final class HeldWrites {
           now == null
               || (target instanceof TcpTarget
                   && now.stream().map(Open::target).noneMatch(target::equals));
-      if (left && target.isShared() && counts(target, vmid, unrelated)) {
+      if (left && target.isShared() && counts(target, vmid)) {
         closed.add(entry);
       }
     }
   }
 
   /** A TPM's export is suspended too, so only what that has open counts. */
-  private static boolean counts(Target target, VmId vmid, Set<String> unrelated) {
+  private boolean counts(Target target, VmId vmid) {
     return switch (target) {
-      case TcpTarget connection -> !unrelated.contains(connection.identity());
+      case TcpTarget connection -> !known.unrelated().contains(connection.identity());
       case FileTarget file -> !file.path().endsWith("/" + VmProcesses.exportedTpm(vmid));
       case DeviceTarget _ -> true;
     };
@@ -103,16 +117,16 @@ public final class HeldWrites {
     }
   }
 
-  private static void drain(Writer process, List<Target> targets) throws IOException {
+  private void drain(Writer process, List<Target> targets) throws IOException {
     Suspension suspension = new Suspension(process);
     if (!suspension.isComplete()) {
       throw new IOException("process " + process.pid() + " has not returned from a system call");
     }
-    boolean idle = AsyncRequests.none(process);
+    Predicate<Target> idle = AsyncRequests.idle(process, known.completed());
     for (Target target : targets) {
       try {
-        if (!idle || target.buffersWrites()) {
-          target.drainSuspended(idle);
+        if (!idle.test(target) || target.buffersWrites()) {
+          target.drainSuspended(idle.test(target));
         }
       } catch (IOException unproven) {
         throw pending(target, unproven);
@@ -131,10 +145,13 @@ public final class HeldWrites {
   public Set<WriteRoute> routes() throws IOException {
     Set<WriteRoute> routes = new HashSet<>();
     for (Writer process : open.keySet()) {
-      Suspension suspension = new Suspension(process);
-      boolean idle = suspension.isComplete() && AsyncRequests.none(process) && process.isIntact();
+      Predicate<Target> idle =
+          new Suspension(process).isComplete()
+              ? AsyncRequests.idle(process, known.completed())
+              : _ -> false;
+      boolean intact = process.isIntact();
       for (Target target : shared(process)) {
-        if (!idle || target.buffersWrites()) {
+        if (!intact || !idle.test(target) || target.buffersWrites()) {
           routes.add(target.route());
         }
       }

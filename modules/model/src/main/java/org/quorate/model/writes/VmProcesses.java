@@ -119,6 +119,12 @@ public final class VmProcesses {
     return qemu().map(Writer::commandLine).orElse(List.of());
   }
 
+  /** Changes with each write that QEMU submits to a block device; empty if it is unknown. */
+  public Optional<String> writeCount() throws IOException {
+    Optional<Writer> qemu = qemu();
+    return qemu.isPresent() ? AsyncRequests.writeCount(qemu.get()) : Optional.empty();
+  }
+
   Optional<Writer> qemu() {
     return members.stream().filter(one -> one.role() == Role.QEMU).map(Member::process).findFirst();
   }
@@ -141,8 +147,14 @@ public final class VmProcesses {
     }
   }
 
+  /** QEMU is suspended first, and resumed last. */
+  public boolean isQemuSuspended() throws IOException {
+    Optional<Writer> qemu = qemu();
+    return qemu.isPresent() && new Suspension(qemu.get()).hasBegun();
+  }
+
   /** Whether the suspension of any of them has begun. */
-  public boolean anySuspended() throws IOException {
+  boolean anySuspended() throws IOException {
     for (Member member : members) {
       if (new Suspension(member.process()).hasBegun()) {
         return true;

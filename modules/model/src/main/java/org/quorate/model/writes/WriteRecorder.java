@@ -76,6 +76,10 @@ public final class WriteRecorder {
       discardOnExit(process, recordProcess(vmid, process));
     }
     killSuspendedHelpers(vmid);
+    Optional<Writer> qemu = Writer.of(pid);
+    if (qemu.isPresent() && new Suspension(qemu.get()).isComplete()) {
+      AsyncRequests.cancel(qemu.get());
+    }
   }
 
   /**
@@ -99,8 +103,8 @@ public final class WriteRecorder {
   }
 
   /**
-   * Discards unsent TCP data at the exit, for a helper that holds writes only while a recorded
-   * process waits.
+   * Only discards unsent TCP data, for a helper that holds writes only while a recorded process
+   * waits.
    */
   public static void discardOnExit(long pid) throws IOException {
     Optional<Writer> writer = Writer.of(pid);

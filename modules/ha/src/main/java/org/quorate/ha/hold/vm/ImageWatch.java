@@ -55,6 +55,11 @@ final class ImageWatch {
     this.unlocked = state.resolve("unlocked-images");
   }
 
+  /** Whether the VM has drained, and was not released since. */
+  boolean hasBegun() {
+    return Files.exists(drained);
+  }
+
   synchronized long generation() {
     return generation;
   }
@@ -66,7 +71,7 @@ final class ImageWatch {
    */
   void begin(HeldWrites writes, long since) throws IOException, InterruptedException {
     AtomicReference<Images> found = new AtomicReference<>(read(drained));
-    if (!Files.exists(drained)) {
+    if (!hasBegun()) {
       attempt(
           "read the state of its images",
           () -> {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
@@ -16,7 +17,7 @@ import org.quorate.model.writes.VmProcesses;
 
 /**
  * Pauses and continues a VM through QMP. That stops its clocks and its virtual watchdog, and lets
- * its requests complete. The safety of a hold does not depend on it.
+ * its requests complete. A hold is safe without it.
  *
  * @param state the directory of the hold
  */
@@ -24,6 +25,7 @@ record RunState(Path run, VmId vmid, Path state) {
   /** Exists if the hold has paused the VM, from before the {@code stop} until the hold ends. */
   private static final String RAN = "ran";
 
+  private static final String COMPLETED = "completed-writes";
   private static final String UNRELATED = "unrelated-connections";
 
   /** {@code cont} is repeated if it takes longer. */
@@ -37,7 +39,7 @@ record RunState(Path run, VmId vmid, Path state) {
       Map.of("initial", 50, "max", 550, "rounds", 5, "step", 100);
 
   void pause(VmProcesses processes, Duration limit) throws IOException {
-    List<String> connections = new HeldWrites(run, vmid, Set.of()).connections();
+    List<String> connections = new HeldWrites(run, vmid, HeldWrites.Known.NOTHING).connections();
     Monitor.use(
         socket(processes),
         limit,
@@ -48,16 +50,24 @@ record RunState(Path run, VmId vmid, Path state) {
           if (status(monitor).equals("running")) {
             DurableFile.writeUnsynced(state.resolve(RAN), List.of());
             monitor.execute("stop");
+            Optional<String> submitted = processes.writeCount();
+            monitor.execute("stop"); // drains the writes that were just counted
+            DurableFile.writeUnsynced(state.resolve(COMPLETED), submitted.stream().toList());
           }
         });
   }
 
-  /** The connections that lead to no storage, as those of a migration or user-mode networking. */
-  Set<String> unrelatedConnections() throws IOException {
+  /** What {@link #pause} has found out. */
+  HeldWrites.Known known() throws IOException {
+    return new HeldWrites.Known(
+        Set.copyOf(lines(UNRELATED)), lines(COMPLETED).stream().findFirst());
+  }
+
+  private List<String> lines(String name) throws IOException {
     try {
-      return Set.copyOf(ReadLimit.DEFAULT.readLines(state.resolve(UNRELATED)));
+      return ReadLimit.DEFAULT.readLines(state.resolve(name));
     } catch (NoSuchFileException unknown) {
-      return Set.of();
+      return List.of();
     }
   }
 

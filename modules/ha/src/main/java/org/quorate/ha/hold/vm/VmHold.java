@@ -53,7 +53,11 @@ public final class VmHold implements GuestHold {
   @Override
   public void suspend(VmId vmid, Duration limit) throws IOException, InterruptedException {
     VmProcesses processes = VmProcesses.of(run, vmid);
-    if (processes.hasQemu() && !processes.anySuspended()) {
+    if (processes.hasQemu() && !processes.isQemuSuspended()) {
+      if (watch(vmid).hasBegun()) {
+        processes.suspend();
+        throw new IOException("another program has continued the QEMU process of VM " + vmid);
+      }
       try {
         runState(vmid).pause(processes, limit);
       } catch (IOException failed) {
@@ -92,7 +96,7 @@ public final class VmHold implements GuestHold {
   @Override
   public void finish(VmId vmid) throws IOException {
     VmProcesses processes = VmProcesses.of(run, vmid);
-    if (processes.anySuspended()) {
+    if (processes.isQemuSuspended()) {
       throw new IOException("VM " + vmid + " is suspended");
     }
     if (processes.hasQemu()) {
@@ -102,7 +106,7 @@ public final class VmHold implements GuestHold {
   }
 
   private HeldWrites writes(VmId vmid) throws IOException {
-    return new HeldWrites(run, vmid, runState(vmid).unrelatedConnections());
+    return new HeldWrites(run, vmid, runState(vmid).known());
   }
 
   private RunState runState(VmId vmid) {
