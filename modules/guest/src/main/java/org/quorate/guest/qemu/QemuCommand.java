@@ -370,12 +370,8 @@ public final class QemuCommand {
     if (standard && kvm && !vhost) {
       line.add("-chardev", DeviceTopology.NO_VHOST_MARK);
     }
-    line.add("-chardev", "socket,id=qmp,path=" + escaped(files.qmp(vmid)) + ",server=on,wait=off");
-    if (host.parts().contains("monitor-qmp")) {
-      line.add("-object", "monitor-qmp,id=monitor,chardev=qmp");
-    } else {
-      line.add("-mon", "chardev=qmp,mode=control");
-    }
+    monitor("monitor", "qmp", files.qmp(vmid));
+    monitor("monitor-ha", "qmp-ha", files.haMonitor(vmid));
     line.add(
         "-machine",
         machine.explicit(host.version().machine())
@@ -415,6 +411,17 @@ public final class QemuCommand {
                 .map(QemuCommand::escaped)
                 .orElse(clock)
             + (options.flag("tdf", standard && windows) ? ",driftfix=slew" : ""));
+  }
+
+  /** A monitor serves one client at a time, and is no part of the migrated state. */
+  private void monitor(String id, String chardev, String socket) {
+    line.add(
+        "-chardev", "socket,id=" + chardev + ",path=" + escaped(socket) + ",server=on,wait=off");
+    if (host.parts().contains("monitor-qmp")) {
+      line.add("-object", "monitor-qmp,id=" + id + ",chardev=" + chardev);
+    } else {
+      line.add("-mon", "chardev=" + chardev + ",mode=control");
+    }
   }
 
   static String key(Net net) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorate.model.VmId;
+import org.quorate.model.writes.VmProcesses;
 
 /**
  * The files of a running guest.
@@ -26,6 +27,11 @@ public record RunFiles(String directory) {
 
   public String qmp(VmId vmid) {
     return file(vmid, "qmp");
+  }
+
+  /** The monitor through which quorate-ha holds the guest. */
+  public String haMonitor(VmId vmid) {
+    return directory + "/" + VmProcesses.haMonitor(vmid);
   }
 
   /** QEMU's standard error. */
@@ -103,6 +109,7 @@ public record RunFiles(String directory) {
             Stream.of(
                 pid(vmid),
                 qmp(vmid),
+                haMonitor(vmid),
                 file(vmid, "still"),
                 file(vmid, "flushing"),
                 agent(vmid),
