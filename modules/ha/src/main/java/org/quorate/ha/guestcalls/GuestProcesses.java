@@ -92,6 +92,11 @@ public final class GuestProcesses implements AutoCloseable {
         record(guest.getValue(), guest.getKey());
         kill(guest.getKey());
       }
+      for (VmId vmid : writes.recorded()) {
+        if (guests.contains(new ServiceId(GuestType.VM.serviceType(), vmid.toString()))) {
+          recorder.killSuspendedHelpers(vmid); // its QEMU may have died while it was held
+        }
+      }
       boolean exited = true;
       for (int fd : List.copyOf(held.values())) {
         exited = exited && kernel.ended(fd, waitMs);
