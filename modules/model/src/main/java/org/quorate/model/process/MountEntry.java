@@ -20,9 +20,16 @@ import org.quorate.model.io.ReadLimit;
  * @param number the file system's {@code MAJOR:MINOR}
  * @param root the directory of the file system that is mounted
  * @param receives whether mounts propagate to it from a master
+ * @param options those of the superblock
  */
 public record MountEntry(
-    int id, String number, String root, String point, boolean receives, String type) {
+    int id,
+    String number,
+    String root,
+    String point,
+    boolean receives,
+    String type,
+    List<String> options) {
   private static final int OPTIONAL_FIELDS = 6;
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
@@ -56,10 +63,12 @@ public record MountEntry(
         unescaped(fields.get(4)),
         fields.subList(OPTIONAL_FIELDS, separator).stream()
             .anyMatch(tag -> tag.startsWith("master:")),
-        fields.get(separator + 1));
+        fields.get(separator + 1),
+        List.of(fields.getLast().split(",")));
   }
 
-  private static String unescaped(String field) {
+  /** Decodes the octal escapes that the kernel writes in its mount tables. */
+  public static String unescaped(String field) {
     return ESCAPE
         .matcher(field)
         .replaceAll(
@@ -87,7 +96,7 @@ public record MountEntry(
   }
 
   private MountEntry below(String prefix) {
-    return new MountEntry(id, number, root, prefix + point, receives, type);
+    return new MountEntry(id, number, root, prefix + point, receives, type, options);
   }
 
   /** The path within the file system of a file below this mount. */
