@@ -30,4 +30,16 @@
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>suite</id>
+      <activation>
+        <property><name>suite</name></property>
+      </activation>
+      <properties>
+        <!-- Surefire's JVM runs in its own namespaces, because tests flush its nftables rules. -->
+        <jvm>${project.basedir}/../../tools/laboratory/src/test/own-host/bin/java</jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>
