@@ -2,9 +2,11 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.model.process.Uninterruptible;
 
 /** The sequence of every start of a guest: only on the node that owns it, and under HA's rules. */
@@ -65,6 +67,7 @@ public final class GuardedStart {
   /** As {@link GuestDriver#start}. */
   public void start(VmId vmid, StartOptions options, Launch launch, Progress progress)
       throws IOException, InterruptedException {
+    requireNotHeld(vmid);
     ownership.await(vmid, ownership.notStarted(vmid), options.waitForQuorum(), progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       startLocked(vmid, options, launch);
@@ -74,6 +77,7 @@ public final class GuardedStart {
   /** As {@link GuestDriver#startQueued}. */
   public boolean startQueued(VmId vmid, Launch launch, Progress progress)
       throws IOException, InterruptedException {
+    requireNotHeld(vmid);
     ownership.await(vmid, ownership.notStarted(vmid), false, progress);
     try (GuestLocks.Held held = locker.lock(vmid)) {
       boolean queued = bootQueue.reason(vmid).isPresent();
@@ -88,6 +92,7 @@ public final class GuardedStart {
   public void requireMayReboot(
       VmId vmid, Uninterruptible.Work<List<String>> obstacles, Progress progress)
       throws IOException, InterruptedException {
+    locker.holds().requireNotHeld(vmid);
     String undone = "cannot reboot " + store.type().label(vmid);
     ownership.await(vmid, undone, false, progress);
     ha.require(vmid);
@@ -102,6 +107,19 @@ public final class GuardedStart {
     if (config.isTemplate()) {
       throw new Refused(config.type().label(vmid) + " is a template: clone it and start the clone");
     }
+  }
+
+  /** A held guest that has its processes counts as running, which callers see from the ending. */
+  private void requireNotHeld(VmId vmid) throws IOException {
+    Optional<Hold> hold = locker.holds().of(vmid);
+    if (hold.isPresent() && misplaced.running().test(vmid)) {
+      throw new Refused(
+          HeldGuests.refusal(hold.get())
+              + ". "
+              + store.type().label(vmid)
+              + GuestDriver.ALREADY_RUNNING);
+    }
+    HeldGuests.refuse(hold);
   }
 
   private void startLocked(VmId vmid, StartOptions options, Launch launch)

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.process.Uninterruptible;
 
 /** The sequence of a requested stop or shutdown. Neither needs quorum. */
@@ -14,6 +15,12 @@ public record GuardedStop(
   public interface Steps {
     /** Whether the guest has something here that may be stopped without its configuration. */
     boolean isStoppable(VmId vmid, boolean ignoreLock) throws IOException;
+
+    /**
+     * Sends SIGKILL to a guest that HA holds. Called without the guest's lock, whose owner may be
+     * waiting for the end of the hold.
+     */
+    void killHeld(VmId vmid) throws IOException;
 
     /** Cleans up after a guest that does not run, and returns empty then. */
     Optional<Shutdown> beginShutdown(VmId vmid, boolean force, Progress progress)
@@ -51,8 +58,15 @@ public record GuardedStop(
   /** As {@link GuestDriver#stop}; {@code kill} runs with the guest's lock held. */
   public void stop(VmId vmid, boolean ignoreLock, Uninterruptible.Action kill)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lockToStop(vmid)) {
+    boolean onHold = locker.holds().contains(vmid);
+    if (onHold) {
       requireAllowed(vmid, ignoreLock);
+      steps.killHeld(vmid);
+    }
+    try (GuestLocks.Held held = locker.lockToStop(vmid)) {
+      if (!onHold) {
+        requireAllowed(vmid, ignoreLock);
+      }
       bootQueue.settle(vmid);
       kill.run();
     }
@@ -61,8 +75,10 @@ public record GuardedStop(
   /** As {@link GuestDriver#shutdown(VmId, ShutdownOptions, Progress)}. */
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
+    locker.holds().requireNotHeld(vmid);
     Optional<Shutdown> shutdown;
     try (GuestLocks.Held held = locker.lockToStop(vmid)) {
+      locker.holds().requireNotHeld(vmid);
       requireAllowed(vmid, options.ignoreLock());
       if (options.forRestart()) {
         bootQueue.dequeue(vmid);
@@ -85,7 +101,7 @@ public record GuardedStop(
   private boolean complete(VmId vmid, Shutdown shutdown, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
     String guest = store.type().label(vmid);
-    Optional<Failure> failure = shutdown.exit().await(options.timeout());
+    Optional<Failure> failure = awaitExit(vmid, shutdown, options.timeout());
     if (failure.isPresent() && !options.force()) {
       throw new IOException(guest + " " + failure.get().what() + ": " + failure.get().remedy());
     }
@@ -96,6 +112,19 @@ public record GuardedStop(
     failure.ifPresent(
         why -> progress.line("WARN: " + guest + " " + why.what() + ": stopped by force"));
     return failure.isEmpty();
+  }
+
+  /** A held guest cannot shut down, so its timeout begins again when it has resumed. */
+  private Optional<Failure> awaitExit(VmId vmid, Shutdown shutdown, Duration timeout)
+      throws IOException, InterruptedException {
+    while (true) {
+      long beganMs = SystemCalls.bootMs();
+      Optional<Failure> failure = shutdown.exit().await(timeout);
+      if (failure.isEmpty() || !locker.holds().wasHeldSince(vmid, beganMs)) {
+        return failure;
+      }
+      locker.holds().awaitEnd(vmid);
+    }
   }
 
   /** What runs here can be stopped here, even if its configuration has moved or is unreadable. */

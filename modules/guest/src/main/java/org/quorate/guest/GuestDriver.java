@@ -14,6 +14,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -52,6 +53,16 @@ public interface GuestDriver {
    * it; empty where none has.
    */
   SortedMap<VmId, Optional<NodeName>> misplaced() throws IOException;
+
+  /** Empty unless HA holds the guest: see {@link HeldGuests}. */
+  default Optional<Hold> hold(VmId vmid) throws IOException {
+    return Optional.empty();
+  }
+
+  /** Refuses a held guest before an operation becomes a task or a request to HA. */
+  default void requireNotHeld(VmId vmid) throws IOException {
+    HeldGuests.refuse(hold(vmid));
+  }
 
   /** The status of this node's guests, ordered by ID, without querying their processes. */
   List<GuestStatus> list() throws IOException, InterruptedException;

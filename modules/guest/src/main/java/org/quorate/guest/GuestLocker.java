@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Locks a guest for an operation. The first operation that locks a guest on the node of its replica
- * turns the replica into its disks.
+ * turns the replica into its disks. A guest that HA holds can be locked only to stop it.
  */
 public final class GuestLocker {
   private static final Logger log = LoggerFactory.getLogger(GuestLocker.class);
@@ -31,18 +31,29 @@ public final class GuestLocker {
   private final Duration lockWait;
   private final GuestLocks locks;
   private final LockWaiters waiters;
+  private final HeldGuests holds;
   private final Takeover takeover;
 
   /** Filled while the daemon starts, by {@link #beforeOperations}. */
   private final List<Takeover> preparations = new CopyOnWriteArrayList<>();
 
   public GuestLocker(
-      GuestType type, Duration lockWait, GuestLocks locks, LockWaiters waiters, Takeover takeover) {
+      GuestType type,
+      Duration lockWait,
+      GuestLocks locks,
+      LockWaiters waiters,
+      HeldGuests holds,
+      Takeover takeover) {
     this.type = type;
     this.lockWait = lockWait;
     this.locks = locks;
     this.waiters = waiters;
+    this.holds = holds;
     this.takeover = takeover;
+  }
+
+  public HeldGuests holds() {
+    return holds;
   }
 
   /** Adds to what {@link #lock(VmId)} runs after the takeover. A stop does not wait for it. */
@@ -60,6 +71,20 @@ public final class GuestLocker {
         });
   }
 
+  /** As {@link #lock(VmId)}, for a later step of an operation: it waits for the end of a hold. */
+  public GuestLocks.Held lockToContinue(VmId vmid) throws IOException, InterruptedException {
+    while (true) {
+      holds.awaitEnd(vmid);
+      try {
+        return lock(vmid);
+      } catch (Refused refused) {
+        if (!holds.contains(vmid)) {
+          throw refused;
+        }
+      }
+    }
+  }
+
   /** For an operation that has taken the lock and the replica itself. */
   public void prepare(VmId vmid) throws IOException, InterruptedException {
     for (Takeover preparation : preparations) {
@@ -72,11 +97,13 @@ public final class GuestLocker {
    * a guest that has just migrated here needs; the next lock repeats it.
    */
   public GuestLocks.Held lockToStop(VmId vmid) throws IOException, InterruptedException {
-    return lock(
+    return acquire(
         vmid,
         guest -> {
           try {
-            takeover.takeOver(guest);
+            if (!holds.contains(guest)) {
+              takeover.takeOver(guest);
+            }
           } catch (IOException later) {
             log.warn(
                 "{}: cannot take its replica over yet: {}", type.label(guest), later.getMessage());
@@ -102,10 +129,21 @@ public final class GuestLocker {
   }
 
   private GuestLocks.Held lock(VmId vmid, Takeover first) throws IOException, InterruptedException {
+    holds.requireNotHeld(vmid);
+    return acquire(
+        vmid,
+        guest -> {
+          holds.requireNotHeld(guest);
+          first.takeOver(guest);
+        });
+  }
+
+  private GuestLocks.Held acquire(VmId vmid, Takeover first)
+      throws IOException, InterruptedException {
     GuestLocks.Held held;
     waiters.ask(vmid);
     try {
-      held = locks.take(vmid, lockWait);
+      held = locks.takeToStop(vmid, lockWait);
     } finally {
       waiters.got(vmid);
     }

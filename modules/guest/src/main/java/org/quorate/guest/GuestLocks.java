@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.VmId;
 import org.quorate.model.process.GuestLockFiles;
@@ -32,6 +33,7 @@ public final class GuestLocks {
   private static final Map<Path, String> HOLDERS = new ConcurrentHashMap<>();
 
   private final Path directory;
+  private final Predicate<VmId> withheld;
 
   /** A held lock. */
   public interface Held extends AutoCloseable {
@@ -40,6 +42,14 @@ public final class GuestLocks {
   }
 
   public GuestLocks(Path directory) {
+    this(directory, _ -> false);
+  }
+
+  /**
+   * @param withheld the guests whose lock only a stop gets: see {@link HeldGuests}
+   */
+  public GuestLocks(Path directory, Predicate<VmId> withheld) {
+    this.withheld = withheld;
     this.directory = directory.toAbsolutePath();
   }
 
@@ -55,9 +65,19 @@ public final class GuestLocks {
   /**
    * Waits for the guest's lock, which is not reentrant.
    *
-   * @return null on timeout: another operation is still running
+   * @return null if another operation is still running at the timeout, or HA holds the guest
    */
   public @Nullable Held take(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    Held lock = withheld.test(vmid) ? null : takeToStop(vmid, limit);
+    if (lock != null && withheld.test(vmid)) {
+      lock.close();
+      return null;
+    }
+    return lock;
+  }
+
+  /** As {@link #take}, also for a guest that HA holds. */
+  @Nullable Held takeToStop(VmId vmid, Duration limit) throws IOException, InterruptedException {
     Files.createDirectories(directory);
     Path file = file(vmid);
     ReentrantLock turn = TURNS.computeIfAbsent(file, path -> new ReentrantLock());

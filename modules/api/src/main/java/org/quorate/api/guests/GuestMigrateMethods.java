@@ -14,6 +14,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.ConfigStore;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
 import org.quorate.guest.migration.check.MigrationPreconditions;
@@ -28,7 +29,7 @@ import org.quorate.operations.tasks.TaskBody;
  * which carries {@code ha=1}; other calls only send a request to HA.
  */
 public record GuestMigrateMethods(
-    ConfigStore<?> store, MigrationPreconditions nodes, HaRequests ha) {
+    GuestDriver driver, ConfigStore<?> store, MigrationPreconditions nodes, HaRequests ha) {
   public static final Permission MAY = Permission.on("/vms/{vmid}", "VM.Migrate");
 
   /** Checks a call, also one that is passed on to HA, and returns the migration. */
@@ -47,6 +48,7 @@ public record GuestMigrateMethods(
       VmId vmid = call.vmid();
       NodeName target = new NodeName(call.string("target"));
       store.require(vmid); // an unknown guest is reported before invalid parameters
+      driver.requireNotHeld(vmid);
       HaRole role = haRole(call);
       TaskBody migration = planner.plan(call, target, role);
       if (role == HaRole.MANAGED) {

@@ -105,6 +105,7 @@ public record GuestPowerMethods(
   }
 
   public Object shutdown(Call call) throws IOException {
+    driver.requireNotHeld(call.vmid());
     boolean force = call.flag("forceStop", false);
     boolean ignoreLock = call.flag("skiplock", false);
     Duration timeout = timeout(call);
@@ -116,6 +117,7 @@ public record GuestPowerMethods(
   }
 
   public Object reboot(Call call) throws IOException {
+    driver.requireNotHeld(call.vmid());
     ownership.requireQuorumToStart(call.vmid());
     return whileRunning(
         call, task + "reboot", log -> driver.reboot(call.vmid(), timeout(call), log));
@@ -123,6 +125,7 @@ public record GuestPowerMethods(
 
   /** Starts a task that needs a running guest. */
   public Object whileRunning(Call call, String type, TaskBody body) throws IOException {
+    driver.requireNotHeld(call.vmid());
     requireOwned(call.vmid());
     if (!driver.running(call.vmid())) {
       throw ApiException.failed(driver.type().label(call.vmid()) + stopped);
@@ -147,8 +150,14 @@ public record GuestPowerMethods(
         : GuestTasks.start(call, task + action, direct);
   }
 
-  /** Without /etc/pve the HA manager cannot be asked, and the guest is stopped directly. */
+  /**
+   * Without /etc/pve the HA manager cannot be asked, and the guest is stopped directly. So is a
+   * held one, for which HA runs no job.
+   */
   private boolean isStoppedByHa(VmId vmid) throws IOException {
+    if (driver.hold(vmid).isPresent()) {
+      return false;
+    }
     here.require(vmid);
     try {
       return ha.delegates(vmid, false, guest -> driver.misplaced().containsKey(guest));

@@ -93,6 +93,7 @@ public final class GuestStarter {
     VmId vmid = call.vmid();
     if (!request.fromHa()) {
       GuestTasks.awaitStop(call);
+      driver.requireNotHeld(vmid);
     }
     boolean delegated = delegates(vmid, request);
     if (delegated) {

@@ -76,7 +76,7 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
 
   private GuestMigrateMethods shared() {
     return new GuestMigrateMethods(
-        containers.configs(), containers.migrationConditions().nodes(), ha);
+        containers.driver(), containers.configs(), containers.migrationConditions().nodes(), ha);
   }
 
   private TaskBody plan(Call call, NodeName target, HaRole role) throws IOException {

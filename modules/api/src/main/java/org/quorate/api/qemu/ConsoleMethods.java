@@ -106,6 +106,7 @@ public final class ConsoleMethods implements MethodSet {
   }
 
   private void requireRunning(VmId vmid) throws IOException {
+    guests.driver().requireNotHeld(vmid);
     guests.misplaced().requireHere(vmid);
     if (!guests.driver().running(vmid)) {
       throw ApiException.failed("VM " + vmid + " not running");

@@ -191,7 +191,8 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
   }
 
   private GuestMigrateMethods shared() {
-    return new GuestMigrateMethods(guests.configs(), guests.migrationConditions(), ha);
+    return new GuestMigrateMethods(
+        guests.driver(), guests.configs(), guests.migrationConditions(), ha);
   }
 
   private TaskBody plan(Call call, NodeName target, HaRole role) throws IOException {

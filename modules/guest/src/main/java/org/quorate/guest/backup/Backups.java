@@ -195,7 +195,7 @@ public final class Backups {
       try (tracked) {
         Uninterruptible.run(
             () -> {
-              try (GuestLocks.Held held = locker.lock(vmid)) {
+              try (GuestLocks.Held held = locker.lockToContinue(vmid)) {
                 unlock(vmid);
               }
             });

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.quorate.guest.process.PidFile;
 import org.quorate.guest.process.PollBackoff;
@@ -51,31 +52,34 @@ public final class BlockLayer {
 
   private final Path socket;
   private final Runnable opened;
+  private final BooleanSupplier held;
   private final Duration greetingLimit;
 
   /**
    * @param socket the QMP socket
    */
   public BlockLayer(Path socket) {
-    this(socket, () -> {});
+    this(socket, () -> {}, () -> false);
   }
 
   /**
    * @param opened runs after each command that opens a file
+   * @param held see {@link QmpClient#connect(Path, Duration, BooleanSupplier)}
    */
-  public BlockLayer(Path socket, Runnable opened) {
-    this(socket, opened, LIMIT);
+  public BlockLayer(Path socket, Runnable opened, BooleanSupplier held) {
+    this(socket, opened, held, LIMIT);
   }
 
-  private BlockLayer(Path socket, Runnable opened, Duration greetingLimit) {
+  private BlockLayer(Path socket, Runnable opened, BooleanSupplier held, Duration greetingLimit) {
     this.socket = socket;
     this.opened = opened;
+    this.held = held;
     this.greetingLimit = greetingLimit;
   }
 
   /** A storage daemon sends no greeting while it flushes a disk, so its commands wait longer. */
   static BlockLayer ofStorageDaemon(Path socket) {
-    return new BlockLayer(socket, () -> {}, SLOW);
+    return new BlockLayer(socket, () -> {}, () -> false, SLOW);
   }
 
   /** The process's other files have the name of its QMP socket, with another suffix. */
@@ -97,7 +101,7 @@ public final class BlockLayer {
 
   /** Opens a dedicated connection, which blocks all other clients. */
   public QmpClient connect() throws IOException, InterruptedException {
-    return QmpClient.connect(socket, LIMIT);
+    return QmpClient.connect(socket, LIMIT, held);
   }
 
   /**
@@ -106,7 +110,7 @@ public final class BlockLayer {
    */
   public JsonNode execute(String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
-    try (QmpClient qmp = QmpClient.connect(socket, greetingLimit)) {
+    try (QmpClient qmp = QmpClient.connect(socket, greetingLimit, held)) {
       JsonNode answer =
           qmp.execute(command, arguments, command.startsWith("query-") ? SLOW : Program.NO_LIMIT);
       if (OPENING.contains(command)) {

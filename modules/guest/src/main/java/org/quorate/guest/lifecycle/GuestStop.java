@@ -78,9 +78,15 @@ public final class GuestStop implements GuardedStop.Steps {
     return processes.find(vmid).isPresent() && (ignoreLock || !migrationRecords.has(vmid));
   }
 
+  @Override
+  public void killHeld(VmId vmid) throws IOException {
+    processes.find(vmid).ifPresent(process -> processes.sendKill(vmid, process));
+  }
+
   /**
    * Stops QEMU with QMP {@code quit}, then SIGTERM, then SIGKILL, each with a timeout. Call with
-   * the lock held. A stopped guest is no error.
+   * the lock held. A stopped guest is no error. One that HA holds gets only SIGKILL, because an
+   * orderly exit writes to its disks.
    *
    * @throws IOException if the process still exists afterwards, or writes may be pending
    */
@@ -101,7 +107,9 @@ public final class GuestStop implements GuardedStop.Steps {
       finish(vmid, settings.quitLimit(), progress);
       return;
     }
-    sayBefore(vmid, progress);
+    if (!processes.isHeld(vmid)) {
+      sayBefore(vmid, progress);
+    }
     end(vmid, found.get(), patience, progress);
   }
 
@@ -111,15 +119,19 @@ public final class GuestStop implements GuardedStop.Steps {
     Duration usual = settings.quitLimit();
     Duration limit = patience.map(all -> all.dividedBy(2)).orElse(usual);
     boolean ended =
-        quit(vmid, patience.isPresent() ? limit : QemuProcesses.QMP_LIMIT, progress)
+        !processes.isHeld(vmid)
+            && quit(vmid, patience.isPresent() ? limit : QemuProcesses.QMP_LIMIT, progress)
             && process.awaitExit(limit);
-    if (!ended) {
+    if (!ended && !processes.isHeld(vmid)) {
       progress.line("QEMU did not quit: sending SIGTERM");
       process.terminate();
       ended = process.awaitExit(limit);
     }
     if (!ended) {
-      progress.line("QEMU did not exit after SIGTERM: sending SIGKILL");
+      progress.line(
+          processes.isHeld(vmid)
+              ? "the VM is held: sending SIGKILL"
+              : "QEMU did not exit after SIGTERM: sending SIGKILL");
       processes.sendKill(vmid, process);
       ended = process.awaitExit(usual);
     }

@@ -61,13 +61,13 @@ public final class Balloons {
     whole.retainAll(started);
     List<BalloonPolicy.Guest> guests = new ArrayList<>();
     for (VmId vmid : started) {
-      if (!whole.contains(vmid)) {
+      if (!whole.contains(vmid) && !processes.isHeld(vmid)) {
         lender(vmid).ifPresentOrElse(guests::add, () -> whole.add(vmid));
       }
     }
     Map<VmId, Long> changes = BalloonPolicy.divide(mebibytes << 20, used << 20, target, guests);
     for (Map.Entry<VmId, Long> change : changes.entrySet()) {
-      try (QmpClient qmp = processes.qmp(change.getKey())) {
+      try (QmpClient qmp = processes.qmp(change.getKey(), QemuProcesses.QMP_LIMIT)) {
         new DeviceUpdater(qmp).balloon(change.getValue());
       } catch (IOException ended) {
         LOG.debug("VM {}: cannot set the balloon target", change.getKey(), ended);
@@ -94,7 +94,7 @@ public final class Balloons {
           || migrationRecords.incoming(vmid).isPresent()) {
         return Optional.empty();
       }
-      try (QmpClient qmp = processes.qmp(vmid)) {
+      try (QmpClient qmp = processes.qmp(vmid, QemuProcesses.QMP_LIMIT)) {
         long now =
             qmp.execute("query-balloon", QemuProcesses.QMP_LIMIT).path("actual").asLong(most);
         return Optional.of(

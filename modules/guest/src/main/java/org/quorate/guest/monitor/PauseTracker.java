@@ -160,6 +160,10 @@ public final class PauseTracker {
   }
 
   private void poll(VmId vmid, QemuProcess process, Listener listener) {
+    if (processes.isHeld(vmid)) {
+      seen.remove(vmid); // it may be the pause with which the hold began
+      return;
+    }
     processes.refreshDisks(vmid, process);
     try {
       processes.crashes().keepOutput(vmid, process);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.HeldGuests;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
@@ -111,20 +112,23 @@ public final class NicReconnect {
     Optional<Set<VmId>> only = unfinished ? Optional.empty() : now.guestsChangedSince(last);
     unfinished = true;
     boolean complete = true;
+    HeldGuests holds = processes.holds(); // they are off the network on purpose
     Set<VmId> vms = new TreeSet<>(processes.started());
     Set<VmId> cts = new TreeSet<>(runningContainers());
     only.ifPresent(vms::retainAll);
     only.ifPresent(cts::retainAll);
     for (VmId vmid : QemuProcess.findAll(runFiles, vms).keySet()) {
       try {
-        complete &= taps.exclusively(() -> repair(vmid, progress));
+        complete &= !holds.contains(vmid) && taps.exclusively(() -> repair(vmid, progress));
       } catch (IOException | Refused | InvalidInput unreadable) {
         complete = false; // /etc/pve may be restarting
       }
     }
     for (VmId vmid : cts) {
       try {
-        complete &= taps.exclusively(() -> repair(containers.orElseThrow(), vmid, progress));
+        complete &=
+            !holds.contains(vmid)
+                && taps.exclusively(() -> repair(containers.orElseThrow(), vmid, progress));
       } catch (IOException | Refused | InvalidInput unreadable) {
         complete = false;
       }

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.local.LocalSocket;
@@ -45,13 +46,17 @@ public final class QmpClient implements AutoCloseable {
     var unused = QmpMessage.JSON.readTree(QmpMessage.JSON.writeValueAsString(Map.of("id", 1)));
   }
 
+  private static final Duration HOLD_POLL = Duration.ofMillis(100);
+
   private final SocketChannel channel;
+  private final BooleanSupplier held;
   private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> greeting = new CompletableFuture<>();
   private final BlockingQueue<QmpEvent> events = new LinkedBlockingQueue<>(MAX_EVENTS);
   private final AtomicLong nextId = new AtomicLong(1);
 
-  private QmpClient(SocketChannel channel) {
+  private QmpClient(SocketChannel channel, BooleanSupplier held) {
+    this.held = held;
     this.channel = channel;
   }
 
@@ -63,7 +68,38 @@ public final class QmpClient implements AutoCloseable {
    */
   public static QmpClient connect(Path socket, Duration limit)
       throws IOException, InterruptedException {
-    QmpClient client = new QmpClient(open(socket, limit));
+    return connect(socket, limit, () -> false);
+  }
+
+  /**
+   * As {@link #connect(Path, Duration)}, for an operation that outlasts a hold: it connects only
+   * after the hold, and a timeout that a hold interrupts begins again.
+   *
+   * @param held whether HA has suspended the process
+   */
+  public static QmpClient connect(Path socket, Duration limit, BooleanSupplier held)
+      throws IOException, InterruptedException {
+    while (true) {
+      while (held.getAsBoolean()) {
+        Thread.sleep(HOLD_POLL);
+      }
+      try {
+        QmpClient client = negotiate(socket, limit, held);
+        if (!held.getAsBoolean()) {
+          return client;
+        }
+        client.close(); // the run state is still that of the hold, and HA may need the monitor
+      } catch (IOException failed) {
+        if (!held.getAsBoolean()) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  private static QmpClient negotiate(Path socket, Duration limit, BooleanSupplier held)
+      throws IOException, InterruptedException {
+    QmpClient client = new QmpClient(open(socket, limit), held);
     boolean connected = false;
     try {
       Thread.ofVirtual().name("qmp-reader").start(client::read);
@@ -158,7 +194,7 @@ public final class QmpClient implements AutoCloseable {
   private <T> T get(CompletableFuture<T> future, String what, Duration limit)
       throws IOException, InterruptedException {
     try {
-      return future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return outlastHold(future, limit.toMillis());
     } catch (TimeoutException late) {
       close();
       throw new IOException(
@@ -168,6 +204,22 @@ public final class QmpClient implements AutoCloseable {
         throw new QmpException(String.valueOf(refused.getMessage()));
       }
       throw new IOException("QEMU closed the connection during '" + what + "'", failed.getCause());
+    }
+  }
+
+  private <T> T outlastHold(CompletableFuture<T> future, long limitMs)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long leftMs = limitMs;
+    while (true) {
+      long stepMs = Math.min(leftMs, HOLD_POLL.toMillis());
+      try {
+        return future.get(stepMs, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException late) {
+        leftMs = held.getAsBoolean() ? limitMs : leftMs - stepMs;
+        if (leftMs <= 0) {
+          throw late;
+        }
+      }
     }
   }
 

@@ -120,6 +120,7 @@ public record Reattach(
     }
 
     Outcome next() throws IOException, InterruptedException {
+      locker.holds().awaitEnd(vmid);
       if (repeated) {
         return repeat();
       }

@@ -263,7 +263,7 @@ public final class GuestFreeze {
       throws IOException, InterruptedException {
     VmId vmid = VmId.parse(operation.subject());
     try (GuestLocks.Held held = locks.take(vmid, Duration.ZERO)) {
-      if (held == null) {
+      if (held == null || processes.isHeld(vmid)) {
         return Outcome.RETRY;
       }
       if (mayBeFrozen(vmid)) {

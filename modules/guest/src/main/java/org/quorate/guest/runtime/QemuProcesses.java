@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.guest.HeldGuests;
 import org.quorate.guest.blocks.BlockLayer;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
@@ -44,6 +45,7 @@ public final class QemuProcesses {
   private final WriteRecorder recorder;
   private final PendingWrites writes;
   private final QemuCrashes crashes;
+  private final HeldGuests holds;
 
   /** For each guest, the content of the last pid file that was removed after its QEMU's end. */
   private final Map<VmId, String> removedPidFiles = new ConcurrentHashMap<>();
@@ -54,7 +56,12 @@ public final class QemuProcesses {
     this.store = store;
     this.recorder = new WriteRecorder(settings.run());
     this.writes = new PendingWrites(settings.run());
+    this.holds = settings.heldGuests();
     this.crashes = new QemuCrashes(files);
+  }
+
+  public HeldGuests holds() {
+    return holds;
   }
 
   public QemuCrashes crashes() {
@@ -77,8 +84,9 @@ public final class QemuProcesses {
     return ids;
   }
 
-  /** Refuses when the guest is not this node's, or stopped. */
+  /** Refuses when the guest is not this node's, stopped or held. */
   public void requireRunning(VmId vmid) throws IOException {
+    holds.requireNotHeld(vmid);
     var ours = store.require(vmid);
     if (find(vmid).isEmpty()) {
       throw new Refused("VM " + vmid + " is not running");
@@ -190,14 +198,34 @@ public final class QemuProcesses {
     return QemuProcess.byFile(files, vmid).isPresent();
   }
 
+  /** Whether HA holds the guest, so that its QEMU answers nothing. */
+  public boolean isHeld(VmId vmid) {
+    return holds.contains(vmid);
+  }
+
+  /** False once a held QEMU was killed: the stop needs the lock of the operation that waits. */
+  private boolean awaitsResume(VmId vmid) {
+    try {
+      return isHeld(vmid) && find(vmid).isPresent();
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
+  /** Connects for an operation, which waits while the guest is held. */
   public QmpClient qmp(VmId vmid) throws IOException, InterruptedException {
-    return qmp(vmid, QMP_LIMIT);
+    return QmpClient.connect(Path.of(files.qmp(vmid)), QMP_LIMIT, () -> awaitsResume(vmid));
   }
 
   /**
+   * Connects for a caller that cannot wait; it fails at once while the guest is held.
+   *
    * @param limit the timeout for the greeting, which a hung QEMU never sends
    */
   public QmpClient qmp(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    if (isHeld(vmid)) {
+      throw new IOException("VM " + vmid + " is held");
+    }
     return QmpClient.connect(Path.of(files.qmp(vmid)), limit);
   }
 
@@ -208,7 +236,8 @@ public final class QemuProcesses {
 
   /** The block layer of the guest's QEMU. */
   public BlockLayer blocks(VmId vmid) {
-    return new BlockLayer(Path.of(files.qmp(vmid)), () -> tryRecordDisks(vmid));
+    return new BlockLayer(
+        Path.of(files.qmp(vmid)), () -> tryRecordDisks(vmid), () -> awaitsResume(vmid));
   }
 
   /**

@@ -29,6 +29,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.storage.VolumeId;
 
 /** The driver for QEMU virtual machines, with the lifecycle operations that only VMs have. */
@@ -83,6 +84,11 @@ public final class QemuDriver implements GuestDriver {
   public boolean running(VmId vmid) throws IOException {
     return wiring.runtime.processes.find(vmid).isPresent()
         && wiring.runtime.migrationRecords.incoming(vmid).isEmpty();
+  }
+
+  @Override
+  public Optional<Hold> hold(VmId vmid) throws IOException {
+    return wiring.runtime.locker.holds().of(vmid);
   }
 
   @Override
@@ -174,6 +180,7 @@ public final class QemuDriver implements GuestDriver {
 
   @Override
   public void requireConfiguredVolumes(VmId vmid) throws IOException, InterruptedException {
+    requireNotHeld(vmid);
     new OpenVolumes(wiring.runtime.storages, wiring.runtime.processes)
         .requireConfigured(vmid, wiring.runtime.store.require(vmid));
   }

@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.guest.HeldGuests;
 import org.quorate.guest.LockWaiters;
 import org.quorate.guest.MisplacedGuests;
 import org.quorate.guest.Ownership;
@@ -75,14 +76,16 @@ public final class RuntimeWiring {
     this.storages = storages;
     this.cluster = cluster;
     runFiles = new RunFiles(settings.run().toString());
-    locks = new GuestLocks(settings.locks());
+    HeldGuests holds = settings.heldGuests();
+    locks = new GuestLocks(settings.locks(), holds::contains);
     taps = new Taps(settings.nodes().resolveSibling(""));
     probe = HostProbe.of(settings.qemu());
     replicas = new LocalReplicas(settings, store, storages);
     sourceTokens = new SourceTokens(storages, settings.node(), journal, locks);
     lockWaiters = new LockWaiters();
     locker =
-        new GuestLocker(GuestType.VM, settings.lockWait(), locks, lockWaiters, replicas::takeOver);
+        new GuestLocker(
+            GuestType.VM, settings.lockWait(), locks, lockWaiters, holds, replicas::takeOver);
     processes = new QemuProcesses(settings, runFiles, store);
     activeVolumes = new ActiveVolumes(store, storages, processes);
     migrationRecords = new MigrationRecords(journal, runFiles);
@@ -100,7 +103,7 @@ public final class RuntimeWiring {
     // An exit may be noticed after the next sync, whose replica must stay current.
     GuestLocker readLocker =
         new GuestLocker(
-            GuestType.VM, settings.lockWait(), locks, lockWaiters, replicas::takeOverToRead);
+            GuestType.VM, settings.lockWait(), locks, lockWaiters, holds, replicas::takeOverToRead);
     exitWatcher = new ExitWatcher(postStops, readLocker, processes, cleanup, migrationRecords);
 
     misplacedGuests =

@@ -2,9 +2,11 @@ package org.quorate.guest.vmfiles;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.quorate.guest.HeldGuests;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Memory;
 import org.quorate.model.NodeName;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.process.GuestLockFiles;
 import org.quorate.operations.journal.Journal;
 
@@ -63,6 +65,10 @@ public record GuestSettings(
   /** Opens the node's journal without task logs, for a program that runs no tasks. */
   public Journal openJournal() {
     return Journal.ofNode(state(), run.resolveSibling(""), (task, line) -> {});
+  }
+
+  public HeldGuests heldGuests() {
+    return new HeldGuests(HoldRecords.below(run.resolveSibling("")));
   }
 
   /** QEMU's start timeout for this much memory. */

@@ -24,6 +24,12 @@ record GuestShutdown(BulkGuest guest, int seconds, boolean force, Progress log) 
         orderly = driver.shutdown(vmid, left, force, true, new GuestProgress(log, guest));
         break;
       } catch (Refused busy) {
+        if (force && driver.hold(vmid).isPresent()) {
+          driver.stop(vmid, true, new GuestProgress(log, guest));
+          log.warn(guest.label() + " is held and cannot shut down: stopped by force");
+          return;
+        }
+        driver.requireNotHeld(vmid);
         // Another operation is running on the guest. It may finish in time, or the guest may
         // migrate.
         left = Duration.ofSeconds(seconds).minusNanos(System.nanoTime() - began);

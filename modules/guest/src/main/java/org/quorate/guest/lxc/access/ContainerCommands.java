@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.guest.HeldGuests;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
@@ -18,7 +19,8 @@ import org.quorate.model.VmId;
  *
  * <p>Source: lxc-attach(1), lxc-console(1).
  */
-public record ContainerCommands(ContainerStore store, ContainerProcesses processes) {
+public record ContainerCommands(
+    ContainerStore store, ContainerProcesses processes, HeldGuests holds) {
   private static final String PATH =
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -100,6 +102,7 @@ public record ContainerCommands(ContainerStore store, ContainerProcesses process
   }
 
   private void requireReachable(VmId vmid) throws IOException {
+    holds.requireNotHeld(vmid);
     store.require(vmid);
     processes.requireRunning(vmid);
     if (processes.cgroup(vmid).isFrozen()) {

@@ -255,7 +255,7 @@ public record ContainerBackups(
   /** The snapshot's section tells any node what to delete, also after a failover. */
   private void snapshot(VmId vmid, SortedMap<String, VolumeId> volumes)
       throws IOException, InterruptedException {
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (GuestLocks.Held held = locker.lockToContinue(vmid)) {
       ContainerConfig config = cleanup.withoutSnapshot(vmid, store.require(vmid));
       ContainerConfig begun =
           SnapshotSections.prepared(config, SnapshotSections.BACKUP, "vzdump backup snapshot");

@@ -183,7 +183,7 @@ public final class Containers {
 
   /** The command lines that enter a running container. */
   public ContainerCommands commands() {
-    return new ContainerCommands(wiring.store, wiring.run.processes);
+    return new ContainerCommands(wiring.store, wiring.run.processes, wiring.run.locker.holds());
   }
 
   /** Copies files into and out of running containers. */

@@ -23,6 +23,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.storage.VolumeId;
 
 /** The driver for LXC containers, with the lifecycle operations that only containers have. */
@@ -71,6 +72,11 @@ public final class LxcDriver implements GuestDriver {
   @Override
   public boolean running(VmId vmid) throws IOException {
     return wiring.run.processes.isRunning(vmid);
+  }
+
+  @Override
+  public Optional<Hold> hold(VmId vmid) throws IOException {
+    return wiring.run.locker.holds().of(vmid);
   }
 
   @Override

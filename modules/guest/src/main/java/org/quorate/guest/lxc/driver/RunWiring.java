@@ -77,7 +77,12 @@ public final class RunWiring {
 
   private static GuestLocker locker(SharedWithVms node, GuestLocker.Takeover first) {
     return new GuestLocker(
-        GuestType.CONTAINER, node.settings().lockWait(), node.locks(), node.lockWaiters(), first);
+        GuestType.CONTAINER,
+        node.settings().lockWait(),
+        node.locks(),
+        node.lockWaiters(),
+        node.settings().heldGuests(),
+        first);
   }
 
   /** The start comes last: applying pending changes needs the objects above. */

@@ -42,7 +42,7 @@ public record ContainerStop(
 
   /** Kills the container. Call with its lock held. A stopped container is no error. */
   public void stop(VmId vmid, Progress progress) throws IOException, InterruptedException {
-    if (processes.isRunning(vmid)) {
+    if (processes.isRunning(vmid) && !locker.holds().contains(vmid)) {
       cleanup.runHook(vmid, HookScript.Phase.PRE_STOP, progress);
     }
     cleanup.endAndRelease(vmid, progress);
@@ -51,6 +51,11 @@ public record ContainerStop(
   /** For a stop or shutdown that takes the guest's lock itself. */
   public GuardedStop guarded() {
     return new GuardedStop(store, locker, bootQueue, this);
+  }
+
+  @Override
+  public void killHeld(VmId vmid) throws IOException {
+    processes.cgroup(vmid).kill();
   }
 
   @Override

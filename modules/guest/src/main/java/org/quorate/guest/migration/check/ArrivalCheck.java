@@ -58,6 +58,7 @@ public record ArrivalCheck(
    * @throws Refused if the VM is in no state to be live-migrated
    */
   public RunningVm running(VmId vmid) throws IOException, InterruptedException {
+    processes.holds().requireNotHeld(vmid);
     QemuProcess process =
         processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
     RunningHardware hardware;

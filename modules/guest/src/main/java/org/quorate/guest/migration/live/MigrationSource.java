@@ -31,6 +31,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.kernel.SystemCalls;
 
 /**
  * The source side of one live migration: executes the decisions of {@link OutgoingState}, with the
@@ -63,6 +64,7 @@ public final class MigrationSource {
   private final OutgoingMemory memory;
   private final LeavingGuest guest;
   private final ResumeRequest resumeRequest;
+  private final long beganBootMs = SystemCalls.bootMs();
 
   /** The address of the target's QEMU, once the target has reported it. */
   private @Nullable StreamAddress streamAddress;
@@ -242,6 +244,10 @@ public final class MigrationSource {
           "node '" + there + "' is unreachable, the VM stays on this node: " + silent.getMessage());
     }
     try {
+      // The end of a hold resumes the VM here, which would outdate the target's copy.
+      if (settings.heldGuests().wasHeldSince(vmid, beganBootMs)) {
+        return new StageResult(StageOutcome.NOT_DONE, "the VM was held during the migration");
+      }
       resumeRequest.send();
       store.handOver(vmid, there);
       progress.line("moved the VM configuration to node '" + there + "'");

@@ -1,0 +1,165 @@
+package org.quorate.guest.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy;
+import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuestDriver;
+import org.quorate.guest.StartOptions;
+import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.process.QemuProcess;
+import org.quorate.guest.qmp.QmpClient;
+import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.GuestType;
+import org.quorate.model.Progress;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.process.Program;
+
+/** What quorate-api does with a real QEMU that is recorded as held and stopped by a signal. */
+@Timeout(120)
+class HeldVmTest {
+  private static final VmId VM = new VmId(100);
+  private static final ServiceId SID = GuestType.VM.service(VM);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
+  Path dir;
+
+  private StoppedGuests node;
+  private GuestDriver driver;
+  private QemuProcesses processes;
+  private HoldRecords records;
+  private QemuProcess qemu;
+
+  @BeforeEach
+  void aRunningVm() throws Exception {
+    node = new StoppedGuests(dir);
+    node.create(VM, Map.of("memory", "16", "agent", "1"));
+    driver = node.guests.driver();
+    driver.start(VM, StartOptions.DEFAULT, Progress.SILENT);
+    processes = node.runtime().processes;
+    records = processes.holds().records();
+    qemu = processes.find(VM).orElseThrow();
+  }
+
+  @AfterEach
+  void nothingRuns() {
+    qemu.kill();
+  }
+
+  private void signal(String name) throws IOException, InterruptedException {
+    assertThat(
+            Program.run(List.of("sh", "-c", "kill -" + name + " " + qemu.pid()), LIMIT).exitCode())
+        .isZero();
+  }
+
+  private void hold() throws IOException, InterruptedException {
+    records.begin(SID);
+    signal("STOP");
+  }
+
+  private void resume() throws Exception {
+    signal("CONT");
+    records.end(SID, "");
+  }
+
+  private static <T> FutureTask<T> begin(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    Thread.ofVirtual().start(task);
+    return task;
+  }
+
+  private static void assertWaits(FutureTask<?> task) {
+    await().during(Duration.ofMillis(300)).atMost(LIMIT).until(() -> !task.isDone());
+  }
+
+  @Test
+  void operationsAreRefusedUntilItHasResumed() throws Exception {
+    hold();
+    var machines = node.guests.machines();
+    for (ThrowingCallable operation :
+        List.<ThrowingCallable>of(
+            () -> machines.pause(VM, false, true),
+            () -> machines.reset(VM, true),
+            () -> machines.monitor(VM, "cont"),
+            () -> processes.requireRunning(VM),
+            () -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT),
+            () -> driver.reboot(VM, LIMIT, Progress.SILENT),
+            () -> driver.shutdown(VM, LIMIT, true, true, Progress.SILENT),
+            () -> node.guests.changes().set(VM, ConfigChange.delete("agent"), Progress.SILENT))) {
+      assertThatThrownBy(operation)
+          .isInstanceOf(Refused.class)
+          .hasMessageStartingWith("VM 100 is held since 2")
+          .hasMessageContaining("resumes automatically");
+    }
+    assertThatThrownBy(() -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))
+        .hasMessageEndingWith(GuestDriver.ALREADY_RUNNING);
+    assertThat(node.runtime().locks.take(VM, Duration.ZERO)).as("a recovery's lock").isNull();
+    resume();
+    machines.reset(VM, false);
+  }
+
+  @Test
+  void anOperationInProgressOutlastsTheHoldAndEndsItsPause() throws Exception {
+    try (QmpClient qmp = processes.qmp(VM)) {
+      hold();
+      var command = begin(() -> qmp.execute("query-status", Duration.ofMillis(10)));
+      assertWaits(command);
+      signal("CONT");
+      assertThat(command.get().has("status")).isTrue();
+    }
+    resume();
+    var operation =
+        begin(
+            () -> {
+              processes.blocks(VM).whilePaused(() -> records.begin(SID));
+              return node.guests.machines().monitor(VM, "info status");
+            });
+    await().atMost(LIMIT).until(() -> records.isHeld(SID));
+    assertWaits(operation);
+    resume();
+    assertThat(operation.get()).contains("running");
+  }
+
+  @Test
+  void aStopKillsItAlthoughAnOperationHasItsLockAndIsNoCrash() throws Exception {
+    List<String> crashes = new CopyOnWriteArrayList<>();
+    processes.crashes().reportTo((_, summary, _) -> crashes.add(summary));
+    var operation =
+        begin(
+            () -> {
+              try (var lock = node.runtime().locker.lock(VM)) {
+                hold();
+                return processes.blocks(VM).jobs();
+              }
+            });
+    await().atMost(LIMIT).until(() -> records.isHeld(SID));
+    assertWaits(operation);
+    driver.stop(VM, false, Progress.SILENT);
+    assertThat(processes.wasKilled(VM, qemu)).isTrue();
+    assertThat(qemu.alive()).isFalse();
+    assertThatThrownBy(operation::get).hasCauseInstanceOf(IOException.class);
+    assertThat(crashes).isEmpty();
+    assertThatThrownBy(() -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))
+        .hasMessageEndingWith("'qm stop 100'");
+  }
+}

@@ -1,0 +1,22 @@
+package org.quorate.model.hold;
+
+import java.time.temporal.ChronoUnit;
+import org.quorate.model.hold.HoldRecords.Hold;
+
+/** The description of a hold, for status displays and refusals. */
+public final class HoldText {
+  /** The first word of {@link #of}, by which clients recognize a held guest. */
+  public static final String HELD = "held";
+
+  /** Why a guest is held, and what happens next. */
+  public static final String EXPLANATION =
+      "because its node's HA lease has expired; it resumes automatically when the node has quorum"
+          + " and a new lease, unless another node has taken it over";
+
+  private HoldText() {}
+
+  /** It stays the same during a hold, so a repeated refusal is logged only once. */
+  public static String of(Hold hold) {
+    return HELD + " since " + hold.since().truncatedTo(ChronoUnit.SECONDS) + ", " + EXPLANATION;
+  }
+}
