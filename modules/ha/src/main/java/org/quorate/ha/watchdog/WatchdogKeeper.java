@@ -205,6 +205,13 @@ public final class WatchdogKeeper implements AutoCloseable {
     return ready;
   }
 
+  /** Records the terms in effect for a daemon that takes over; otherwise the next refresh does. */
+  public synchronized void save() throws IOException {
+    if (armed) {
+      write();
+    }
+  }
+
   /** The required interval between lock refreshes. */
   public synchronized long renewMs() {
     WatchdogSettings now = terms;
