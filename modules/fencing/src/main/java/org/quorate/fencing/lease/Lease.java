@@ -68,6 +68,9 @@ public record Lease(
   /** The promise changes in steps, so that it is not rewritten whenever a guest's memory grows. */
   private static final long PROOF_STEP_MS = 5_000;
 
+  /** A restart of one minute, the refresh before it, and the time to rejoin the cluster. */
+  private static final long RESTART_MS = 75_000;
+
   /** A write in flight beyond the time the membership needs. */
   static final long WRITE_MS = 4_000;
 
@@ -197,6 +200,21 @@ public record Lease(
       lease = longer;
     }
     return lease;
+  }
+
+  /**
+   * This lease, extended for the restart of a daemon that every refresh needs, as far as the lock's
+   * lifetime allows. The limit for starts and the time for the proof are unchanged.
+   */
+  public Lease outlastingRestart() {
+    for (long stopMs = RESTART_MS; stopMs > stopGuestsMs; stopMs -= 1_000) {
+      Lease longer =
+          new Lease(renewMs, startMs, stopMs, stopMs + feedMs - stopGuestsMs, grantMs, pauseMs);
+      if (longer.fitsTheLock()) {
+        return longer;
+      }
+    }
+    return this;
   }
 
   /** A guest's start may begin. */

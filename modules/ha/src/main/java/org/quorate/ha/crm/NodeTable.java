@@ -120,8 +120,8 @@ final class NodeTable {
 
   /**
    * Whether the service counts as lost with its node. That is the case if the node is proven off,
-   * was powered off cleanly, or is not unguarded and has been offline for {@link #FENCE_DELAY_MS}
-   * as observed by this node. An unresponsive node loses only the services that its lease covered,
+   * was powered off cleanly, or is not unguarded and has been offline for {@link #fenceDelayMs} as
+   * observed by this node. An unresponsive node loses only the services that its lease covered,
    * unless it is proven off.
    */
   boolean isLost(ServiceRecord service) {
@@ -132,7 +132,13 @@ final class NodeTable {
     return !round.isOnline(node)
         && (round.isProvenOff(node)
             || isSwitchedOff(node)
-            || awayFor(node, FENCE_DELAY_MS) && !isUnguarded(node));
+            || awayFor(node, fenceDelayMs(node)) && !isUnguarded(node));
+  }
+
+  /** A node that returns within its lease keeps its guests, but state fence cannot be revoked. */
+  private long fenceDelayMs(NodeName node) {
+    LrmStatus lrm = round.reading.lrmStatuses().get(node);
+    return Math.max(FENCE_DELAY_MS, lrm == null ? 0 : lrm.promise().orElse(0));
   }
 
   /**

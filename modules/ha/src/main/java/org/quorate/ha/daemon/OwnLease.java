@@ -61,7 +61,7 @@ final class OwnLease {
     }
     ProfileChooser.Chosen now;
     try {
-      now = profiles.look(info.get());
+      now = profiles.look(info.get(), node.monotonicMs().getAsLong());
       once.over("profile");
     } catch (IOException away) {
       once.warn(
@@ -73,10 +73,27 @@ final class OwnLease {
     if (!node.watchdog().isReadyFor(now.terms().lease())) {
       return; // the previous choice stays in effect and published
     }
-    chosen = now;
     Optional<Lease> inForce = node.watchdog().terms().map(WatchdogSettings::lease);
-    if (LeaseRules.countsAtOnce(inForce, now.terms().lease(), now.choice().promiseMs())) {
-      node.watchdog().adopt(now.terms());
+    if (!LeaseRules.countsAtOnce(inForce, now.terms().lease(), now.choice().promiseMs())
+        || adopt(now)) {
+      chosen = now;
+    }
+  }
+
+  /**
+   * Puts a lease into effect, also for the successor of a killed daemon.
+   *
+   * @return false if that successor might still use the previous lease
+   */
+  private boolean adopt(ProfileChooser.Chosen now) {
+    node.watchdog().adopt(now.terms());
+    try {
+      node.watchdog().save();
+      once.over("lease");
+      return true;
+    } catch (IOException failed) {
+      once.warn("lease", "cannot record this node's lease: " + failed.getMessage());
+      return false;
     }
   }
 
@@ -87,8 +104,9 @@ final class OwnLease {
 
   /** Called once other nodes can read the lease promise. */
   void told() {
-    if (chosen != null) {
-      node.watchdog().adopt(chosen.terms());
+    ProfileChooser.Chosen now = chosen;
+    if (now != null && adopt(now)) {
+      now.restarts().forEach(AnnouncedRestart::proceed);
     }
   }
 

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
-import org.quorate.fencing.lease.Lease;
 import org.quorate.fencing.watchdog.MultiplexerWatchdog;
 import org.quorate.fencing.watchdog.WatchdogChoice;
 import org.quorate.fencing.watchdog.WatchdogDevice;
@@ -49,8 +47,13 @@ final class ProfileChooser {
    * The chosen profile and its watchdog settings.
    *
    * @param leasesCount whether published leases can be trusted in this cluster
+   * @param restarts the restarts that the lease allows for
    */
-  record Chosen(ProfileChoice choice, WatchdogSettings terms, boolean leasesCount) {}
+  record Chosen(
+      ProfileChoice choice,
+      WatchdogSettings terms,
+      boolean leasesCount,
+      Set<AnnouncedRestart> restarts) {}
 
   ProfileChooser(HaFiles files, NodeName self, HaSettings host, WatchdogKeeper watchdog) {
     this.files = files;
@@ -65,7 +68,7 @@ final class ProfileChooser {
    *
    * @throws IOException if a file cannot be read; nothing changes in that case
    */
-  Chosen look(ClusterInfo info) throws IOException {
+  Chosen look(ClusterInfo info, long bootMs) throws IOException {
     ProfileSettings settings = withArmedDriver(settings());
     RingFacts ring = profileFiles.ring();
     String driver = driver(settings);
@@ -83,6 +86,10 @@ final class ProfileChooser {
             watchdog.isKilledInTime() && WatchdogDevice.isFedAtOnce(Path.of(driver)),
             info.epoch().guarded());
     ProfileChoice choice = withTimeToFreeMemory(ProfileChoice.of(settings, facts));
+    Set<AnnouncedRestart> restarts = AnnouncedRestart.current(host.run(), bootMs);
+    if (!restarts.isEmpty()) {
+      choice = choice.extendedTo(choice.lease().outlastingRestart(), "the restart of a daemon");
+    }
     say(choice);
     return new Chosen(
         choice,
@@ -90,7 +97,8 @@ final class ProfileChooser {
             driver, settings.watchdogSeconds(), choice.lease(), choice.guestsFirst()),
         foreign.isEmpty()
             && facts.votingObstacle().isEmpty()
-            && (ring.voting() == RingFacts.Voting.MAJORITY || othersPromise(info)));
+            && (ring.voting() == RingFacts.Voting.MAJORITY || othersPromise(info)),
+        restarts);
   }
 
   /**
@@ -151,16 +159,9 @@ final class ProfileChooser {
     long freeingMs =
         new GuestMemory(host.guestRun(), Path.of("/proc"))
             .freeingMs(GuestGuard.read(host.run().resolve(Protection.GUESTS)).orElse(Set.of()));
-    Lease lease = choice.lease().allowingProofOf(freeingMs);
-    return lease.equals(choice.lease())
-        ? choice
-        : new ProfileChoice(
-            choice.profile(),
-            choice.reason()
-                + "; the lease is extended for a guest with a large memory that does not use huge pages",
-            lease,
-            OptionalLong.of(lease.victimEndMs()),
-            true);
+    return choice.extendedTo(
+        choice.lease().allowingProofOf(freeingMs),
+        "a guest with a large memory that does not use huge pages");
   }
 
   /** A member that runs a foreign LRM. */

@@ -95,6 +95,22 @@ public record ProfileChoice(
         settings.guestsFirst().orElse(true));
   }
 
+  /**
+   * This choice with a longer lease, which is promised if the present one is.
+   *
+   * @param purpose completes "the lease is extended for …"
+   */
+  public ProfileChoice extendedTo(Lease longer, String purpose) {
+    return longer.equals(lease)
+        ? this
+        : new ProfileChoice(
+            profile,
+            reason + "; the lease is extended for " + purpose,
+            longer,
+            promiseMs.isPresent() ? OptionalLong.of(longer.victimEndMs()) : promiseMs,
+            guestsFirst);
+  }
+
   private static boolean isBesideProxmoxVe(ProfileSettings settings, Facts facts) {
     return facts.managersOurs()
         && facts.multiplexer()
