@@ -57,6 +57,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds deviceReads;
   private final Rounds deviceChecks;
   private final Rounds powerOns;
+  private final Rounds restarts;
   private final Rounds lossReads;
   private final Rounds storagePreparations;
   private final HealthRounds health;
@@ -219,6 +220,9 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
                 () -> crm.status().masterNode(),
                 HaNode::now,
                 this::checked));
+    this.restarts =
+        new Rounds(
+            "restarts", settings.period(), new RestartRounds(node, settings.run(), this::wakeLrm));
     this.powerOns =
         new Rounds(
             "power-on",
@@ -293,6 +297,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
         deviceReads,
         deviceChecks,
         powerOns,
+        restarts,
         lossReads,
         cephRounds,
         storagePreparations,

@@ -19,15 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.watchdog.Protection;
+import org.quorate.ha.watchdog.WatchdogRecord;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.kernel.SystemCalls;
 import org.quorate.model.tree.Tree;
 
 /** A restart of quorate-ha leaves no watchdog armed without a daemon that renews its lease. */
@@ -159,6 +163,55 @@ class DaemonRestartTest {
 
     until("node1 arms its watchdog", published::isDone);
     assertThat(published.get().unguarded()).isTrue();
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void anAnnouncedRestartWaitsForALongerLeaseThatEndsWithIt() throws Exception {
+    Files.writeString(
+        cluster.etcPve.resolve("corosync.conf"),
+        "totem {\ntoken: 1000\n}\nquorum {\nprovider: corosync_votequorum\n}\n");
+    startWithAnotherMaster();
+    Lease usual = recordedLease();
+
+    Path announcement = announceRestart().file();
+
+    assertThat(recordedLease().outlasts(60_000)).isTrue();
+    assertThat(promiseMs()).isEqualTo(recordedLease().victimEndMs());
+
+    cluster.killDaemon(1);
+    cluster.start(1);
+    Path second = announceRestart().file();
+    assertThat(recordedLease()).isEqualTo(usual.outlastingRestart());
+
+    Files.move(announcement, announcement.resolveSibling("corosync.1"));
+    Files.move(second, second.resolveSibling("corosync.999999999999999"));
+    until("the usual lease is promised", () -> promiseMs() == usual.victimEndMs());
+    assertThat(recordedLease()).isEqualTo(usual);
+
+    cluster.unmount();
+    var unused = announceRestart();
+    assertThat(recordedLease()).as("it could not be published").isEqualTo(usual);
+  }
+
+  private AnnouncedRestart announceRestart() throws IOException {
+    Path directory = Files.createDirectories(cluster.settings(1).run().resolve("ha-restarts"));
+    String name = "corosync." + (SystemCalls.bootMs() + 90_000);
+    Files.createFile(directory.resolve(name + ".waiting"));
+    AnnouncedRestart restart = new AnnouncedRestart(Files.createFile(directory.resolve(name)));
+    until("the restart may begin", () -> !restart.isWaiting());
+    return restart;
+  }
+
+  private Lease recordedLease() {
+    return WatchdogRecord.read(cluster.settings(1).run().resolve(Protection.WATCHDOG))
+        .terms()
+        .orElseThrow()
+        .lease();
+  }
+
+  private long promiseMs() throws IOException {
+    return files.lrmStatus(NODE1).orElseThrow().promise().orElseThrow();
   }
 
   private void makeResourcesUnreadable() throws IOException {

@@ -124,7 +124,7 @@ final class FakeCluster implements AutoCloseable {
   final java.util.Set<org.quorate.model.ServiceId> answering =
       java.util.concurrent.ConcurrentHashMap.newKeySet();
 
-  private HaSettings settings(int id) {
+  HaSettings settings(int id) {
     HaSettings real = HaSettings.DEFAULT;
     return new HaSettings(
         etcPve,
