@@ -20,7 +20,7 @@ public final class Counts {
   /** The reason for skipping a case whose result is in another run's report. */
   public static final String ELSEWHERE = "runs with the other kernel";
 
-  private static final int REASON_CHARACTERS_MAX = 300;
+  private static final int REASON_CHARACTERS_MAX = 600;
 
   private Counts() {}
 

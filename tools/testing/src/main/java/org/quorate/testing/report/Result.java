@@ -62,7 +62,7 @@ record Result(String group, String name, double seconds, Outcome outcome, String
     for (String tag : List.of("failure", "error", "flakyFailure", "flakyError", "skipped")) {
       if (test.getElementsByTagName(tag).item(0) instanceof Element detail) {
         String text = (detail.getAttribute("message") + "\n" + detail.getTextContent()).strip();
-        String reason = text.lines().findFirst().orElse("no reason given");
+        String reason = reason(detail);
         if (!tag.equals("skipped")) {
           return of(test, Outcome.FAILED, reason);
         }
@@ -72,6 +72,13 @@ record Result(String group, String name, double seconds, Outcome outcome, String
       }
     }
     return of(test, Outcome.PASSED, "");
+  }
+
+  /** The message in one line, without the stack trace. */
+  private static String reason(Element detail) {
+    String message = detail.getAttribute("message");
+    String text = message.isBlank() ? detail.getTextContent().split("\\R\\tat ", 2)[0] : message;
+    return text.isBlank() ? "no reason given" : text.strip().replaceAll("\\s+", " ");
   }
 
   private static Result of(Element test, Outcome outcome, String reason) {

@@ -69,6 +69,17 @@ class CountsTest {
         .endsWith("1 passed, 1 failed, 0 skipped\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<failure message='[changes] &#10;  a key is gone'>Error</failure>",
+        "<failure>[changes]\n  a key is gone\n\tat B.other(B.java:1)</failure>"
+      })
+  void aFailureShowsAllLinesOfItsMessageInOne(String detail) throws IOException {
+    assertThat(green(test(detail))).isFalse();
+    assertThat(printed.toString(UTF_8)).startsWith("FAILED B: other: [changes] a key is gone\n");
+  }
+
   @Test
   void aRunWithoutTestsFails() throws IOException {
     assertThat(green("")).isFalse();
