@@ -178,22 +178,23 @@ public final class StatusReader {
       samples.remove(stopped.vmid());
       return waiting.isEmpty() ? stopped : stopped.with(Optional.empty(), waiting);
     }
-    GuestStatus.Run run = run(stopped.vmid(), process.get(), stopped.cpus(), ask);
-    return stopped.with(
-        Optional.of(run), standstills.known(stopped.vmid(), process.get()).map(PauseState::reason));
-  }
-
-  private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, boolean ask)
-      throws IOException, InterruptedException {
-    Taps.Traffic traffic = taps.traffic(vmid);
-    String state = standstills.known(vmid, process).map(PauseState::state).orElse("");
+    Optional<PauseState> pause = standstills.known(stopped.vmid(), process.get());
+    String state = pause.map(PauseState::state).orElse("");
     if (ask) {
       try {
-        state = standstills.ask(vmid, process).map(PauseState::state).orElse("running");
+        pause = standstills.ask(stopped.vmid(), process.get());
+        state = pause.map(PauseState::state).orElse("running");
       } catch (IOException | InvalidInput noAnswer) {
         state = "unknown";
       }
     }
+    GuestStatus.Run run = run(stopped.vmid(), process.get(), stopped.cpus(), state);
+    return stopped.with(Optional.of(run), pause.map(PauseState::reason));
+  }
+
+  private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, String state)
+      throws IOException, InterruptedException {
+    Taps.Traffic traffic = taps.traffic(vmid);
     Duration uptime = Duration.between(process.started(), Instant.now());
     return new GuestStatus.Run(
         process.pid(),
