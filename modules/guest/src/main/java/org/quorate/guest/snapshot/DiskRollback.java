@@ -14,8 +14,9 @@ import org.quorate.storage.VolumeId;
  * snapshot first; they stay until all disks are at the snapshot, or all are as they were before.
  *
  * <p>Safety snapshots are taken and deleted in the order of the disks, so a resumed attempt can
- * tell where the last one ended: if the first disk has none, they were being deleted, and no disk
- * is half-way. Otherwise all that exist hold the state before the rollback.
+ * tell where the last one ended: if the first disk has none, no disk is half-way, but all may be
+ * rolled back already, so only a success lets the guest be unlocked. Otherwise all that exist hold
+ * the state before the rollback.
  */
 public final class DiskRollback {
   /** No snapshot of a guest can have this name. */
@@ -23,6 +24,9 @@ public final class DiskRollback {
 
   /** Its name in development builds before 0.2.0, in qcow2 files only. */
   private static final String FORMER_SAFETY = "before rollback";
+
+  /** Replaces {@link #SAFETY} where it is unknown whether an earlier attempt has completed. */
+  private static final String RETRY_SAFETY = "before.retry";
 
   private final StorageSnapshots snapshots;
   private final String name;
@@ -34,11 +38,17 @@ public final class DiskRollback {
   /** Disks that cannot (ZFS): they are rolled back last. */
   private final List<VolumeId> irreversible = new ArrayList<>();
 
-  /** Whether the disks may be a mix; set before the first changes, reset when a direction ends. */
+  /**
+   * Whether disks and configuration may be a mix; set before the first disk changes, reset when all
+   * have a known state.
+   */
   private boolean mixed;
 
   /** Cleared once an irreversible disk may have changed. */
   private boolean canReturn;
+
+  /** The name of this attempt's safety snapshots; {@link #prepare} may change it. */
+  private String safety = SAFETY;
 
   /**
    * @param resumed whether an earlier attempt did not end
@@ -64,7 +74,7 @@ public final class DiskRollback {
   /** Whether a disk has the safety snapshot of an earlier attempt. The guest may still run. */
   boolean hasLeftovers() throws IOException, InterruptedException {
     for (VolumeId volume : reversible) {
-      if (has(volume, SAFETY)) {
+      if (has(volume, SAFETY) || has(volume, RETRY_SAFETY)) {
         return true;
       }
     }
@@ -76,9 +86,17 @@ public final class DiskRollback {
    * records this one.
    */
   public void prepare() throws IOException, InterruptedException {
-    if (!resumed || (!reversible.isEmpty() && !has(reversible.getFirst(), SAFETY))) {
-      deleteSafety(reversible);
+    if (!resumed || !firstDiskHas(SAFETY)) {
+      deleteSafety(reversible, SAFETY);
+      if (!resumed || !firstDiskHas(RETRY_SAFETY)) {
+        deleteSafety(reversible, RETRY_SAFETY);
+      }
+      safety = resumed ? RETRY_SAFETY : SAFETY;
     }
+  }
+
+  private boolean firstDiskHas(String snapshot) throws IOException, InterruptedException {
+    return !reversible.isEmpty() && has(reversible.getFirst(), snapshot);
   }
 
   /**
@@ -111,8 +129,8 @@ public final class DiskRollback {
     boolean all = false;
     try {
       for (VolumeId volume : reversible) {
-        if (!has(volume, SAFETY)) {
-          snapshots.take(volume, SAFETY);
+        if (!has(volume, safety)) {
+          snapshots.take(volume, safety);
         }
       }
       all = true;
@@ -128,36 +146,37 @@ public final class DiskRollback {
       Uninterruptible.run(
           () -> {
             for (VolumeId volume : reversible) {
-              snapshots.rollback(volume, SAFETY);
+              snapshots.rollback(volume, safety);
             }
           });
     } catch (IOException | InvalidInput failed) {
       progress.warn("cannot restore the disks to their previous state: " + failed.getMessage());
       return;
     }
-    mixed = false;
+    mixed = safety.equals(RETRY_SAFETY);
     cleanUp(reversible, progress);
   }
 
   /** A failure here does not change the outcome. */
   private void cleanUp(List<VolumeId> volumes, Progress progress) {
     try {
-      Uninterruptible.run(() -> deleteSafety(volumes));
+      Uninterruptible.run(() -> deleteSafety(volumes, safety));
     } catch (IOException | InvalidInput stays) {
       progress.warn(
           "cannot delete snapshot '"
-              + SAFETY
+              + safety
               + "', which is kept until the next rollback: "
               + stays.getMessage());
     }
   }
 
-  private void deleteSafety(List<VolumeId> volumes) throws IOException, InterruptedException {
+  private void deleteSafety(List<VolumeId> volumes, String snapshot)
+      throws IOException, InterruptedException {
     for (VolumeId volume : volumes) {
-      if (has(volume, SAFETY)) {
-        snapshots.of(volume).delete(SAFETY);
+      if (has(volume, snapshot)) {
+        snapshots.of(volume).delete(snapshot);
       }
-      if (snapshots.of(volume).inside() && has(volume, FORMER_SAFETY)) {
+      if (snapshot.equals(SAFETY) && snapshots.of(volume).inside() && has(volume, FORMER_SAFETY)) {
         snapshots.of(volume).delete(FORMER_SAFETY);
       }
     }

@@ -331,7 +331,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
       C config = store.require(vmid);
       if (force && config.get(LOCK).isEmpty() && isRollingBack(config, name)) {
         progress.warn(
-            "the rollback was abandoned, and the %ss may be a mix of two states. The safety snapshot '%s' is kept until the next rollback"
+            "the rollback was abandoned, and the %ss may be a mix of two states. Safety snapshots, such as '%s', are kept until the next rollback"
                 .formatted(guests.noun(), DiskRollback.SAFETY));
       } else {
         ConfigLock.requireUnlocked(vmid, config, false);

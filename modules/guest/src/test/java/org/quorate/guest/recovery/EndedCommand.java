@@ -253,6 +253,7 @@ record EndedCommand(String name, Work before, Work work) {
         VolumeSnapshots snapshots = node.wiring().runtime.storages.snapshots(volume).orElseThrow();
         assertThat(snapshots.has("kept")).as(when).isEqualTo(config.snapshots().contains("kept"));
         assertThat(snapshots.has("before.rollback")).as(when).isFalse();
+        assertThat(snapshots.has("before.retry")).as(when).isFalse();
       }
     }
 

@@ -43,6 +43,7 @@ class UnfinishedRollbackTest {
   private static final String RAW = "sharing:0.01";
   private static final String RANGE = "0 64k";
   private static final String SAFETY = "before.rollback";
+  private static final String RETRY_SAFETY = "before.retry";
   private static final int THEN = 1;
   private static final int NOW = 2;
 
@@ -106,7 +107,7 @@ class UnfinishedRollbackTest {
   private void assertEndedAt(int pattern) throws Exception {
     for (int disk = 0; disk < 2; disk++) {
       assertHolds(file(disk), pattern, RANGE);
-      assertThat(snapshots(disk).has(SAFETY)).isFalse();
+      assertThat(snapshots(disk).has(SAFETY) || snapshots(disk).has(RETRY_SAFETY)).isFalse();
     }
     assertThat(config().text()).doesNotContain("lock:", "snapstate: rollback");
   }
@@ -169,12 +170,37 @@ class UnfinishedRollbackTest {
       throws Exception {
     guest(disk);
     killedHalfWay();
+    damageSecondSnapshot();
+
+    nextDaemon();
+
+    assertEndedAt(NOW);
+  }
+
+  /** It is there, and cannot be read. */
+  private void damageSecondSnapshot() throws Exception {
     Path snapshot = file(1).resolveSibling("snap_" + file(1).getFileName());
     snapshot = Path.of(snapshot.toString().replace(".raw", "_first.raw"));
     Files.delete(snapshot);
-    Files.createDirectory(snapshot); // it is there, and cannot be read
-    nextDaemon();
-    assertEndedAt(NOW);
+    Files.createDirectory(snapshot);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {THEN, NOW})
+  void aResumedRollbackThatMayHaveCompletedStaysLockedIfItFails(int pattern) throws Exception {
+    guest(RAW);
+    markBegun();
+    fill(pattern);
+    Path obstacle = blockSecondDisk();
+    assertThatThrownBy(this::rollback).hasMessageContaining("may be a mix");
+    Files.move(obstacle, dir.resolve("obstacle"));
+    damageSecondSnapshot();
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(this::rollback).isInstanceOf(IOException.class);
+      assertThat(config().get("lock")).contains("rollback");
+      assertHolds(file(0), pattern, RANGE);
+    }
   }
 
   @Tag(Suite.STORAGE)
@@ -311,7 +337,7 @@ class UnfinishedRollbackTest {
     snapshots(0).delete(SAFETY);
     blockSecondDisk();
     assertThatThrownBy(this::rollback).hasMessageContaining("may be a mix");
-    try (var safety = snapshots(1).open(SAFETY).orElseThrow()) {
+    try (var safety = snapshots(1).open(RETRY_SAFETY).orElseThrow()) {
       assertHolds(Path.of(safety.address()), THEN, RANGE);
     }
   }
