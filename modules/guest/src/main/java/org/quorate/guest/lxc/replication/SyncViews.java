@@ -101,7 +101,7 @@ public record SyncViews(
   Open take(VmId vmid, List<VolumeId> volumes, String snapshot, Progress progress)
       throws IOException, InterruptedException {
     // The loop may not have recovered an interrupted sync yet, and cannot under this lock.
-    journal.recoverFirst(ContainerFreeze.KIND, vmid.toString(), freeze()::recover);
+    freeze().recoverLeftover(vmid); // else the container would count as suspended below
     journal.recoverFirst(
         KIND,
         vmid.toString(),

@@ -43,6 +43,7 @@ public record ContainerFreeze(
    */
   public void whileProcessesFrozen(VmId vmid, Duration limit, Uninterruptible.Action action)
       throws IOException, InterruptedException {
+    recoverLeftover(vmid);
     ContainerCgroup cgroup = processes.cgroup(vmid);
     Operation record = KIND.of(vmid.toString()).inPhase(cgroup.isFrozen() ? SUSPENDED : RUNNING);
     try (RunningOperation frozen = journal.begin(record)) {
@@ -60,6 +61,11 @@ public record ContainerFreeze(
         frozen.finish();
       }
     }
+  }
+
+  /** Ends the freeze of an interrupted operation that the journal has not recovered yet. */
+  public void recoverLeftover(VmId vmid) throws InterruptedException {
+    journal.recoverFirst(KIND, vmid.toString(), this::recover);
   }
 
   /** Throws if the container has been stopped or thawed. */

@@ -32,6 +32,7 @@ import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.rootfs.RootCopy;
+import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.guest.recovery.Restarts;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -206,6 +207,9 @@ class ContainerBackupsTest extends WithCopyNode {
     node.container("store", "0T", "");
     node.start();
     var freeze = node.wiring.copies.freeze;
+    // What an interrupted copy leaves is not a suspension, which would have no limit.
+    node.wiring.run.processes.cgroup(CT).freeze(Duration.ofSeconds(30));
+    freeze.journal().write(ContainerFreeze.KIND.of(CT.toString()));
     Uninterruptible.Action blocked =
         () -> await().until(() -> !node.wiring.run.processes.cgroup(CT).isFrozen());
     Uninterruptible.Action noticing =
