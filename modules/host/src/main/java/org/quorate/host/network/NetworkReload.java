@@ -158,19 +158,19 @@ public final class NetworkReload {
   }
 
   private void rollBack(Progress log) throws IOException {
+    restoreFile(log);
+    var unused = Uninterruptible.get(() -> host.run(List.of("ifreload", "--all")));
+    journal.remove(KIND, SUBJECT);
+  }
+
+  private void restoreFile(Progress log) throws IOException {
     try {
       journal.write(KIND.of(SUBJECT).with(RESTORING, 1));
     } catch (IOException full) {
       log.warn("cannot record the rollback: " + full.getMessage());
     }
     // An interrupt would abort the synced writes.
-    var unused =
-        Uninterruptible.get(
-            () -> {
-              files.restore();
-              return host.run(List.of("ifreload", "--all"));
-            });
-    journal.remove(KIND, SUBJECT);
+    Uninterruptible.run(files::restore);
   }
 
   /** Registers the recovery, and reports a reload that an earlier daemon did not finish. */
@@ -184,11 +184,9 @@ public final class NetworkReload {
   /** Keeps the new configuration if the node has quorum with it; otherwise rolls back. */
   private Recovery.Outcome recover(Operation operation, Progress log)
       throws IOException, InterruptedException {
-    if (operation.details().containsKey(RESTORING)) {
-      Uninterruptible.run(files::restore);
+    if (operation.details().containsKey(RESTORING) || files.isHalfRestored()) {
+      restoreFile(log);
       load(log);
-    } else if (files.isHalfRestored()) {
-      rollBack(log);
     } else if (files.isApplying()) {
       Thread.sleep(rejoinLimit);
       if (members.get().isEmpty()) {
@@ -199,6 +197,7 @@ public final class NetworkReload {
       }
     }
     reconnect(log);
+    journal.remove(KIND, SUBJECT); // the journal keeps a record that its recovery has rewritten
     return Recovery.Outcome.DONE;
   }
 }
