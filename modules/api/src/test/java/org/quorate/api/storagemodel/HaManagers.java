@@ -146,9 +146,7 @@ final class HaManagers implements AutoCloseable {
       if (System.nanoTime() > end) {
         throw new IOException("HA did not " + what + ": " + files.managerStatus());
       }
-      for (String node : cluster.nodesOn()) { // HA does not call the daemon for a locked guest
-        cluster.restartIfKilled(node);
-      }
+      cluster.restartKilledDaemons(); // HA does not call the daemon for a locked guest
       Thread.sleep(100);
     }
   }

@@ -152,9 +152,7 @@ final class Sequence {
         annotate(context.randomWrite("scsi0") + " to scsi0 before the restart");
       }
     }
-    for (String node : TestCluster.NODES) {
-      cluster.restartIfKilled(node);
-    }
+    cluster.restartKilledDaemons();
 
     boolean harmless = fault == Fault.CONCURRENT_WRITE || fault == Fault.CLOCK_AHEAD;
     boolean faulty = struck.isPresent() && !harmless;
