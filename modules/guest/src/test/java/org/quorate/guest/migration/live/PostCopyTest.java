@@ -91,6 +91,16 @@ class PostCopyTest extends TwoNodes {
           @Override
           public Resumption resume(Migration migration) throws IOException {
             await().atMost(LIMIT).until(() -> NODE2.equals(source.configs().everywhere().get(VM)));
+            // Pages follow the devices' state. Until then, the VM could continue on the source.
+            await()
+                .atMost(LIMIT)
+                .until(
+                    () ->
+                        leaving
+                                .execute("query-migrate", Map.of())
+                                .at("/ram/postcopy-bytes")
+                                .asLong(0)
+                            > 0);
             Uninterruptible.run(() -> leaving.execute("migrate-pause", Map.of()));
             return super.resume(migration);
           }
@@ -117,11 +127,6 @@ class PostCopyTest extends TwoNodes {
     assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, SLOW, false, creeping))
         .isInstanceOf(IOException.class);
 
-    if (log.isEmpty()) { // rarely, the connection ends before QEMU has sent the devices' state
-      assertThat(destination.driver().running(VM)).isFalse();
-      fills(source);
-      return;
-    }
     assertThat(log)
         .anyMatch(line -> line.contains("the VM's memory state is lost: start the VM again"));
     await()
