@@ -79,6 +79,9 @@ public interface GuestDriver {
   /** What prevents the guest from starting on this node now. */
   List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException;
 
+  /** Those of the {@link #startObstacles} that end with an operation or its recovery. */
+  List<StartObstacle> unfinishedOperations(VmId vmid) throws IOException;
+
   /** Applies this rule to every start that the HA manager does not make itself. */
   void enforce(GuardedStart.HaRule rule);
 

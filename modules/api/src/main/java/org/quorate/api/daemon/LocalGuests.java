@@ -51,6 +51,7 @@ final class LocalGuests {
             guests.recovery().start(scheduler, findings);
             guests.containers().supervise(scheduler);
             afterDetection.run();
+            guests.recovery().journal().completeDetection();
             started.set(true);
             guests.warmUp();
             guests.containers().warmUp();

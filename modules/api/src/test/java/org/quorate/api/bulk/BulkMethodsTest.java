@@ -30,7 +30,6 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.guest.ConfigChange;
-import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.bulk.action.BootStart;
@@ -399,9 +398,8 @@ class BulkMethodsTest {
     journal.write(reassignment);
     journal.write(Backups.KIND.of("100"));
     create(103, "onboot", "1", "lock", "clone");
-    for (var kind : List.of(Backups.KIND, PendingRestart.KIND)) {
-      journal.register(kind, (_, _) -> Recovery.Outcome.RETRY);
-    }
+    journal.register(Backups.KIND, (_, _) -> Recovery.Outcome.RETRY);
+    journal.completeDetection();
     forgetLocks();
     boot();
     await().atMost(LIMIT).until(() -> clusterLog.size() == 2 || log.contains("startall ended"));

@@ -109,6 +109,7 @@ final class GuestNode implements Cluster {
     guests.containers().supervise(idle);
     guests.devices().start(idle, findings::add);
     registrations((file, edit) -> edit.call()).registerRecovery(guests);
+    journal.completeDetection();
     journal.register(
         PendingRestart.KIND,
         new RestartRecovery(

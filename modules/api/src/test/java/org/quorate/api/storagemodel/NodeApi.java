@@ -153,6 +153,7 @@ record NodeApi(
   void registerRecoveries() {
     registrations.registerRecovery(guests);
     Journal journal = guests.recovery().journal();
+    journal.completeDetection();
     journal.register(
         PendingRestart.KIND,
         new RestartRecovery(

@@ -112,7 +112,11 @@ public final class StartCheck {
    * @throws Refused if no node has the guest
    */
   public Result of(VmId vmid) throws IOException, InterruptedException {
-    VmConfig config = store.requireOnAnyNode(vmid);
+    return of(vmid, store.requireOnAnyNode(vmid));
+  }
+
+  /** As {@link #of(VmId)}, for this configuration. */
+  public Result of(VmId vmid, VmConfig config) throws IOException, InterruptedException {
     Set<StartObstacle> found = new LinkedHashSet<>();
     try {
       Optional<VolumeId> state = Hibernation.of(config);

@@ -35,7 +35,7 @@ final class ReattachBarrier {
   /** Puts the barrier before the recovery of a kind whose subjects start with a VM ID. */
   Recovery before(Recovery recovery) {
     return (operation, log) -> {
-      CountDownLatch latch = pending.get(operation.subject().split("\\.", 2)[0]);
+      CountDownLatch latch = pending.get(operation.mainSubject());
       boolean open = latch == null || latch.await(WAIT.toNanos(), TimeUnit.NANOSECONDS);
       return open ? recovery.recover(operation, log) : Outcome.RETRY;
     };

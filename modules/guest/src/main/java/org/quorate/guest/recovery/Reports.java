@@ -39,7 +39,7 @@ record Reports(RecoveryListener findings) {
     VmId vmid =
         operation.kind().equals(Allocation.KIND)
             ? Allocation.of(operation).taskGuest()
-            : VmId.parse(operation.subject().split("\\.", 2)[0]);
+            : VmId.parse(operation.mainSubject());
     if (operation.task().isPresent()) {
       String prefix = "VM " + vmid + ": ";
       return new Lines(text -> log.line(prefix + text), text -> log.warn(prefix + text));

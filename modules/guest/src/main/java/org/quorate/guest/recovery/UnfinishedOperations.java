@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.PendingRestart;
@@ -21,6 +22,12 @@ public final class UnfinishedOperations {
   public static List<StartObstacle> before(
       List<StartObstacle> others, Journal journal, VmId vmid, GuestConfig config)
       throws IOException {
+    return Stream.concat(of(journal, vmid, config).stream(), others.stream()).toList();
+  }
+
+  /** These operations as obstacles. */
+  public static List<StartObstacle> of(Journal journal, VmId vmid, GuestConfig config)
+      throws IOException {
     List<StartObstacle> found = new ArrayList<>();
     Optional<String> lock = config.get("lock").filter(_ -> !ConfigLock.isHibernated(config));
     if (lock.isPresent() && mayUnlock(journal, vmid)) {
@@ -29,18 +36,16 @@ public final class UnfinishedOperations {
     if (ReassignmentRecord.isPendingFor(journal, vmid)) {
       found.add(obstacle("reassign", "the reassignment of a disk has not finished"));
     }
-    found.addAll(others);
     return found;
   }
 
   /** A lock that only an administrator removes is no obstacle: the start reports it. */
   private static boolean mayUnlock(Journal journal, VmId vmid) throws IOException {
-    // The daemon registers this kind once it has detected the interrupted operations.
-    return !journal.kinds().contains(PendingRestart.KIND)
+    return !journal.isDetectionComplete()
         || journal.pending().stream()
             .map(PendingOperation::operation)
             .filter(operation -> !operation.kind().equals(PendingRestart.KIND))
-            .anyMatch(operation -> operation.subject().split("\\.", 2)[0].equals(vmid.toString()));
+            .anyMatch(operation -> operation.mainSubject().equals(vmid.toString()));
   }
 
   private static StartObstacle obstacle(String name, String text) {

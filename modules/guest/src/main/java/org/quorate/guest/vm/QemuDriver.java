@@ -113,11 +113,18 @@ public final class QemuDriver implements GuestDriver {
 
   @Override
   public List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException {
+    var config = wiring.runtime.store.requireOnAnyNode(vmid);
     return UnfinishedOperations.before(
-        wiring.lifecycle.startCheck.of(vmid).obstacles(),
+        wiring.lifecycle.startCheck.of(vmid, config).obstacles(),
         wiring.runtime.journal,
         vmid,
-        wiring.runtime.store.requireOnAnyNode(vmid));
+        config);
+  }
+
+  @Override
+  public List<StartObstacle> unfinishedOperations(VmId vmid) throws IOException {
+    return UnfinishedOperations.of(
+        wiring.runtime.journal, vmid, wiring.runtime.store.requireOnAnyNode(vmid));
   }
 
   @Override

@@ -123,7 +123,7 @@ public interface GuestVolumes<C extends GuestConfig> {
 
   private Outcome recover(Operation operation, boolean ignoreLock, Completion<C> completion)
       throws IOException, InterruptedException {
-    VmId vmid = VmId.parse(operation.subject().split("\\.", 2)[0]);
+    VmId vmid = VmId.parse(operation.mainSubject());
     try (GuestLocks.Held held = locks().take(vmid, Duration.ZERO)) {
       if (held == null || !quorate().getAsBoolean()) {
         return Outcome.RETRY;

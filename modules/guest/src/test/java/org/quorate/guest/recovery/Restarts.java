@@ -50,6 +50,7 @@ public final class Restarts {
             () -> Instant.now().plus(delay));
     node.journal()
         .register(PendingRestart.KIND, (record, _) -> recovery.recover(record, recoveryLog));
+    node.journal().completeDetection();
   }
 
   /** Makes one attempt; returns whether no record is left. */

@@ -41,6 +41,9 @@ public final class Journal implements AutoCloseable {
 
   private final RecoveryLoop untilRebootLoop;
 
+  /** Set once by {@link #completeDetection}. */
+  private volatile boolean detectionComplete;
+
   /**
    * @param persistent the directory of the records that outlive a reboot
    * @param untilReboot the directory of the others, below {@code /run}
@@ -173,6 +176,16 @@ public final class Journal implements AutoCloseable {
   public void detected(Operation operation) {
     claims(operation.kind()).change(operation.id(), () -> files.hold(operation));
     loop(operation.kind()).recoverSoon(operation.id());
+  }
+
+  /** Declares that the guests' interrupted operations are detected, and their kinds registered. */
+  public void completeDetection() {
+    detectionComplete = true;
+  }
+
+  /** Until then, {@link #pending} may lack operations on guests. */
+  public boolean isDetectionComplete() {
+    return detectionComplete;
   }
 
   /**

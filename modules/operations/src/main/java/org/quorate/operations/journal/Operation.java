@@ -72,6 +72,11 @@ public record Operation(
     return value;
   }
 
+  /** The subject up to its first dot: in an operation on a guest, the guest's ID. */
+  public String mainSubject() {
+    return subject.split("\\.", 2)[0];
+  }
+
   /** {@code kind/subject} */
   public String id() {
     return kind.id(subject);

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.Startup;
@@ -164,9 +165,10 @@ public final class BootRounds {
 
   private boolean isBlocked(VmId vmid, boolean hookMayHelp)
       throws IOException, InterruptedException {
-    List<StartObstacle> obstacles = guest(vmid).driver().startObstacles(vmid);
-    if (obstacles.stream()
-        .allMatch(one -> hookMayHelp && one.kind() != StartObstacle.Kind.OPERATION)) {
+    GuestDriver driver = guest(vmid).driver();
+    List<StartObstacle> obstacles =
+        hookMayHelp ? driver.unfinishedOperations(vmid) : driver.startObstacles(vmid);
+    if (obstacles.isEmpty()) {
       return false;
     }
     blocked.put(vmid, obstacles);

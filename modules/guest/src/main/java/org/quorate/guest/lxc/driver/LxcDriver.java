@@ -101,11 +101,15 @@ public final class LxcDriver implements GuestDriver {
 
   @Override
   public List<StartObstacle> startObstacles(VmId vmid) throws IOException, InterruptedException {
+    var config = wiring.store.requireOnAnyNode(vmid);
     return UnfinishedOperations.before(
-        wiring.run.startCheck.of(vmid).obstacles(),
-        wiring.node.journal(),
-        vmid,
-        wiring.store.requireOnAnyNode(vmid));
+        wiring.run.startCheck.of(vmid, config).obstacles(), wiring.node.journal(), vmid, config);
+  }
+
+  @Override
+  public List<StartObstacle> unfinishedOperations(VmId vmid) throws IOException {
+    return UnfinishedOperations.of(
+        wiring.node.journal(), vmid, wiring.store.requireOnAnyNode(vmid));
   }
 
   @Override
