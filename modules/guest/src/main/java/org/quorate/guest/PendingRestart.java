@@ -32,6 +32,10 @@ public final class PendingRestart implements AutoCloseable {
   private static final String TARGET = "node";
   private static final String DEADLINE = "deadline";
   private static final String GRACE_END = "grace-end";
+  private static final String FAILOVER = "failover";
+
+  /** Covers a restart of the daemon. Later, the start is left to HA. */
+  private static final Duration FAILOVER_LIMIT = Duration.ofMinutes(1);
 
   /** A shutdown request cannot be withdrawn, so a slow guest goes down after the timeout. */
   private static final Duration GRACE_PERIOD = Duration.ofMinutes(30);
@@ -66,6 +70,18 @@ public final class PendingRestart implements AutoCloseable {
       throws IOException {
     Operation operation = record(vmid, deadline).with(GRACE_END, deadline.plus(GRACE_PERIOD));
     return new PendingRestart(journal, journal.begin(operation));
+  }
+
+  /** For a start with proof of fencing that has to be repeated. */
+  public static PendingRestart ofFailover(Journal journal, VmId vmid, Instant now)
+      throws IOException {
+    Operation operation = record(vmid, now.plus(FAILOVER_LIMIT)).with(FAILOVER, 1);
+    return new PendingRestart(journal, journal.begin(operation));
+  }
+
+  /** Whether the record is from {@link #ofFailover}, and has not expired. */
+  public static boolean isFailover(Operation operation, Instant now) {
+    return operation.details().containsKey(FAILOVER) && now.isBefore(deadline(operation));
   }
 
   private static Operation record(VmId vmid, Instant deadline) {
@@ -148,7 +164,7 @@ public final class PendingRestart implements AutoCloseable {
   }
 
   private static boolean isOf(Operation operation, VmId vmid) {
-    return operation.kind().equals(KIND) && operation.subject().startsWith(vmid + ".");
+    return operation.kind().equals(KIND) && operation.mainSubject().equals(vmid.toString());
   }
 
   public static VmId vmid(Operation operation) {
@@ -160,7 +176,9 @@ public final class PendingRestart implements AutoCloseable {
     return Optional.ofNullable(operation.details().get(TARGET)).map(NodeName::new);
   }
 
-  /** When the stop times out, or until when the guest may be started on the target. */
+  /**
+   * When the stop times out, or until when the guest may be started on the target or as a failover.
+   */
   public static Instant deadline(Operation operation) {
     return Instant.parse(operation.detail(DEADLINE));
   }

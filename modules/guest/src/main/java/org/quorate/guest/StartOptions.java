@@ -30,6 +30,9 @@ public record StartOptions(
   /** An ordinary start. */
   public static final StartOptions DEFAULT = new StartOptions(false, false, false);
 
+  /** Repeats an interrupted start for which the HA manager gave the proof of fencing. */
+  public static final StartOptions REPEATED_FAILOVER = new StartOptions(false, true, true);
+
   public StartOptions(boolean ignoreLock, boolean recovered, boolean waitForQuorum) {
     this(ignoreLock, recovered, waitForQuorum, Optional.empty(), false, () -> {});
   }

@@ -58,8 +58,9 @@ public record StartRecovery(
    * HA has taken the paused QEMU for a success, so its next start lacks the proof of fencing and
    * would fail on a stale image lock.
    */
-  private void repeatFailover(VmId vmid, Progress progress) throws InterruptedException {
-    StartOptions recovered = new StartOptions(false, true, true);
+  private void repeatFailover(VmId vmid, Progress progress)
+      throws IOException, InterruptedException {
+    StartOptions recovered = StartOptions.REPEATED_FAILOVER;
     try {
       guard.start(
           vmid,
@@ -68,6 +69,7 @@ public record StartRecovery(
           progress);
     } catch (IOException | Refused | InvalidInput failed) {
       progress.warn("cannot repeat the start of VM " + vmid + ": " + failed.getMessage());
+      PendingRestart.cancelWaiting(journal, vmid);
     }
   }
 
@@ -76,7 +78,9 @@ public record StartRecovery(
    * outdated: the start is repeated.
    */
   private void undo(VmId vmid, Operation operation, Progress progress) throws IOException {
-    if (!operation.details().containsKey(GuestStart.OVERRIDDEN)) {
+    if (operation.details().containsKey(GuestStart.RECOVERED)) {
+      PendingRestart.ofFailover(journal, vmid, Instant.now()).close();
+    } else if (!operation.details().containsKey(GuestStart.OVERRIDDEN)) {
       PendingRestart.begin(journal, vmid, Instant.now()).close();
     }
     start.undo(vmid);

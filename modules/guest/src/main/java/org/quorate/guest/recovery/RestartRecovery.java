@@ -55,9 +55,12 @@ public record RestartRecovery(
     }
     for (GuestDriver driver : drivers) {
       if (driver.local().contains(vmid)) {
+        if (PendingRestart.isFailover(operation, clock.instant())) { // HA gives its proof only once
+          return startHere(operation, driver, StartOptions.REPEATED_FAILOVER, log);
+        }
         return isLeftToHa(driver.type(), vmid, log)
             ? Outcome.DONE
-            : startHere(operation, driver, log);
+            : startHere(operation, driver, StartOptions.DEFAULT, log);
       }
     }
     Optional<NodeName> owner = drivers.getFirst().owner(vmid); // of either type of guest
@@ -89,10 +92,26 @@ public record RestartRecovery(
     String guest = GuestType.CONTAINER.label(vmid);
     ContainerTarget target = cluster.containers(node);
     requireNone(target.obstacles(vmid), guest);
-    return start(operation, guest + " on node '" + node + "'", () -> target.start(vmid), log);
+    return start(
+        operation, guest + " on node '" + node + "'", () -> startUnlessRunning(target, vmid), log);
   }
 
-  private Outcome startHere(Operation operation, GuestDriver driver, Progress log)
+  /** Another node reports the reason of a failure only as text. */
+  private static boolean startUnlessRunning(ContainerTarget target, VmId vmid)
+      throws IOException, InterruptedException {
+    try {
+      target.start(vmid);
+      return true;
+    } catch (IOException | Refused failed) {
+      if (String.valueOf(failed.getMessage()).endsWith(GuestDriver.ALREADY_RUNNING)) {
+        return false;
+      }
+      throw failed;
+    }
+  }
+
+  private Outcome startHere(
+      Operation operation, GuestDriver driver, StartOptions options, Progress log)
       throws IOException, InterruptedException {
     VmId vmid = PendingRestart.vmid(operation);
     if (journal.find(GuestStart.KIND, vmid.toString()).isPresent()) {
@@ -114,7 +133,7 @@ public record RestartRecovery(
     if (driver.option(vmid, "hookscript").isEmpty()) { // a script may provide what is missing
       requireNone(driver.startObstacles(vmid), guest);
     }
-    return start(operation, guest, () -> driver.start(vmid, StartOptions.DEFAULT, log), log);
+    return start(operation, guest, () -> driver.startUnlessRunning(vmid, options, log), log);
   }
 
   private Outcome awaitShutdown(Operation operation, String guest, Progress log) {
@@ -130,20 +149,21 @@ public record RestartRecovery(
 
   /** A failed start is not repeated, because each attempt runs the guest's hook script. */
   private Outcome start(
-      Operation operation, String guest, Uninterruptible.Action start, Progress log)
+      Operation operation,
+      String guest,
+      Uninterruptible.Work<Boolean> startUnlessRunning,
+      Progress log)
       throws IOException, InterruptedException {
     if (journal.find(PendingRestart.KIND, operation.subject()).isEmpty()) {
       return Outcome.DONE; // cancelled during the checks
     }
     log.line("starting " + guest + ", because it ran before this task");
     try {
-      start.run();
+      if (!startUnlessRunning.run()) {
+        log.line(guest + " has been started meanwhile");
+      }
       return Outcome.DONE;
     } catch (IOException | Refused | InvalidInput failed) {
-      if (String.valueOf(failed.getMessage()).endsWith(GuestDriver.ALREADY_RUNNING)) {
-        log.line(guest + " has been started meanwhile");
-        return Outcome.DONE;
-      }
       log.warn("the start of " + guest + " failed: " + failed.getMessage());
       return doneIfQuorate();
     }

@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,13 +27,18 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuardedStart;
+import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestStatus;
+import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.TestedQemu;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.process.KernelFileLocks;
 import org.quorate.guest.recovery.NextDaemon;
+import org.quorate.guest.recovery.RestartRecovery;
+import org.quorate.guest.recovery.Restarts;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
@@ -244,8 +251,9 @@ class RunningGuestTest {
     assertThat(guests.driver().status(VM).run().orElseThrow().runState()).isEqualTo("running");
   }
 
-  @Test
-  void aFailoverThatWasInterruptedBeforeTheGuestRanKeepsItsProof() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFailoverThatWasInterruptedBeforeTheGuestRanKeepsItsProof(boolean twice) throws Exception {
     guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT); // holds the image lock
     GuestWiring wiring =
         new GuestWiring(
@@ -274,12 +282,56 @@ class RunningGuestTest {
               node.bootQueue,
               start,
               wiring.lifecycle.guardedStart));
+      if (twice) {
+        wiring.lifecycle.guardedStart.enforce(
+            _ -> {
+              throw new Restarts.Crash();
+            });
+        assertThatThrownBy(() -> node.journal.recoverNow(GuestStart.KIND))
+            .isInstanceOf(Restarts.Crash.class);
+        wiring.lifecycle.guardedStart.enforce(GuardedStart.HaRule.NONE);
+      }
       node.journal.recoverNow(GuestStart.KIND);
+      recoverRestartUnderHa(wiring, start);
+      assertThat(node.processes.find(VM)).isPresent();
+      assertThat(node.journal.list(PendingRestart.KIND)).isEmpty();
       assertThat(Hibernation.runState(node.processes, VM)).isEqualTo("running");
       assertThat(node.journal.list(GuestStart.KIND)).isEmpty();
     } finally {
       start.undo(VM);
     }
+  }
+
+  /** The driver uses this start, which takes the image lock for that of another node. */
+  private void recoverRestartUnderHa(GuestWiring wiring, GuestStart start) throws Exception {
+    var driver =
+        (GuestDriver)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {GuestDriver.class},
+                (_, method, arguments) ->
+                    switch (method.getName()) {
+                      case "running" -> false;
+                      case "startUnlessRunning" -> {
+                        var options = (StartOptions) arguments[1];
+                        var launch =
+                            start.launch(VM, options, StartOverrides.NOTHING, Progress.SILENT);
+                        wiring.lifecycle.guardedStart.start(VM, options, launch, Progress.SILENT);
+                        yield true;
+                      }
+                      default -> method.invoke(guests.driver(), arguments);
+                    });
+    var journal = wiring.runtime.journal;
+    journal.register(
+        PendingRestart.KIND,
+        new RestartRecovery(
+            journal,
+            List.of(driver),
+            guests.ownership(),
+            Cluster.ALONE,
+            _ -> true,
+            InstantSource.system()));
+    journal.recoverNow(PendingRestart.KIND);
   }
 
   @Test
