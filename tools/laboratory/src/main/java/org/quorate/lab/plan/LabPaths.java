@@ -122,6 +122,11 @@ public record LabPaths(Path home, Path state) {
     return node(node).resolve("pid1");
   }
 
+  /** The cgroups of a node that can run containers, one per line. */
+  public Path cgroups(LabNode node) {
+    return node(node).resolve("cgroups");
+  }
+
   /** What the node sees as /dev/watchdog. */
   public Path watchdog(LabNode node) {
     return node(node).resolve("watchdog");

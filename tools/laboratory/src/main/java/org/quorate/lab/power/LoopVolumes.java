@@ -27,6 +27,7 @@ final class LoopVolumes {
   private static final String LOOP_MAJOR = "7:";
   private static final long EXT4_IOC_SHUTDOWN = 0x8004587DL;
   private static final int NO_LOG_FLUSH = 2;
+  private static final long FITHAW = 0xC0045878L;
   private static final long LOOP_SET_STATUS64 = 0x4C04;
   private static final long LOOP_GET_STATUS64 = 0x4C05;
   private static final int LOOP_INFO_BYTES = 232;
@@ -60,10 +61,16 @@ final class LoopVolumes {
         int device = files.open(root + "/dev/loop" + volume.getKey(), 0);
         MemorySegment info = arena.allocate(LOOP_INFO_BYTES, Long.BYTES);
         // These calls fail if the node has just released the volume.
-        if (ioctl(directory, EXT4_IOC_SHUTDOWN, arena.allocateFrom(JAVA_INT, NO_LOG_FLUSH))
-            && ioctl(device, LOOP_GET_STATUS64, info)) {
-          info.set(JAVA_LONG, SIZE_LIMIT_OFFSET, SECTOR_BYTES); // the unmount cannot clear the mark
+        if (directory >= 0 && ioctl(device, LOOP_GET_STATUS64, info)) {
+          // First, because the shutdown writes the journal's superblock, and the thaw and the
+          // unmount
+          // write the protection mark. Another node may be using a held container's image.
+          info.set(JAVA_LONG, SIZE_LIMIT_OFFSET, SECTOR_BYTES);
           var unused = ioctl(device, LOOP_SET_STATUS64, info);
+          if (ioctl(directory, EXT4_IOC_SHUTDOWN, arena.allocateFrom(JAVA_INT, NO_LOG_FLUSH))) {
+            // A frozen file system would outlive its mounts.
+            var unusedUnlessFrozen = ioctl(directory, FITHAW, MemorySegment.NULL);
+          }
         }
         var first = files.close(directory);
         var second = files.close(device);

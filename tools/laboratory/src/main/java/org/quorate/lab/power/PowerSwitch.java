@@ -196,12 +196,7 @@ public final class PowerSwitch {
     // Ports first: otherwise the dying node's kernel sends "port unreachable" to its peers, which a
     // dead machine does not.
     cables.portsDown(node);
-    try {
-      LoopVolumes.cut(first.get().pid());
-    } catch (IOException exited) {
-      // A node that has just shut down has no volumes left.
-    }
-    first.get().kill();
+    var unused = PowerCut.apply(paths, node);
     new Waiting(node.name() + " to exit", "/proc/" + first.get().pid(), END_LIMIT)
         .until(() -> !first.get().alive());
   }

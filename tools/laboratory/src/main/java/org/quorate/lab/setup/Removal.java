@@ -11,8 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.lab.network.Namespaces;
 import org.quorate.lab.network.Switch;
+import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.power.PowerCut;
 import org.quorate.lab.process.Command;
 import org.quorate.lab.process.CommandLock;
 import org.quorate.lab.process.ProcessId;
@@ -24,6 +26,7 @@ import org.quorate.lab.supervisor.SupervisorClient;
 /** Takes a lab down so that nothing of it is left outside its state directory. */
 public final class Removal {
   private static final Duration END_LIMIT = Duration.ofSeconds(15);
+  private static final List<LabNode> ALL_NODES = new LabPlan(LabPlan.NODES_MAX).nodes();
 
   private final LabPaths paths;
 
@@ -53,6 +56,9 @@ public final class Removal {
         ProcessId.read(paths.supervisorPid()).ifPresent(ProcessId::kill);
       }
     }
+    for (LabNode node : ALL_NODES) {
+      found |= PowerCut.apply(paths, node); // if the supervisor has died or hangs
+    }
     found |= killAll();
     removeCgroups();
     if (Requirements.otherLab(paths)
@@ -69,18 +75,13 @@ public final class Removal {
 
   /** Nodes that run containers list their cgroups in a file. */
   private void removeCgroups() throws IOException {
-    if (!Files.isDirectory(paths.nodes())) {
-      return;
-    }
-    try (var nodes = Files.newDirectoryStream(paths.nodes())) {
-      for (Path node : nodes) {
-        Path list = node.resolve("cgroups");
-        if (Files.exists(list)) {
-          for (String group : Files.readAllLines(list)) {
-            var unused = Command.of("find", group, "-depth", "-type", "d", "-delete").run();
-          }
-          Files.delete(list);
+    for (LabNode node : ALL_NODES) {
+      Path list = paths.cgroups(node);
+      if (Files.exists(list)) {
+        for (String group : Files.readAllLines(list)) {
+          var unused = Command.of("find", group, "-depth", "-type", "d", "-delete").run();
         }
+        Files.delete(list);
       }
     }
   }
