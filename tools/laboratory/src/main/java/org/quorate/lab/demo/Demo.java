@@ -22,7 +22,7 @@ import org.quorate.lab.report.LabFailure;
 import org.quorate.lab.report.Progress;
 import org.quorate.lab.supervisor.SupervisorClient;
 
-/** Demonstrates and times the failover of a guest whose node fails. */
+/** Demonstrates and times what happens to a guest when its node or the switch fails. */
 public final class Demo {
   private static final Pattern VIOLATIONS = Pattern.compile("violations=(\\d+)");
 
@@ -48,6 +48,23 @@ public final class Demo {
 
   /** Runs it; a {@link LabFailure} when a step fails or the guest reports a foreign write. */
   public void run(HostFault fault) throws IOException {
+    LabNode victim = plan.nodes().getFirst();
+    String boot = startGuest(victim);
+    LabNode host = failAndWatch(fault, victim, boot);
+    progress.step(victim.name() + " is powered on and rejoins", () -> failover.rejoin(victim));
+    report(host);
+  }
+
+  /** Restarts the switch instead; also a {@link LabFailure} if the guest loses its memory. */
+  public void restartSwitch() throws IOException {
+    LabNode host = plan.nodes().getFirst();
+    String boot = startGuest(host);
+    new SwitchRestart(plan, paths, progress).run(guest, host, boot);
+    report(host);
+  }
+
+  /** Returns the new guest's boot ID. */
+  private String startGuest(LabNode victim) {
     if (plan.size() < LabPlan.NODES_DEFAULT) {
       throw new LabFailure(
           "The demo needs 3 nodes, so that two survive and keep quorum: './lab up --nodes 3"
@@ -56,7 +73,6 @@ public final class Demo {
     new Cuts(paths.cutsFile()).heal(Optional.empty());
     new Formation(plan, paths, progress).waitForDaemons();
     new FenceDevices(plan, paths).awaitVerified();
-    LabNode victim = plan.nodes().getFirst();
     progress.step("cleaning up after an earlier demo", guest::remove);
     progress.step(
         "guest " + HeartbeatGuest.VMID + " on " + victim.name() + " (qm create)",
@@ -67,9 +83,7 @@ public final class Demo {
     String boot =
         progress.step("guest boots and writes its heartbeat", () -> guest.firstBeat(victim));
     Waiting.pause(CALM);
-    LabNode host = failAndWatch(fault, victim, boot);
-    progress.step(victim.name() + " is powered on and rejoins", () -> failover.rejoin(victim));
-    report(host);
+    return boot;
   }
 
   private LabNode failAndWatch(HostFault fault, LabNode victim, String boot) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.lab.cluster.Holds;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
@@ -123,11 +124,12 @@ public final class HeartbeatContainer {
     return Files.getLastModifiedTime(witness.resolve(boot + ".started")).toMillis();
   }
 
-  /** The node that runs it; empty while it is not running. */
+  /** The node that runs it; empty while it is stopped or held. */
   public Optional<LabNode> host() {
     String events = "/sys/fs/cgroup/unified/lxc/" + VMID + "/cgroup.events";
     return plan.nodes().stream()
         .filter(shell::on)
+        .filter(node -> !new Holds(paths).on(node).contains(SERVICE))
         .filter(node -> shell.command(node, "grep", "-q", "populated 1", events).run().ok())
         .findFirst();
   }

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.quorate.lab.cluster.Holds;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.heartbeat.DiskRecord;
 import org.quorate.lab.heartbeat.GuestImages;
@@ -154,6 +156,11 @@ public final class HeartbeatGuest {
 
   /** Waits for the guest's first record and returns its boot id. */
   public String firstBeat(LabNode node) throws IOException {
+    return awaitRecord(node, any -> true).boot();
+  }
+
+  /** Waits until the last record on the guest's disk meets the condition. */
+  DiskRecord awaitRecord(LabNode node, Predicate<DiskRecord> wanted) throws IOException {
     Path disk = disk();
     return new Waiting(
             "the heartbeat of guest " + vmid,
@@ -163,19 +170,20 @@ public final class HeartbeatGuest {
         .forValue(
             () -> {
               try {
-                return DiskRecord.read(disk).map(DiskRecord::boot);
+                return DiskRecord.read(disk).filter(wanted);
               } catch (IOException notYet) {
                 return Optional.empty();
               }
             });
   }
 
-  /** The node that runs it now, not a migration target; empty while it is not running. */
+  /** The node that runs it now, not a migration target; empty while it is stopped or held. */
   public Optional<LabNode> host() {
     String run = "/run/qemu-server/" + vmid;
     String runs = "test ! -e " + run + ".incoming && kill -0 $(cat " + run + ".pid)";
     return plan.nodes().stream()
         .filter(shell::on)
+        .filter(node -> !new Holds(paths).on(node).contains(service()))
         .filter(node -> shell.command(node, "sh", "-c", runs).within(COMMAND_LIMIT).run().ok())
         .findFirst();
   }

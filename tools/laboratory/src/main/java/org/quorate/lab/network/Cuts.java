@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
 
 /** The cut links, which are stored in a file of the state directory and enforced by nftables. */
@@ -39,6 +40,14 @@ public final class Cuts {
     Set<String> lines = keep(old -> cuts.stream().noneMatch(cut -> sameCable(old, cut)));
     cuts.forEach(cut -> lines.add(cut.line()));
     apply(lines);
+  }
+
+  /** Cuts each of these nodes from each of these networks, in both directions and in one step. */
+  public void add(List<LabNode> nodes, List<Network> networks) {
+    add(
+        nodes.stream()
+            .flatMap(node -> networks.stream().map(network -> new Cut(node, network, false)))
+            .toList());
   }
 
   /** Restores every link of {@code node}, or of all nodes when empty. */

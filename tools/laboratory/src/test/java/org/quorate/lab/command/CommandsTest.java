@@ -105,6 +105,11 @@ class CommandsTest {
   }
 
   @Test
+  void theDemoTakesOneFault() throws Exception {
+    assertThat(run(1, "demo", "--crash", "--switch")).contains("either --crash or --switch");
+  }
+
+  @Test
   void aNodeThatIsOffSaysHowToStartIt() throws Exception {
     Files.writeString(state.resolve("lab.json"), "{\"size\":3}");
     assertThat(run(1, "exec", "node1", "--", "true"))
