@@ -24,6 +24,8 @@ import picocli.CommandLine.Option;
       "Run an HA guest on every node, and give one node at a time a fault. Checks that no guest"
           + " has two writers, that every guest runs again within 90 s, and that the other nodes"
           + " keep their guests and their power.",
+      "A guest may reboot only if its host fails or it fails over; after cut-all, an outage of all"
+          + " nodes, none may.",
       "Exits with 1 after a violation, or if a fault had no effect. End another lab first."
     },
     footerHeading = "%nExamples:%n",

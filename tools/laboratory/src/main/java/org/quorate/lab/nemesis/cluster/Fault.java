@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import org.quorate.lab.report.LabFailure;
 
-/** What can happen to one node. {@link Injector} has the details. */
+/**
+ * What can happen to one node, or with {@link #CUT_ALL} to all. {@link Injector} has the details.
+ */
 public enum Fault {
   PAUSE_CLUSTERFS,
   PAUSE_HA,
@@ -23,7 +25,9 @@ public enum Fault {
   CLOCK_BACK,
   CUT,
   CUT_ONE_WAY,
-  CUT_LINK;
+  CUT_LINK,
+  CUT_NETWORKS,
+  CUT_ALL;
 
   /** The fault that the command line calls so. */
   public static Fault named(String name) {
@@ -43,6 +47,18 @@ public enum Fault {
   /** Whether the node itself must keep its guests and its power, too. */
   boolean isHarmless() {
     return List.of(CLOCK_FORWARD, CLOCK_BACK, CUT_LINK).contains(this);
+  }
+
+  /**
+   * Whether the node cannot report that its guests are held, and so may be reset or powered off.
+   */
+  boolean silencesNode() {
+    return this == PAUSE_HA || this == CUT_NETWORKS;
+  }
+
+  /** Whether no node has quorum while it lasts. */
+  boolean isOutage() {
+    return this == CUT_ALL;
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.lab.cluster.FenceDevices;
+import org.quorate.lab.cluster.Holds;
 import org.quorate.lab.cluster.Members;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.cluster.PreloadedFaults;
@@ -152,6 +153,10 @@ final class GuestCluster {
     }
     if (setup.qdevice() && !run(node, "corosync-qdevice-tool", "-sv").contains("(cast vote)")) {
       return Optional.of(node.name() + " lacks the QDevice's vote");
+    }
+    List<String> held = new Holds(paths).on(node);
+    if (!held.isEmpty()) {
+      return Optional.of(node.name() + " still holds " + held);
     }
     String status = run(node, "ha-manager", "status");
     boolean ready =

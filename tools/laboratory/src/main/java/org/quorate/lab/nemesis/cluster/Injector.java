@@ -33,6 +33,9 @@ final class Injector {
   /** The time that a command may take to report the node's clock. */
   private static final int CLOCK_TOLERANCE_S = 10;
 
+  /** How far apart the nodes may return from an outage. */
+  private static final int RETURN_MAX_S = 20;
+
   /** The lab's systemctl kills a service after 20 s. */
   private static final Duration COMMAND_LIMIT = Duration.ofSeconds(40);
 
@@ -48,15 +51,17 @@ final class Injector {
   private final LabPaths paths;
   private final NodeShell shell;
   private final PreloadedFaults preloaded;
+  private final List<LabNode> members;
   private final LabNode node;
   private final LabNode peer;
   private final ProcessId host;
 
   /** For faults of {@code node}; {@code peer} is any other. */
-  Injector(LabPaths paths, LabNode node, LabNode peer) {
+  Injector(LabPaths paths, List<LabNode> members, LabNode node, LabNode peer) {
     this.paths = paths;
     this.shell = new NodeShell(paths);
     this.preloaded = new PreloadedFaults(paths, node);
+    this.members = members;
     this.node = node;
     this.peer = peer;
     this.host = ProcessId.read(paths.pid1(node)).orElseThrow();
@@ -83,6 +88,8 @@ final class Injector {
       case CUT -> cut(false, Network.LINK0, Network.LINK1, Network.STORAGE);
       case CUT_ONE_WAY -> cut(true, Network.LINK0, Network.LINK1, Network.STORAGE);
       case CUT_LINK -> cut(false, Network.LINK0);
+      case CUT_NETWORKS -> cut(false, Network.values());
+      case CUT_ALL -> cutAll(choice);
     };
   }
 
@@ -135,6 +142,33 @@ final class Injector {
     cuts.add(Stream.of(networks).map(network -> new Cut(node, network, oneWay)).toList());
     boolean hit = connected && !reachesPeer();
     return new Injected("", () -> hit, () -> cuts.heal(Optional.of(node)));
+  }
+
+  /** The nodes return one after another, this one last. */
+  private Injected cutAll(int choice) {
+    boolean management = choice % 2 == 0;
+    Duration spread = Duration.ofSeconds(choice % (RETURN_MAX_S + 1));
+    Cuts cuts = new Cuts(paths.cutsFile());
+    boolean connected = reachesPeer();
+    cuts.add(
+        members,
+        Stream.of(Network.values())
+            .filter(one -> management || one != Network.MANAGEMENT)
+            .toList());
+    boolean hit = connected && !reachesPeer();
+    return new Injected(
+        " (management %s, return within %d s)"
+            .formatted(management ? "down" : "up", spread.toSeconds()),
+        () -> hit,
+        () -> {
+          for (LabNode member : members) {
+            if (!member.equals(node)) {
+              cuts.heal(Optional.of(member));
+              Waiting.pause(spread.dividedBy(members.size() - 1));
+            }
+          }
+          cuts.heal(Optional.of(node));
+        });
   }
 
   private boolean reachesPeer() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.lab.demo.HeartbeatGuest;
 import org.quorate.lab.heartbeat.DiskRecord;
@@ -34,6 +35,13 @@ final class Observer implements AutoCloseable {
 
   /** A read that overlaps the guest's write is repeated. */
   private static final Duration RECORD_LIMIT = Duration.ofSeconds(10);
+
+  /**
+   * In /proc/PID/status: dead, or SIGKILL (0x100) is pending, which wakes a stopped process only to
+   * end it.
+   */
+  private static final Pattern EXITING =
+      Pattern.compile("(?m)^(State:\t[ZX]|Threads:\t0$|ShdPnd:.*[13579bdf]..$)");
 
   private final LabPaths paths;
   private final List<LabNode> nodes;
@@ -65,40 +73,54 @@ final class Observer implements AutoCloseable {
 
   private void sample() {
     Map<String, String> hosts = new HashMap<>();
-    Map<String, List<String>> processes = new HashMap<>();
+    Map<String, List<Qemu>> processes = new HashMap<>();
     for (LabNode node : nodes) {
       Optional<ProcessId> init = ProcessId.read(paths.pid1(node)).filter(ProcessId::alive);
       if (init.isPresent()) {
         hosts.put(node.name(), Long.toString(init.get().startTicks()));
-        processes.put(node.name(), commandLines(init.get()));
+        processes.put(node.name(), qemus(init.get()));
       }
     }
     Map<String, Sample.Guest> states = new HashMap<>();
     for (HeartbeatGuest guest : guests) {
-      Set<String> running =
-          processes.entrySet().stream()
-              .filter(node -> node.getValue().stream().anyMatch(guest::isQemu))
-              .map(Map.Entry::getKey)
-              .collect(Collectors.toSet());
+      Set<String> running = nodesWith(new Qemu(guest.service(), false), processes);
+      Set<String> held = nodesWith(new Qemu(guest.service(), true), processes);
       DiskRecord last = lastRecord(guest);
       states.put(
           guest.service(),
-          new Sample.Guest(running, last.boot(), last.counter(), last.violations()));
+          new Sample.Guest(running, held, last.boot(), last.counter(), last.violations()));
     }
     long atMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
     samples.add(new Sample(atMs, migrating, hosts, states));
   }
 
-  private static List<String> commandLines(ProcessId init) {
-    List<String> lines = new ArrayList<>();
+  private record Qemu(String service, boolean stopped) {}
+
+  private static Set<String> nodesWith(Qemu qemu, Map<String, List<Qemu>> processes) {
+    return processes.entrySet().stream()
+        .filter(node -> node.getValue().contains(qemu))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private List<Qemu> qemus(ProcessId init) {
+    List<Qemu> found = new ArrayList<>();
     Path root = Path.of("/proc/" + init.pid() + "/root");
     if (!Files.exists(root.resolve("run/lab"))) {
-      return lines; // early in its boot, a node still has the host's /proc
+      return found; // early in its boot, a node still has the host's /proc
     }
     try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve("proc"), "[0-9]*")) {
       for (Path process : all) {
         try {
-          lines.add(Files.readString(process.resolve("cmdline"), ISO_8859_1));
+          String commandLine = Files.readString(process.resolve("cmdline"), ISO_8859_1);
+          for (HeartbeatGuest guest : guests) {
+            if (guest.isQemu(commandLine)) {
+              String status = Files.readString(process.resolve("status"), ISO_8859_1);
+              if (!EXITING.matcher(status).find()) {
+                found.add(new Qemu(guest.service(), status.contains("\nState:\tT")));
+              }
+            }
+          }
         } catch (IOException exited) {
           // It no longer counts.
         }
@@ -106,7 +128,7 @@ final class Observer implements AutoCloseable {
     } catch (IOException | DirectoryIteratorException poweredOff) {
       return List.of();
     }
-    return lines;
+    return found;
   }
 
   private static DiskRecord lastRecord(HeartbeatGuest guest) {

@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.nemesis.timeline.Promise;
 import org.quorate.lab.nemesis.timeline.Timeline;
 import org.quorate.lab.nemesis.timeline.TimelineChecker;
+import org.quorate.lab.nemesis.timeline.Tolerance;
 import org.quorate.lab.nemesis.timeline.Violation;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
@@ -59,7 +61,8 @@ final class Round {
         Observer observer = new Observer(paths, cluster.nodes(), cluster.guests())) {
       LabNode peer = cluster.peerOf(node);
       long startNs = System.nanoTime();
-      Injector.Injected fault = new Injector(paths, node, peer).inject(step.fault(), step.choice());
+      Injector.Injected fault =
+          new Injector(paths, cluster.nodes(), node, peer).inject(step.fault(), step.choice());
       long lasted;
       try (var unused = new Repeated(WRITE_PAUSE, () -> cluster.write(peer))) {
         keepUp(observer, startNs);
@@ -68,11 +71,11 @@ final class Round {
       }
       long quietNs =
           startNs + Math.max(OBSERVATION_MIN.toNanos(), lasted + AFTERMATH_MIN.toNanos());
-      List<Violation> violations = new ArrayList<>(recover(observer, quietNs));
+      Tolerance tolerance = tolerance(Duration.ofNanos(lasted));
+      List<Violation> violations = new ArrayList<>(recover(observer, quietNs, tolerance));
       boolean recovered = violations.isEmpty();
       Timeline timeline = observer.timeline();
-      Set<String> faulty = step.fault().isHarmless() ? Set.of() : Set.of(node.name());
-      violations.addAll(0, TimelineChecker.check(timeline, faulty));
+      violations.addAll(0, TimelineChecker.check(timeline, tolerance));
       return new Result(
           fault.details(),
           Duration.ofNanos(lasted).toMillis(),
@@ -85,13 +88,23 @@ final class Round {
     }
   }
 
+  private Tolerance tolerance(Duration lasted) {
+    Fault fault = step.fault();
+    if (fault.isOutage()) {
+      Set<String> all = cluster.nodes().stream().map(LabNode::name).collect(Collectors.toSet());
+      return new Tolerance(all, false, lasted.toMillis());
+    }
+    return new Tolerance(
+        fault.isHarmless() ? Set.of() : Set.of(node.name()), fault.silencesNode(), 0);
+  }
+
   /** A fault ends early if its node is off and the failover is complete. */
   private void keepUp(Observer observer, long startNs) {
     long endNs = startNs + Duration.ofSeconds(step.seconds()).toNanos();
     NodeShell shell = new NodeShell(paths);
     await(() -> System.nanoTime() >= endNs || (!shell.on(node) && hasFailedOver(observer)));
     if (step.isLong()) {
-      awaitGuests(observer);
+      awaitGuests(observer, TimelineChecker.DOWNTIME_MAX_MS);
     }
   }
 
@@ -102,10 +115,10 @@ final class Round {
   }
 
   /** A fenced node is powered on only when the guests run, since that is an operator's action. */
-  private List<Violation> recover(Observer observer, long quietNs) {
+  private List<Violation> recover(Observer observer, long quietNs, Tolerance tolerance) {
     try {
       do {
-        awaitGuests(observer);
+        awaitGuests(observer, tolerance.downtimeMaxMs());
         cluster.rejoin();
       } while (waitedUntil(quietNs));
       observer.expectMigrations();
@@ -135,11 +148,11 @@ final class Round {
   }
 
   /** Waits until all guests run, or one has been down for too long. */
-  private static void awaitGuests(Observer observer) {
+  private static void awaitGuests(Observer observer, long downtimeMaxMs) {
     await(
         () -> {
           Timeline timeline = observer.timeline();
-          return timeline.allGuestsRun() || timeline.downtimeMs() > TimelineChecker.DOWNTIME_MAX_MS;
+          return timeline.allGuestsRun() || timeline.downtimeMs() > downtimeMaxMs;
         });
   }
 

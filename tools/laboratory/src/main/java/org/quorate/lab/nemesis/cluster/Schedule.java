@@ -19,6 +19,9 @@ public record Schedule(
   /** Longer than a node keeps its guests without a lock refresh, also with a QDevice. */
   static final int LONG_SECONDS = 30;
 
+  /** After a shorter outage, a node that returns late looks like the only one that has failed. */
+  private static final int OUTAGE_MIN_SECONDS = 15;
+
   /** Half of the faults are long; the others end within the lease, or just as it expires. */
   private static final List<Range> DURATIONS =
       List.of(new Range(1, 4), new Range(5, 25), new Range(LONG_SECONDS, 35), new Range(35, 45));
@@ -42,7 +45,7 @@ public record Schedule(
   record Step(Fault fault, int seconds, Target target, int choice) {
     /** Whether the fault is kept up until all guests run. */
     boolean isLong() {
-      return seconds >= LONG_SECONDS;
+      return seconds >= LONG_SECONDS && !fault.isOutage();
     }
   }
 
@@ -62,9 +65,10 @@ public record Schedule(
     Range range = DURATIONS.get(random.nextInt(DURATIONS.size()));
     int duration = random.nextInt(range.min(), range.max() + 1);
     Target role = Target.values()[random.nextInt(Target.values().length)];
+    int shortest = fault.isOutage() ? OUTAGE_MIN_SECONDS : 1;
     return new Step(
         fault,
-        fault.lasts() ? seconds.orElse(duration) : 0,
+        fault.lasts() ? Math.max(shortest, seconds.orElse(duration)) : 0,
         target.orElse(role),
         random.nextInt(Integer.MAX_VALUE));
   }

@@ -1,8 +1,9 @@
 package org.quorate.lab.nemesis.timeline;
 
-/** What the product must guarantee while one node has a fault. */
+/** What the product must guarantee during a fault. */
 public enum Promise {
   ONE_WRITER("one writer"),
+  MEMORY("guests keep their memory"),
   RECOVERY("recovery without an operator"),
   CONTAINMENT("healthy nodes are unaffected");
 

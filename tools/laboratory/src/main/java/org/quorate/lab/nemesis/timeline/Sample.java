@@ -22,15 +22,18 @@ public record Sample(
   /**
    * One guest. Its disk is read after its processes were listed.
    *
-   * @param nodes those that have a QEMU of it
+   * @param nodes those that have a QEMU of it which can run
+   * @param held those whose QEMU of it is stopped by a signal
    * @param boot the boot ID in the last record on its disk
    * @param counter the number of that record
    * @param foreignWrites how many records of another instance it has reported
    */
-  public record Guest(Set<String> nodes, String boot, long counter, long foreignWrites) {
-    /** Keeps its own copy. */
+  public record Guest(
+      Set<String> nodes, Set<String> held, String boot, long counter, long foreignWrites) {
+    /** Keeps its own copies. */
     public Guest {
       nodes = Set.copyOf(nodes);
+      held = Set.copyOf(held);
     }
 
     boolean wroteSince(Guest earlier) {

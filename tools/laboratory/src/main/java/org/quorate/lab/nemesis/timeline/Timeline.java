@@ -85,6 +85,12 @@ public record Timeline(List<Sample> samples) {
     }
     for (String service : services()) {
       String boot = samples.getFirst().guest(service).boot();
+      List<Sample> held =
+          samples.stream().filter(sample -> !sample.guest(service).held().isEmpty()).toList();
+      if (!held.isEmpty()) {
+        effects.add(
+            service + " was held for " + seconds(held.getLast().atMs() - held.getFirst().atMs()));
+      }
       samples.stream()
           .map(sample -> sample.guest(service))
           .filter(guest -> !guest.boot().equals(boot) && !guest.nodes().isEmpty())
@@ -116,6 +122,7 @@ public record Timeline(List<Sample> samples) {
       for (String service : services()) {
         Sample.Guest guest = sample.guest(service);
         state.append("; %s boot %s on [%s]".formatted(service, guest.boot(), names(guest)));
+        state.append(guest.held().isEmpty() ? "" : ", held on " + new TreeSet<>(guest.held()));
       }
       state.append(sample.migrating() ? "; migrating" : "");
       if (!before.contentEquals(state)) {

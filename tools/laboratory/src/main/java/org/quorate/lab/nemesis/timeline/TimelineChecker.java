@@ -19,21 +19,17 @@ public final class TimelineChecker {
 
   private final Timeline timeline;
   private final List<Sample> samples;
-  private final Set<String> faulty;
+  private final Tolerance tolerance;
 
-  private TimelineChecker(Timeline timeline, Set<String> faulty) {
+  private TimelineChecker(Timeline timeline, Tolerance tolerance) {
     this.timeline = timeline;
     this.samples = timeline.samples();
-    this.faulty = faulty;
+    this.tolerance = tolerance;
   }
 
-  /**
-   * The first violation of each check, for each host and guest.
-   *
-   * @param faulty the nodes that may lose their guests and their power
-   */
-  public static List<Violation> check(Timeline timeline, Set<String> faulty) {
-    return new TimelineChecker(timeline, faulty).violations();
+  /** The first violation of each check, for each host and guest. */
+  public static List<Violation> check(Timeline timeline, Tolerance tolerance) {
+    return new TimelineChecker(timeline, tolerance).violations();
   }
 
   private List<Violation> violations() {
@@ -42,12 +38,16 @@ public final class TimelineChecker {
       foreignWrite(service).map(Promise.ONE_WRITER::violated).ifPresent(found::add);
       lateWrite(service).map(Promise.ONE_WRITER::violated).ifPresent(found::add);
       secondInstance(service).map(Promise.ONE_WRITER::violated).ifPresent(found::add);
+      staleResume(service).map(Promise.ONE_WRITER::violated).ifPresent(found::add);
+      lostMemory(service).map(Promise.MEMORY::violated).ifPresent(found::add);
       longDowntime(service).map(Promise.RECOVERY::violated).ifPresent(found::add);
       stopOnHealthyNode(service).map(Promise.CONTAINMENT::violated).ifPresent(found::add);
     }
     for (String node : timeline.nodes()) {
-      if (!faulty.contains(node)) {
+      if (!tolerance.faulty().contains(node)) {
         timeline.lossOf(node).map(Promise.CONTAINMENT::violated).ifPresent(found::add);
+      } else if (!tolerance.hostsMayFail()) {
+        timeline.lossOf(node).map(Promise.MEMORY::violated).ifPresent(found::add);
       }
     }
     return found;
@@ -93,9 +93,53 @@ public final class TimelineChecker {
     return Optional.empty();
   }
 
+  /** A held instance that has had a successor must never run again, however briefly. */
+  private Optional<String> staleResume(String service) {
+    Set<String> stale = new HashSet<>();
+    for (Sample sample : samples) {
+      Guest guest = sample.guest(service);
+      for (String node : guest.nodes()) {
+        if (stale.contains(node)) {
+          return Optional.of(
+              "%s resumed on %s at %s, after it ran elsewhere"
+                  .formatted(service, node, seconds(sample.atMs())));
+        }
+      }
+      stale.retainAll(guest.held());
+      if (!guest.nodes().isEmpty()) {
+        stale.addAll(guest.held());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A guest of a faulty node reboots only if its host fails or it is started elsewhere (S12). */
+  private Optional<String> lostMemory(String service) {
+    Sample first = samples.getFirst();
+    Set<String> home = first.guest(service).nodes();
+    if (!tolerance.faulty().containsAll(home)) {
+      return Optional.empty(); // stopOnHealthyNode demands more
+    }
+    for (Sample sample : samples) {
+      Guest guest = sample.guest(service);
+      boolean hostFailed =
+          home.stream().anyMatch(node -> !sample.boot(node).equals(first.boot(node)));
+      boolean failedOver = tolerance.outageMs() == 0 && !home.containsAll(guest.nodes());
+      if (hostFailed || failedOver) {
+        return Optional.empty();
+      }
+      if (!guest.boot().equals(first.guest(service).boot())) {
+        return Optional.of(
+            "%s rebooted on %s at %s"
+                .formatted(service, Timeline.names(guest), seconds(sample.atMs())));
+      }
+    }
+    return Optional.empty();
+  }
+
   private Optional<String> longDowntime(String service) {
-    return timeline.downtimeMs(service) > DOWNTIME_MAX_MS
-        ? Optional.of(service + " was down for more than " + seconds(DOWNTIME_MAX_MS))
+    return timeline.downtimeMs(service) > tolerance.downtimeMaxMs()
+        ? Optional.of(service + " was down for more than " + seconds(tolerance.downtimeMaxMs()))
         : Optional.empty();
   }
 
@@ -113,7 +157,7 @@ public final class TimelineChecker {
           !(stayed || migrated)
               || !guest.boot().equals(before.boot())
               || silencesMs.get(i) > SILENCE_MAX_MS;
-      if (running && stopped && before.nodes().stream().noneMatch(faulty::contains)) {
+      if (running && stopped && before.nodes().stream().noneMatch(tolerance.faulty()::contains)) {
         return Optional.of(
             "%s stopped on %s at %s"
                 .formatted(service, Timeline.names(before), seconds(sample.atMs())));

@@ -28,6 +28,14 @@ class ScheduleTest {
   }
 
   @Test
+  void anOutageCostsQuorumAndEndsWithoutWaitingForGuests() {
+    assertThat(steps(1, 200))
+        .filteredOn(step -> step.fault() == Fault.CUT_ALL)
+        .isNotEmpty()
+        .allMatch(step -> step.seconds() >= 15 && !step.isLong());
+  }
+
+  @Test
   void everyRoleGetsShortAndLongFaults() {
     for (Target target : Target.values()) {
       assertThat(steps(1, 50))

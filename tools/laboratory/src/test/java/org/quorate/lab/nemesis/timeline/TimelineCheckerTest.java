@@ -2,6 +2,7 @@ package org.quorate.lab.nemesis.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.lab.nemesis.timeline.Promise.CONTAINMENT;
+import static org.quorate.lab.nemesis.timeline.Promise.MEMORY;
 import static org.quorate.lab.nemesis.timeline.Promise.ONE_WRITER;
 import static org.quorate.lab.nemesis.timeline.Promise.RECOVERY;
 
@@ -18,6 +19,7 @@ class TimelineCheckerTest {
   private final List<Sample> samples = new ArrayList<>();
   private final Map<String, String> hosts = new HashMap<>(Map.of("node1", "1", "node2", "1"));
   private String boot = "a";
+  private Set<String> held = Set.of();
   private long counter;
   private long foreignWrites;
   private boolean migrating;
@@ -37,7 +39,7 @@ class TimelineCheckerTest {
 
   private void silent(int seconds, String... nodes) {
     for (int i = 0; i < seconds; i++) {
-      var guest = new Sample.Guest(Set.of(nodes), boot, counter, foreignWrites);
+      var guest = new Sample.Guest(Set.of(nodes), held, boot, counter, foreignWrites);
       samples.add(new Sample(samples.size() * 1000L, migrating, hosts, Map.of("vm:101", guest)));
     }
   }
@@ -49,7 +51,77 @@ class TimelineCheckerTest {
   }
 
   private List<Violation> check(String... faulty) {
-    return TimelineChecker.check(new Timeline(samples), Set.of(faulty));
+    return check(new Tolerance(Set.of(faulty), true, 0));
+  }
+
+  private List<Violation> check(Tolerance tolerance) {
+    return TimelineChecker.check(new Timeline(samples), tolerance);
+  }
+
+  private static Tolerance outage(int seconds) {
+    return new Tolerance(Set.of("node1", "node2"), false, seconds * 1000L);
+  }
+
+  @Test
+  void aHeldInstanceMayOutlastTheFailoverIfItIsDiscarded() {
+    held = Set.of("node1");
+    failsOver();
+    held = Set.of();
+    writes(1, "b", "node2");
+    migrating = true;
+    writes(2, "b", "node1", "node2");
+    assertThat(check("node1")).isEmpty();
+  }
+
+  @Test
+  void aHeldInstanceThatResumesAfterItsSuccessorIsFoundBeforeItWrites() {
+    held = Set.of("node1");
+    silent(1, "node2");
+    silent(1);
+    held = Set.of();
+    silent(1, "node1");
+    assertThat(check("node1"))
+        .containsExactly(
+            ONE_WRITER.violated("vm:101 resumed on node1 at 4.0 s, after it ran elsewhere"));
+  }
+
+  @Test
+  void aGuestMayBeHeldForAsLongAsAnOutageLasts() {
+    held = Set.of("node1");
+    silent(101);
+    held = Set.of();
+    writes(2, "a", "node1");
+    assertThat(check(outage(100))).isEmpty();
+    assertThat(check(outage(10)))
+        .containsExactly(RECOVERY.violated("vm:101 was down for more than 100.0 s"));
+    assertThat(check("node2")).contains(CONTAINMENT.violated("vm:101 stopped on node1 at 2.0 s"));
+    assertThat(new Timeline(samples).effects()).containsExactly("vm:101 was held for 100.0 s");
+  }
+
+  @Test
+  void aFailoverAfterAnOutageIsFound() {
+    failsOver();
+    assertThat(check(outage(15)))
+        .containsExactly(MEMORY.violated("vm:101 rebooted on node2 at 37.0 s"));
+  }
+
+  @Test
+  void aRebootOnTheFaultyNodeIsFoundUnlessItsHostFailed() {
+    writes(1, "b", "node1");
+    assertThat(check("node1"))
+        .containsExactly(MEMORY.violated("vm:101 rebooted on node1 at 2.0 s"));
+    samples.removeLast();
+    hosts.put("node1", "2");
+    writes(1, "b", "node1");
+    assertThat(check("node1")).isEmpty();
+  }
+
+  @Test
+  void aFaultyNodeThatCanAnswerMustKeepItsPower() {
+    hosts.remove("node1");
+    failsOver();
+    assertThat(check(new Tolerance(Set.of("node1"), false, 0)))
+        .containsExactly(MEMORY.violated("node1 was reset or powered off at 2.0 s"));
   }
 
   @Test
