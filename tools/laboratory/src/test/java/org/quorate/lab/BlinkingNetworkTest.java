@@ -23,7 +23,7 @@ import org.quorate.testing.Suite;
 
 /**
  * Users' top complaint is that a flapping network resets every host. Here it resets none: a node
- * that lost its cluster stops its HA guests, proves that they are gone, and stays up.
+ * that lost its cluster holds its HA guests, proves that they cannot write, and stays up.
  */
 @Tag(Suite.HA)
 class BlinkingNetworkTest {
@@ -63,13 +63,15 @@ class BlinkingNetworkTest {
     List<Optional<ProcessId>> before = LAB.hosts();
     FAULTS.isolateAll();
     Waiting.pause(BLINK);
+    GUEST.awaitHeldOn(host);
     assertThat(GUEST.host()).as("the guest, without a cluster").isEmpty();
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
     var start = LAB.shell.command(other, "qm", "start", "210").within(LIMIT).run();
     assertThat(start.ok()).as("a guest outside HA starts without quorum").isFalse();
     assertThat(start.err()).contains("no quorum?", "'pvecm status'", "'pvecm expected 1'");
     FAULTS.healLinks();
-    GUEST.awaitRestart(boot);
+    GUEST.awaitStartedOn(host);
+    assertThat(GUEST.boot()).as("the boot id after the outage").isEqualTo(boot);
     LAB.waitFor(
         "all nodes together",
         host,
@@ -95,7 +97,9 @@ class BlinkingNetworkTest {
     assertThat(LAB.run(survivor, "ha-manager", "status"))
         .contains("ledger " + host.name() + " lost", "proven off by lease");
     LAB.run(survivor, "mv", config(host, 211), config(survivor, 211));
+    GUEST.awaitHeldOn(host);
     FAULTS.healLinks();
+    LAB.awaitNoHolds();
     LAB.waitFor(
         "the node's return",
         host,
@@ -185,11 +189,7 @@ class BlinkingNetworkTest {
     LAB.waitFor(
         node.name() + " to have no fence device for " + host.name(),
         node,
-        () ->
-            LAB.shell
-                .command(node, "grep", "-qF", line, "/var/log/quorate/quorate-ha.log")
-                .run()
-                .ok());
+        () -> LAB.logged(node, line) > 0);
   }
 
   /** 211 runs on that node, and its file was moved manually while no node could see it. */

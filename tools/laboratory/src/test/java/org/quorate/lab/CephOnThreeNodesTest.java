@@ -20,7 +20,10 @@ import org.quorate.lab.network.Cut;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.Network;
 import org.quorate.lab.process.Command;
+import org.quorate.lab.process.ProcessId;
+import org.quorate.lab.process.Waiting;
 import org.quorate.lab.supervisor.SupervisorClient;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.testing.Suite;
 import tools.jackson.databind.JsonNode;
 
@@ -42,6 +45,10 @@ class CephOnThreeNodesTest {
   private static final RecordOnCeph RECORD = new RecordOnCeph(LAB);
   private static final LabCeph CEPH = new LabCeph(LAB.plan, LAB.paths, LAB.progress);
   private static final LabFaults FAULTS = new LabFaults(LAB);
+
+  /** Longer than Ceph keeps the watch of a silent client, and than a watchdog waits. */
+  private static final Duration OUTAGE = Duration.ofSeconds(45);
+
   private static final String FENCE_DEVICES = "/etc/pve/ha/fence.cfg";
 
   /** In the output of {@code ceph pg stat}. */
@@ -139,6 +146,7 @@ class CephOnThreeNodesTest {
 
   /** After a node is back: restores what scenarios begin with. */
   private static void restore() {
+    LAB.awaitNoHolds();
     LAB.waitFor("the node's return", NODE1, () -> !status(NODE1).contains(" lost ("));
     LAB.run(NODE1, "ha-manager", "remove", "vm:100");
     LAB.waitFor("the guest without HA", NODE1, () -> !status(NODE1).contains("vm:100"));
@@ -237,6 +245,37 @@ class CephOnThreeNodesTest {
     assertThat(LAB.run(host, "grep", "-r", "former instance", "/var/log/pve/tasks"))
         .contains("removing the lock");
     FAULTS.rejoin(NODE2);
+    restore();
+  }
+
+  @Test
+  void anOutageOfAllNetworksOnlyPausesTheGuest() throws IOException {
+    LabNode host = GUEST.host().orElseThrow();
+    addToHa(host);
+    LAB.waitFor(
+        "the armed watchdog",
+        host,
+        () -> status(host).contains("watchdog " + host.name() + " (armed by"));
+    String boot = record().boot();
+    List<Optional<ProcessId>> hosts = LAB.hosts();
+
+    LAB.cuts.add(LAB.plan.nodes(), List.of(Network.values()));
+    Waiting.pause(OUTAGE);
+    assertThat(LAB.hosts()).as("no host was reset during the outage").isEqualTo(hosts);
+    assertThat(LAB.holds.on(host)).as("held guests").containsExactly(GUEST.service());
+    FAULTS.healLinks();
+    FAULTS.awaitAllMembers();
+    LAB.awaitNoHolds();
+
+    assertThat(LAB.holds.last(host, GUEST.service()).map(HoldRecords.Ended::reason))
+        .as("why the guest was not resumed")
+        .contains("");
+    CEPH.awaitHealthy();
+    long before = record().counter();
+    LAB.waitFor("the guest's next records", host, () -> RECORD.later(NODE1, before));
+    assertThat(record().boot()).as("the boot id after the outage").isEqualTo(boot);
+    assertThat(record().violations()).as("foreign writes").isZero();
+    assertThat(LAB.hosts()).as("no host was reset").isEqualTo(hosts);
     restore();
   }
 

@@ -3,15 +3,11 @@ package org.quorate.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,24 +35,20 @@ class ContainerFailoverLabTest {
   private final HeartbeatContainer container = new HeartbeatContainer(LAB.plan, LAB.paths);
   private final FenceDevices fenceDevices = new FenceDevices(LAB.plan, LAB.paths);
 
-  /** The most loop devices that could write to the image at one time; each node has its own. */
-  private final AtomicInteger writersMax = new AtomicInteger();
-
-  private final Thread observer = Thread.ofPlatform().daemon().unstarted(this::countWriters);
+  private VolumeWriters writers;
   private String boot = "";
 
   @BeforeEach
   void startTheContainer() throws IOException {
     container.create(NODE1);
-    observer.start();
+    writers = new VolumeWriters(LAB, container);
     container.makeHighlyAvailable(NODE1);
     boot = container.awaitBootAfter("");
   }
 
   @AfterEach
-  void stopObserving() throws InterruptedException {
-    observer.interrupt();
-    observer.join();
+  void stopObserving() {
+    writers.close();
   }
 
   @Test
@@ -89,14 +81,16 @@ class ContainerFailoverLabTest {
       FAULTS.isolate(victim);
 
       awaitFailover(round, victim);
-      assertThat(LAB.hosts()).as("the isolated node released the volume in time").isEqualTo(hosts);
+      assertThat(LAB.hosts()).as("the isolated node held the volume in time").isEqualTo(hosts);
       FAULTS.healLinks();
       FAULTS.awaitAllMembers();
+      LAB.awaitNoHolds();
     }
     LabNode stalled = container.host().orElseThrow();
     FAULTS.whilePaused(stalled, "quorate-clusterfs", () -> awaitFailover(ROUNDS + 1, stalled));
     FAULTS.awaitAllMembers();
-    assertThat(LAB.hosts()).as("the stalled node released the volume in time").isEqualTo(hosts);
+    LAB.awaitNoHolds();
+    assertThat(LAB.hosts()).as("the stalled node held the volume in time").isEqualTo(hosts);
     verifyTheVolume();
   }
 
@@ -105,13 +99,13 @@ class ContainerFailoverLabTest {
     LabNode host = container.host().orElseThrow();
     LAB.progress.say("round %d: %s to %s".formatted(round, victim.name(), host.name()));
     assertThat(host).isNotEqualTo(victim);
-    assertThat(writersMax).hasValue(1);
+    writers.assertOneWriter();
     assertThat(container.foreignWrites()).isEmpty();
   }
 
   private void verifyTheVolume() {
     LAB.run(NODE1, "ha-manager", "set", HeartbeatContainer.SERVICE, "--state", "stopped");
-    LAB.waitFor("the volume's release", NODE1, () -> writers() == 0);
+    LAB.waitFor("the volume's release", NODE1, () -> writers.attached() == 0);
 
     List<String> acknowledged = container.acknowledged();
     List<String> boots = new ArrayList<>();
@@ -125,7 +119,7 @@ class ContainerFailoverLabTest {
     Set<String> stored = Set.copyOf(debugfs("cat /records").lines().toList());
     assertThat(acknowledged).as("lost records").filteredOn(one -> !stored.contains(one)).isEmpty();
     assertThat(container.foreignWrites()).isEmpty();
-    assertThat(writersMax).hasValue(1);
+    writers.assertOneWriter();
     Command.of("e2fsck", "-fn", container.image().toString()).within(Duration.ofMinutes(1)).check();
     LAB.progress.say(
         "%d boots, %d acknowledged records, none lost"
@@ -134,36 +128,5 @@ class ContainerFailoverLabTest {
 
   private String debugfs(String request) {
     return Command.of("debugfs", "-c", "-R", request, container.image().toString()).check();
-  }
-
-  private void countWriters() {
-    try {
-      while (true) {
-        // Twice, so that a device which is detached while the next is attached is not counted.
-        writersMax.accumulateAndGet(Math.min(writers(), writers()), Math::max);
-        Thread.sleep(Duration.ofMillis(10));
-      }
-    } catch (InterruptedException finished) {
-      // The test has ended.
-    }
-  }
-
-  private int writers() {
-    try (Stream<Path> devices = Files.list(Path.of("/sys/block"))) {
-      return (int) devices.filter(this::writesTheImage).count();
-    } catch (IOException unreadable) {
-      throw new AssertionError(unreadable);
-    }
-  }
-
-  /** A device that a power cut has limited to one sector can no longer write. */
-  private boolean writesTheImage(Path device) {
-    try {
-      String name = String.valueOf(container.image().getFileName());
-      return Files.readString(device.resolve("loop/backing_file")).strip().endsWith(name)
-          && Long.parseLong(Files.readString(device.resolve("size")).strip()) > 1;
-    } catch (IOException notAttached) {
-      return false;
-    }
   }
 }

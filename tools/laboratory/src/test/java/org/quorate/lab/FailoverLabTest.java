@@ -218,7 +218,7 @@ class FailoverLabTest {
     LabNode keeper = FAULTS.others(isolated).getFirst();
     replicate(isolated, keeper);
     String boot = GUEST.boot();
-    FAULTS.isolate(isolated);
+    FAULTS.disconnect(isolated);
     LAB.waitFor(
         "the guest on the node of its replica",
         keeper,

@@ -47,7 +47,7 @@ class FenceCommandsLabTest {
     LabNode other = FAULTS.others(host).getFirst();
     LAB.run(other, "quorate", "fence", "options", "--power-on", "1");
     String boot = GUEST.boot();
-    FAULTS.isolate(host);
+    FAULTS.disconnect(host);
     assertThat(GUEST.awaitRestart(boot)).isNotEqualTo(host);
     FAULTS.healLinks();
     FAULTS.awaitAllMembers();

@@ -103,6 +103,7 @@ class FiveNodesOnTwoSitesTest {
                 "osd",
                 "dump"));
     LAB.waitFor("all nodes", NODE1, () -> !says(NODE1, " lost (", "ha-manager", "status"));
+    LAB.awaitNoHolds();
   }
 
   /** Migrates the guest to the site unless it runs there. */

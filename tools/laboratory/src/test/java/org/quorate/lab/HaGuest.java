@@ -31,6 +31,7 @@ final class HaGuest {
     if (!lab.shell.command(first, "sh", "-c", find).run().ok()) {
       lab.startHighlyAvailable(guest, first);
     }
+    lab.awaitNoHolds();
     lab.waitFor("the guest's QEMU", first, () -> host().isPresent());
     LabNode host = host().orElseThrow();
     awaitStartedOn(host);
@@ -64,6 +65,17 @@ final class HaGuest {
     LabNode host = host().orElseThrow();
     lab.awaitBeats(guest, host);
     return host;
+  }
+
+  /** Waits until the node has recorded a hold, and the kernel reports its QEMU as stopped. */
+  void awaitHeldOn(LabNode node) {
+    String stopped = "grep -q '^State:.T' /proc/$(cat " + PID_FILE + ")/status";
+    lab.waitFor(
+        "a held QEMU in state T on " + node.name(),
+        node,
+        () ->
+            lab.holds.on(node).contains(HeartbeatGuest.SERVICE)
+                && lab.shell.command(node, "sh", "-c", stopped).run().ok());
   }
 
   /** The node that runs it; empty while none does. */

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.quorate.lab.cluster.Formation;
 import org.quorate.lab.cluster.Members;
 import org.quorate.lab.cluster.PreloadedFaults;
@@ -23,7 +22,7 @@ import org.quorate.lab.supervisor.SupervisorClient;
 /** Faults in a lab, and their repair. Each method returns when the effect has been observed. */
 final class LabFaults {
   /** Corosync's links; the index is the link's number. */
-  private static final List<Network> LINKS = List.of(Network.LINK0, Network.LINK1);
+  static final List<Network> LINKS = List.of(Network.LINK0, Network.LINK1);
 
   private static final Pattern CONNECTED = Pattern.compile("\\bconnected\\b");
   private static final Pattern DISCONNECTED = Pattern.compile("\\bdisconnected\\b");
@@ -90,8 +89,7 @@ final class LabFaults {
    * @param beforeRepair runs when the node has lost quorum
    */
   void cutOff(LabNode node, Duration duration, Runnable afterCut, Runnable beforeRepair) {
-    Cut management = new Cut(node, Network.MANAGEMENT, false);
-    lab.cuts.add(Stream.concat(allLinks(node), Stream.of(management)).toList());
+    lab.cuts.add(List.of(node), List.of(Network.LINK0, Network.LINK1, Network.MANAGEMENT));
     afterCut.run();
     Waiting.pause(duration);
     lab.waitFor(node.name() + " to lose quorum", node, () -> !members(node).quorate());
@@ -100,16 +98,28 @@ final class LabFaults {
     lab.plan.nodes().forEach(each -> awaitMembers(each, lab.plan.nodes()));
   }
 
-  /** Cuts all Corosync links of a node, and waits until the others have lost it. */
+  /**
+   * Cuts all Corosync links of a node, and waits until the others have lost it. It still answers
+   * them on the other networks.
+   */
   void isolate(LabNode node) {
+    cut(node, LINKS);
+  }
+
+  /** The same on all networks, so that a fence device powers the node off. */
+  void disconnect(LabNode node) {
+    cut(node, List.of(Network.values()));
+  }
+
+  private void cut(LabNode node, List<Network> networks) {
     assertThat(members(node).online()).as("members before the cut").hasSize(lab.plan.size());
-    lab.cuts.add(allLinks(node).toList());
+    lab.cuts.add(List.of(node), networks);
     awaitLossOf(node);
   }
 
   /** Cuts all Corosync links of all nodes, and waits until each node is alone. */
   void isolateAll() {
-    lab.cuts.add(lab.plan.nodes().stream().flatMap(LabFaults::allLinks).toList());
+    lab.cuts.add(lab.plan.nodes(), LINKS);
     lab.plan.nodes().forEach(this::awaitAlone);
   }
 
@@ -233,9 +243,5 @@ final class LabFaults {
         .filter(section -> section.startsWith(Integer.toString(link)))
         .flatMap(section -> state.matcher(section).results())
         .count();
-  }
-
-  private static Stream<Cut> allLinks(LabNode node) {
-    return LINKS.stream().map(link -> new Cut(node, link, false));
   }
 }

@@ -9,12 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.function.Executable;
+import org.quorate.lab.cluster.Holds;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.cluster.PreloadedFaults;
 import org.quorate.lab.demo.HeartbeatGuest;
@@ -23,6 +28,7 @@ import org.quorate.lab.network.Cuts;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.LabPlan;
+import org.quorate.lab.process.Command;
 import org.quorate.lab.process.ProcessId;
 import org.quorate.lab.process.Waiting;
 import org.quorate.lab.report.Progress;
@@ -41,6 +47,8 @@ public final class TestLab
   /** With this, single tests of a long class reuse the disks of its last run. */
   private static final String AGAIN = "lab.again";
 
+  private static final Pattern STEPS = Pattern.compile(System.getProperty("lab.steps", ""));
+
   private static final Path HOME = Checkout.ROOT;
 
   final Progress progress = new Progress(System.out);
@@ -48,6 +56,7 @@ public final class TestLab
   public final LabPaths paths;
   final NodeShell shell;
   final Cuts cuts;
+  final Holds holds;
 
   private final Duration limit;
 
@@ -78,6 +87,7 @@ public final class TestLab
     this.paths = new LabPaths(HOME, Path.of("target", name).toAbsolutePath());
     this.shell = new NodeShell(paths);
     this.cuts = new Cuts(paths.cutsFile());
+    this.holds = new Holds(paths);
     this.limit = limit;
   }
 
@@ -187,6 +197,45 @@ public final class TestLab
   /** The first process of each node; another one after a reset. */
   List<Optional<ProcessId>> hosts() {
     return plan.nodes().stream().map(node -> ProcessId.read(paths.pid1(node))).toList();
+  }
+
+  /** Waits until all held guests have resumed or were discarded. */
+  void awaitNoHolds() {
+    for (LabNode node : plan.nodes()) {
+      if (!holds.on(node).isEmpty()) {
+        waitFor("the end of the holds on " + node.name(), node, () -> holds.on(node).isEmpty());
+      }
+    }
+  }
+
+  /** How many lines of quorate-ha's log on that node contain the text. */
+  long logged(LabNode node, String text) {
+    String log = paths.logs(node).resolve("quorate-ha.log").toString();
+    return Command.of("grep", "-aF", text, log).run().out().lines().count();
+  }
+
+  /**
+   * A step of a long scenario, which is reported separately; {@code -Dlab.steps=REGEX} selects
+   * steps by name.
+   *
+   * @param scenario part of the name under which the logs of a failure are kept
+   * @param possible false once an earlier failure has made the remaining steps pointless
+   */
+  DynamicTest step(String scenario, String name, BooleanSupplier possible, Executable action) {
+    return DynamicTest.dynamicTest(
+        name,
+        () -> {
+          Assumptions.assumeTrue(possible.getAsBoolean() && STEPS.matcher(name).find());
+          progress.say("-- " + name);
+          try {
+            action.execute();
+          } catch (Exception | AssertionError failure) {
+            progress.say("FAILED: " + name + ": " + failure);
+            new LastWords(paths, shell)
+                .write(scenario + "-" + name.replaceAll("\\W+", "-"), failure, plan.nodes());
+            throw new AssertionError(name + ": " + failure.getMessage(), failure);
+          }
+        });
   }
 
   /** The guest of this lab. */

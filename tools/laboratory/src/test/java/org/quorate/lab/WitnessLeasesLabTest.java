@@ -109,10 +109,11 @@ class WitnessLeasesLabTest {
 
   /** The node still hears qnetd, and keeps its vote after qnetd has given it to the other node. */
   @Test
-  void aNodeThatCannotSendStopsItsGuestInTime() {
+  void aNodeThatCannotSendHoldsItsGuestInTime() {
     List<Optional<ProcessId>> before = LAB.hosts();
     cut(true, Network.LINK0, Network.LINK1, Network.STORAGE);
     assertRecoveredByLease();
+    GUEST.awaitHeldOn(host);
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
   }
 
@@ -133,6 +134,7 @@ class WitnessLeasesLabTest {
     LAB.waitFor(other.name() + " with quorum", other, () -> isQuorate(other));
     Waiting.pause(LEASE_OVER);
     assertThat(writes(other, "outdated")).isFalse();
+    GUEST.awaitHeldOn(host);
     assertThat(GUEST.host()).as("the guest, without a writable node").isEmpty();
 
     LAB.cuts.heal(Optional.empty());
@@ -153,7 +155,7 @@ class WitnessLeasesLabTest {
     LAB.cuts.add(List.of(new Cut(other, Network.STORAGE, false)));
     LAB.run(WITNESS.host(), "systemctl", "restart", "corosync-qnetd");
     signal("CONT");
-    LAB.waitFor("the end of the guest", host, () -> !GUEST.host().equals(Optional.of(host)));
+    GUEST.awaitHeldOn(host);
     WITNESS.awaitVote(host);
     assertThat(writes(host, "outdated")).isFalse();
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);

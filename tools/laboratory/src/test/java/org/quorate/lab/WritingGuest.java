@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 import org.quorate.lab.plan.LabNode;
@@ -18,7 +17,6 @@ import org.quorate.lab.plan.LabPlan;
  * data; {@code -Dlab.steps=REGEX} selects some.
  */
 final class WritingGuest implements AutoCloseable {
-  private static final Pattern SELECTED = Pattern.compile(System.getProperty("lab.steps", ""));
 
   /** A new process would hide a failed write, so the service is not restarted. */
   private static final String INSTALL =
@@ -123,20 +121,17 @@ final class WritingGuest implements AutoCloseable {
 
   /** A step whose action calls {@link #verify} itself. */
   DynamicTest test(String name, Executable action) {
-    return DynamicTest.dynamicTest(
+    return lab.step(
+        tool,
         name,
+        () -> !lost,
         () -> {
-          Assumptions.assumeTrue(!lost && SELECTED.matcher(name).find());
-          lab.progress.say("-- " + name);
           try {
             startAfterFailure();
             action.execute();
           } catch (Exception | AssertionError failure) {
             failed = true;
-            lab.progress.say("FAILED: " + name + ": " + failure);
-            new LastWords(lab.paths, lab.shell)
-                .write(tool + "-" + name.replaceAll("\\W+", "-"), failure, lab.plan.nodes());
-            throw new AssertionError(name + ": " + failure.getMessage(), failure);
+            throw failure;
           }
         });
   }
