@@ -220,6 +220,15 @@ suite_ceph_kernel() {
   stage "an OSD on a real disk" bin/test-osd
 }
 
+outages_on() { # cluster, Maven options
+  local options=("${@:2}")
+  [ "$soak" = no ] || options+=(-Dlab.outages=600 -Dlab.steps=^outage)
+  prepare lab containers
+  stage "outages on $1" tagged_tests outages "${options[@]}"
+}
+suite_outages() { outages_on "three nodes"; }
+suite_outages_qdevice() { outages_on "two nodes with a QDevice" -Dlab.qdevice=true; }
+
 suite_witness() {
   prepare lab
   tagged witness

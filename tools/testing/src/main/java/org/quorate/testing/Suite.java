@@ -17,6 +17,9 @@ public final class Suite {
   /** Failover, fencing and shutdown policies in a lab. */
   public static final String HA = "ha";
 
+  /** Held guests through network outages and daemon restarts, in a lab. */
+  public static final String OUTAGES = "outages";
+
   /** The real fence agents against simulated BMCs and PDUs on loopback. */
   public static final String FENCE_DEVICES = "fence-devices";
 
