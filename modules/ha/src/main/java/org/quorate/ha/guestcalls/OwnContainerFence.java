@@ -46,6 +46,7 @@ final class OwnContainerFence implements ContainerFence {
         } else if (!cgroup.isEmpty()) {
           log(vmid, "is being killed");
           cgroup.kill();
+          new VolumeRelease(containers.records()).discardIfHeld(vmid);
         }
       } catch (IOException failed) {
         log(vmid, "cannot be killed: " + failed.getMessage());

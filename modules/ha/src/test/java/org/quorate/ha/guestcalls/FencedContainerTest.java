@@ -1,6 +1,7 @@
 package org.quorate.ha.guestcalls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,14 +19,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.container.BlockDevice;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.container.ContainerHold;
 import org.quorate.model.container.MountNamespace;
+import org.quorate.model.container.VolumeFreeze;
 import org.quorate.model.container.VolumeRecord;
 import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.container.VolumeRelease;
+import org.quorate.model.hold.DiskEvidence;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.process.Program;
 import org.quorate.testing.Suite;
 
@@ -36,6 +43,8 @@ import org.quorate.testing.Suite;
 class FencedContainerTest {
   private static final VmId ID = VmId.parse("200");
   private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final ServiceId GUEST = GuestType.CONTAINER.service(ID);
+  private static final HoldRecords HOLDS = HoldRecords.below(Path.of("/run"));
   private static final Path MOUNTS = Path.of("/run/fenced-container");
   private static final Path MOUNT = MOUNTS.resolve("run/rootfs");
 
@@ -70,7 +79,7 @@ class FencedContainerTest {
   @BeforeEach
   void aProcessInTheContainersCgroupHasDirtyPages() throws Exception {
     run("mount", "--mkdir", "-t", "tmpfs", "--make-shared", "mounts", MOUNTS.toString());
-    run("mkfs.ext4", "-q", image().toString(), "16M");
+    run("mkfs.ext4", "-q", "-O", "mmp", "-E", "mmp_update_interval=1", image().toString(), "16M");
     run("mount", "--mkdir", "-o", "loop", image().toString(), MOUNT.toString());
     device = BlockDevice.at(Path.of(run("findmnt", "-no", "SOURCE", MOUNT.toString()).strip()));
     Files.createDirectories(host.records().directory().resolve(ID.toString()));
@@ -85,7 +94,12 @@ class FencedContainerTest {
                 true,
                 image().toString(),
                 Optional.of(device)));
-    Process init = new ProcessBuilder("sleep", "600").directory(MOUNT.toFile()).start();
+    // Its exit frees a deleted file, which a frozen file system delays.
+    Process init =
+        new ProcessBuilder("sh", "-c", "exec 3>deleted && rm deleted && echo && exec sleep 600")
+            .directory(MOUNT.toFile())
+            .start();
+    assertThat(init.getInputStream().read()).isEqualTo('\n');
     started.add(init);
     Path hierarchy =
         ContainerCgroup.ROOT.resolve(
@@ -99,6 +113,9 @@ class FencedContainerTest {
 
   @AfterEach
   void cleanUp() throws Exception {
+    hold().release(ID);
+    hold().finish(ID);
+    var unused = HOLDS.end(GUEST, "");
     for (Process process : started) {
       process.destroyForcibly().waitFor();
     }
@@ -142,6 +159,110 @@ class FencedContainerTest {
                 .contains("never reaches the image"))
         .as("the dirty pages were dropped")
         .isFalse();
+  }
+
+  /** A new object for each step, as after a restart of the daemon. */
+  private ContainerHold hold() {
+    return new ContainerHold(host.cgroups(), host.records(), HOLDS);
+  }
+
+  private void holdAndDrain() throws Exception {
+    HOLDS.begin(GUEST);
+    hold().suspend(ID, LIMIT);
+    assertThat(hold().disks(ID)).isEqualTo(DiskEvidence.NONE);
+    hold().drain(ID);
+  }
+
+  private String checksum() throws Exception {
+    return run("cksum", image().toString());
+  }
+
+  private static boolean volumeIsFrozen() throws Exception {
+    if (Program.run(List.of("fsfreeze", "--freeze", MOUNT.toString()), LIMIT).exitCode() != 0) {
+      return true;
+    }
+    run("fsfreeze", "--unfreeze", MOUNT.toString());
+    return false;
+  }
+
+  /** Lets the multi-mount protection's next write become due. */
+  private static void passUpdateInterval() throws InterruptedException {
+    Thread.sleep(Duration.ofSeconds(Integer.getInteger("hold.seconds", 2)));
+  }
+
+  @Test
+  void aHeldContainerWritesNothingUntilItResumes() throws Exception {
+    Files.writeString(MOUNT.resolve("early"), "drained");
+    holdAndDrain();
+    String drained = checksum();
+    assertThat(run("debugfs", "-c", "-R", "cat early", image().toString())).contains("drained");
+    passUpdateInterval();
+    assertThatThrownBy(() -> hold().finish(ID)).hasMessage("it is suspended");
+    assertThat(checksum()).isEqualTo(drained);
+    assertThat(hold().disks(ID)).isEqualTo(DiskEvidence.UNCHANGED);
+    assertThat(hold().routes(ID)).as("the image is a local file").isEmpty();
+
+    hold().release(ID);
+    assertThat(hold().disks(ID)).isEqualTo(DiskEvidence.NONE);
+    hold().finish(ID);
+
+    Set<String> marks = new HashSet<>();
+    await()
+        .until(
+            () ->
+                marks.add(run("debugfs", "-c", "-R", "dump_mmp", image().toString()))
+                    && marks.size() > 3);
+    Files.writeString(MOUNT.resolve("late"), "still writable");
+  }
+
+  @Test
+  void aHeldContainerIsDiscardedWithoutAWriteAfterAnotherHostHasUsedItsVolume() throws Exception {
+    holdAndDrain();
+    Path other = MOUNTS.resolve("other");
+    run("tune2fs", "-f", "-E", "clear_mmp", image().toString());
+    String loop = run("losetup", "--find", "--show", image().toString()).strip();
+    try {
+      run("mount", "--mkdir", loop, other.toString());
+    } finally {
+      run("losetup", "--detach", loop);
+    }
+    Files.writeString(other.resolve("new"), "of the other host");
+    run("umount", other.toString());
+    String theirs = checksum();
+    passUpdateInterval();
+    hold().suspend(ID, LIMIT);
+    hold().drain(ID);
+    assertThat(hold().disks(ID)).isEqualTo(DiskEvidence.CHANGED);
+
+    assertThat(proveAsTheDaemon(60)).isTrue();
+
+    assertThat(device.isGone()).isTrue();
+    assertThat(checksum()).isEqualTo(theirs);
+  }
+
+  @Test
+  void aHoldAndASnapshotDoNotThawEachOther() throws Exception {
+    var freeze = new VolumeFreeze(host.records(), host.records().names(ID).getFirst());
+    host.cgroup(ID).freeze(LIMIT);
+    assertThat(freeze.freeze(VolumeFreeze.Holder.SNAPSHOT)).isTrue();
+    holdAndDrain();
+    freeze.thaw(VolumeFreeze.Holder.SNAPSHOT);
+    assertThat(volumeIsFrozen()).isTrue();
+
+    assertThat(freeze.freeze(VolumeFreeze.Holder.SNAPSHOT)).isTrue();
+    hold().release(ID);
+    hold().finish(ID);
+    assertThat(volumeIsFrozen()).isTrue();
+    assertThat(host.isFrozen(ID)).isTrue();
+
+    freeze.thaw(VolumeFreeze.Holder.SNAPSHOT);
+    assertThat(volumeIsFrozen()).isFalse();
+  }
+
+  @Test
+  void aContainerWithoutRecordsIsNotHeld() {
+    assertThatThrownBy(() -> hold().suspend(VmId.parse("201"), LIMIT))
+        .hasMessageContaining("volumes are unknown");
   }
 
   @Test

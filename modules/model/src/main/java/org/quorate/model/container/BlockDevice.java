@@ -1,9 +1,12 @@
 package org.quorate.model.container;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
@@ -57,6 +60,44 @@ public record BlockDevice(Path path, String number, long sequence) {
   /** Its directory in sysfs. */
   public Path attributes() {
     return SYSFS.resolve(number);
+  }
+
+  String attribute(String name) {
+    return Sysfs.read(attributes(), name);
+  }
+
+  /** Whether it belongs to the device mapper, as a logical volume does. */
+  public boolean isMapped() {
+    return Files.isDirectory(attributes().resolve("dm"));
+  }
+
+  /** Whether another host may reach it. A ZFS pool and a thin pool are active on one host only. */
+  public boolean isShared() {
+    try {
+      return stack().stream()
+          .noneMatch(
+              layer ->
+                  String.valueOf(layer.getFileName()).matches("zd[0-9].*")
+                      || Sysfs.read(layer, "dm/uuid").matches("LVM-.*-tpool"));
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
+  /** The sysfs directories of the device and of all devices below it. */
+  public List<Path> stack() throws IOException {
+    List<Path> layers = new ArrayList<>(List.of(attributes().toRealPath()));
+    for (int next = 0; next < layers.size(); next++) {
+      Path slaves = layers.get(next).resolve("slaves");
+      if (Files.isDirectory(slaves)) {
+        try (DirectoryStream<Path> below = Files.newDirectoryStream(slaves)) {
+          for (Path slave : below) {
+            layers.add(slave.toRealPath());
+          }
+        }
+      }
+    }
+    return layers;
   }
 
   /** Whether this attachment has ended; a detached loop device gets a new sequence number. */

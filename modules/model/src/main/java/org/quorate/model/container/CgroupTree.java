@@ -120,6 +120,24 @@ record CgroupTree(Path directory) {
     return children;
   }
 
+  /** Does not wait; returns false if the cgroup is absent. */
+  boolean setFrozen(boolean frozen) throws IOException {
+    return write("cgroup.freeze", frozen ? "1" : "0")
+        || write("freezer.state", frozen ? "FROZEN" : "THAWED");
+  }
+
+  /** Whether it is to be frozen regardless of its ancestors. */
+  boolean isFreezeRequested() throws IOException {
+    return read("cgroup.freeze").orElse("").equals("1")
+        || read("freezer.self_freezing").orElse("").equals("1");
+  }
+
+  /** Whether all its threads have stopped. */
+  boolean isFrozen() throws IOException {
+    return read("cgroup.events").orElse("").contains("frozen 1")
+        || read("freezer.state").orElse("").equals("FROZEN");
+  }
+
   /** Sends SIGKILL to every process. Without {@code cgroup.kill}, a new child can be missed. */
   void kill() throws IOException {
     if (write("cgroup.kill", "1")) {

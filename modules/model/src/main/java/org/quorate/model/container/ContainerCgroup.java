@@ -201,8 +201,7 @@ public record ContainerCgroup(Path root, VmId vmid) {
    * mount inside, the container is thawed again and this fails.
    */
   public void freeze(Duration limit) throws IOException, InterruptedException {
-    if (!controller("unified").write("cgroup.freeze", "1")
-        && !controller("freezer").write("freezer.state", "FROZEN")) {
+    if (!controller("unified").setFrozen(true) && !controller("freezer").setFrozen(true)) {
       throw new IOException("cannot freeze CT " + vmid + ": it is not running");
     }
     long end = System.nanoTime() + limit.toNanos();
@@ -227,13 +226,19 @@ public record ContainerCgroup(Path root, VmId vmid) {
 
   /** Lets the processes continue; no error if they are not frozen or have ended. */
   public void thaw() throws IOException {
-    controller("unified").write("cgroup.freeze", "0");
-    controller("freezer").write("freezer.state", "THAWED");
+    controller("unified").setFrozen(false);
+    controller("freezer").setFrozen(false);
   }
 
+  /** Whether {@link #freeze} is in effect; a hold does not count. */
   public boolean isFrozen() throws IOException {
-    return controller("unified").read("cgroup.events").orElse("").contains("frozen 1")
-        || controller("freezer").read("freezer.state").orElse("").equals("FROZEN");
+    return controller("unified").isFrozen() || controller("freezer").isFrozen();
+  }
+
+  /** A cgroup in the hierarchy of v2 if there is one, and otherwise in that of v1's freezer. */
+  CgroupTree freezer(String name) {
+    Path v2 = isUnified(root) ? root : root.resolve("unified");
+    return new CgroupTree((isUnified(v2) ? v2 : root.resolve("freezer")).resolve(name));
   }
 
   /** The content of a controller's file, such as {@code memory.max}; empty if it is absent. */

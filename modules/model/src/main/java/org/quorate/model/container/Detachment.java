@@ -18,55 +18,56 @@ final class Detachment {
   /** EXT4_GOING_FLAGS_NOLOGFLUSH, as a little-endian integer. */
   private static final byte NO_LOG_FLUSH = 2;
 
-  private static final long FITHAW = 0xC0045878L;
-
   private final VolumeRecord record;
   private final MountNamespace namespace;
+  private final DeviceDisconnection disconnection;
 
-  Detachment(VolumeRecord record) throws IOException {
+  /** Whether another host may have mounted the volume since its container was held. */
+  private final boolean held;
+
+  Detachment(VolumeRecords records, VolumeRecords.Name name, VolumeRecord record)
+      throws IOException {
     this.record = record;
     this.namespace = MountNamespace.named(record.namespace());
+    this.disconnection =
+        new DeviceDisconnection(record, records.note(name, VolumeRecords.Note.DISCONNECTED));
+    this.held =
+        new VolumeFreeze(records, name).isFrozenFor(VolumeFreeze.Holder.HOLD)
+            || (records.isHeld(name.vmid())
+                && DeviceDisconnection.supports(record)
+                && record.device().orElseThrow().isShared());
   }
 
   /** Makes a file system on a device drop its dirty pages and fail all further writes. */
-  void dropWrites() throws IOException {
-    Optional<PathHandle> root = ownFileSystem();
-    if (root.isPresent()) {
-      try (PathHandle mounted = root.get()) {
-        mounted.control("shut down", SHUTDOWN, new byte[] {NO_LOG_FLUSH, 0, 0, 0});
+  void dropWrites() throws IOException, InterruptedException {
+    try (PathHandle root = namespace.ownFileSystem(record).orElse(null)) {
+      if (root != null) {
+        if (held) {
+          disconnection.disconnect();
+        }
+        root.control("shut down", SHUTDOWN, new byte[] {NO_LOG_FLUSH, 0, 0, 0});
+        if (held) {
+          VolumeFreeze.thaw(root);
+        }
       }
+    }
+  }
+
+  /** Disconnects and thaws the volume of a held container. */
+  void discardIfHeld() throws IOException, InterruptedException {
+    if (held) {
+      dropWrites();
     }
   }
 
   /** A file system that a killed daemon left frozen would outlive its unmount. */
   private void thaw() {
-    try {
-      Optional<PathHandle> root = ownFileSystem();
-      if (root.isPresent()) {
-        try (PathHandle mounted = root.get()) {
-          int unused = mounted.control("thaw", FITHAW, 0);
-        }
+    try (PathHandle root = namespace.ownFileSystem(record).orElse(null)) {
+      if (root != null) {
+        VolumeFreeze.thaw(root);
       }
-    } catch (IOException notFrozen) {
+    } catch (IOException unsupported) {
       // The proof after the unmount decides.
-    }
-  }
-
-  /** Never the host's file system, which the path leads to once the volume is unmounted. */
-  private Optional<PathHandle> ownFileSystem() throws IOException {
-    BlockDevice device = record.device().orElse(null);
-    if (device == null || !record.writable() || !namespace.isMounted(record.mount())) {
-      return Optional.empty();
-    }
-    PathHandle root = PathHandle.open(namespace.reach(record.mount()), PathHandle.DIRECTORY);
-    boolean own = false;
-    try {
-      own = root.status().fileSystem().equals(device.number()) && !device.isGone();
-      return own ? Optional.of(root) : Optional.empty();
-    } finally {
-      if (!own) {
-        root.close();
-      }
     }
   }
 
@@ -126,6 +127,7 @@ final class Detachment {
   }
 
   private void unmountDevice(Duration limit) throws IOException, InterruptedException {
+    discardIfHeld();
     thaw();
     namespace.unmount(record.mount(), !record.writable(), limit);
   }
@@ -154,6 +156,7 @@ final class Detachment {
     if (record.writable() && !device.isGone() && device.isClaimed()) {
       throw stillInUse(device);
     }
+    disconnection.reconnect();
   }
 
   private void rbd(Duration limit) throws IOException, InterruptedException {

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.model.kernel.PathHandle;
 import org.quorate.model.process.MountEntry;
 import org.quorate.model.process.Program;
 
@@ -74,6 +76,37 @@ public final class MountNamespace {
   /** Whether something is mounted at a path without symbolic links. No file system is accessed. */
   public boolean isMounted(Path path) throws IOException {
     return MountEntry.isListed(process.resolve("mountinfo"), path);
+  }
+
+  /** The mount that contains a path without symbolic links. No file system is accessed. */
+  Optional<MountEntry> mountOf(Path path) throws IOException {
+    return MountEntry.of(process).stream()
+        .filter(mount -> (path + "/").startsWith(mount.point().replaceFirst("/?$", "/")))
+        .reduce((first, later) -> later.point().length() < first.point().length() ? first : later);
+  }
+
+  /**
+   * The root of a writable volume on a device. Never the host's file system, which the path leads
+   * to once the volume is unmounted.
+   */
+  Optional<PathHandle> ownFileSystem(VolumeRecord record) throws IOException {
+    BlockDevice device = record.device().orElse(null);
+    if (device == null || !record.writable() || !isMounted(record.mount())) {
+      return Optional.empty();
+    }
+    PathHandle root = PathHandle.open(reach(record.mount()), PathHandle.DIRECTORY);
+    boolean own = false;
+    try {
+      // An RBD device that was unmapped by force keeps its number until it is unmounted.
+      own =
+          root.status().fileSystem().equals(device.number())
+              && (record.kind() == VolumeRecord.Kind.RBD || !device.isGone());
+      return own ? Optional.of(root) : Optional.empty();
+    } finally {
+      if (!own) {
+        root.close();
+      }
+    }
   }
 
   /**

@@ -71,8 +71,17 @@ public final class RbdMappings {
 
   /** Unmaps a device, which releases its lock. The kernel refuses while the device is open. */
   public static void unmap(Path device, Duration limit) throws IOException, InterruptedException {
-    Program.Result result =
-        Program.of(List.of("rbd", "unmap", device.toString())).inheritOomScore().run(limit);
+    unmap(device, List.of("rbd", "unmap", device.toString()), limit);
+  }
+
+  /** Unmaps an open device after its running requests; all later ones fail. */
+  static void forceUnmap(Path device, Duration limit) throws IOException, InterruptedException {
+    unmap(device, List.of("rbd", "unmap", "--options", "force", device.toString()), limit);
+  }
+
+  private static void unmap(Path device, List<String> argv, Duration limit)
+      throws IOException, InterruptedException {
+    Program.Result result = Program.of(argv).inheritOomScore().run(limit);
     if (result.exitCode() != 0) {
       throw new IOException("cannot unmap '" + device + "': " + result.errors());
     }

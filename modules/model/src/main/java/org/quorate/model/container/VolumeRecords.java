@@ -10,10 +10,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.PathHandle;
 
 /**
@@ -28,6 +31,16 @@ public record VolumeRecords(Path directory) {
 
   /** The name of one record. */
   public record Name(VmId vmid, String use, String key) {}
+
+  /** A file beside a record, which is removed with it. */
+  enum Note {
+    /** The file system is frozen for a snapshot. */
+    SNAPSHOT,
+    /** The file system is frozen because the container is held. */
+    HOLD,
+    /** The device's settings before it was disconnected. */
+    DISCONNECTED
+  }
 
   /** The records below a node's {@code /run}. */
   public static VolumeRecords below(Path run) {
@@ -52,6 +65,12 @@ public record VolumeRecords(Path directory) {
     } catch (IOException unknown) {
       return true;
     }
+  }
+
+  /** Whether the container is held, according to the records in the same {@code /run}. */
+  public boolean isHeld(VmId vmid) {
+    return new HoldRecords(directory.resolveSibling("").resolveSibling(HoldRecords.NAME))
+        .isHeld(GuestType.CONTAINER.service(vmid));
   }
 
   /** The names of a container's records. */
@@ -96,7 +115,14 @@ public record VolumeRecords(Path directory) {
   }
 
   void remove(Name name) throws IOException {
+    for (Note note : Note.values()) {
+      Files.deleteIfExists(note(name, note));
+    }
     Files.deleteIfExists(file(name));
+  }
+
+  Path note(Name name, Note note) {
+    return Path.of(file(name) + "." + note);
   }
 
   /**
@@ -105,13 +131,30 @@ public record VolumeRecords(Path directory) {
    */
   public PathHandle lock(VmId vmid, Duration limit) throws IOException, InterruptedException {
     PathHandle handle = PathHandle.open(Files.createDirectories(of(vmid)), PathHandle.DIRECTORY);
+    return lock(handle, limit, "mounting or unmounting the volumes of CT " + vmid);
+  }
+
+  /** Excludes others from freezing and thawing one volume; empty if it has been released. */
+  Optional<PathHandle> lock(Name name, Duration limit) throws IOException, InterruptedException {
+    try {
+      PathHandle handle = PathHandle.open(file(name), PathHandle.READ);
+      return Optional.of(lock(handle, limit, "freezing a volume of CT " + name.vmid()));
+    } catch (KernelException failed) {
+      if (failed.is(KernelException.ENOENT)) {
+        return Optional.empty();
+      }
+      throw failed;
+    }
+  }
+
+  private static PathHandle lock(PathHandle handle, Duration limit, String activity)
+      throws IOException, InterruptedException {
     boolean locked = false;
     try {
       long start = System.nanoTime();
       while (!handle.tryLock()) {
         if (System.nanoTime() - start > limit.toNanos()) {
-          throw new IOException(
-              "another operation is still mounting or unmounting the volumes of CT " + vmid);
+          throw new IOException("another operation is still " + activity);
         }
         Thread.sleep(POLL);
       }

@@ -24,6 +24,9 @@ import org.quorate.model.kernel.PathHandle;
  * <p>The proof is that the loop or RBD device is gone, or that the device opens with O_EXCL. For a
  * directory it is that no process has a file open in it, followed by syncfs(2).
  *
+ * <p>Another host may have mounted the volumes of a held container. In either mode, their devices
+ * are disconnected first, so that nothing is written.
+ *
  * <p>The work runs in threads of its own, so a storage that hangs blocks neither the caller nor the
  * release of other volumes. Thread-safe; several daemons may release the same container.
  */
@@ -80,6 +83,16 @@ public final class VolumeRelease {
     return attempt.outcome();
   }
 
+  /**
+   * Begins to discard the volumes of a killed container if it is held, and does not wait. A process
+   * cannot exit while it waits for a frozen file system, as when it closes a deleted file.
+   */
+  public void discardIfHeld(VmId vmid) throws IOException {
+    if (records.isHeld(vmid)) {
+      var unused = new Attempt(vmid, _ -> true, Mode.ORDERLY, System.nanoTime()).dropWrites();
+    }
+  }
+
   private static Thread start(VmId vmid, Runnable work) {
     return Thread.ofPlatform().name("release-ct-" + vmid).daemon().start(work);
   }
@@ -122,7 +135,8 @@ public final class VolumeRelease {
     void run() {
       try {
         // Before the lock, which a start or an orderly release on a hung storage may hold.
-        List<Thread> dropping = mode == Mode.FENCING ? dropWrites() : List.of();
+        List<Thread> dropping =
+            mode == Mode.FENCING || records.isHeld(vmid) ? dropWrites() : List.of();
         problems.put(ALL, "another operation is mounting or unmounting its volumes");
         try (PathHandle lock = records.lock(vmid, left())) {
           problems.remove(ALL);
@@ -143,16 +157,22 @@ public final class VolumeRelease {
       for (Name name : names()) {
         read(name)
             .filter(record -> record.device().isPresent() && DROPPING.add(record))
-            .ifPresent(record -> threads.add(start(vmid, () -> dropWrites(record))));
+            .ifPresent(record -> threads.add(start(vmid, () -> dropWrites(name, record))));
       }
       return threads;
     }
 
-    private void dropWrites(VolumeRecord record) {
+    private void dropWrites(Name name, VolumeRecord record) {
       try {
-        new Detachment(record).dropWrites();
-      } catch (IOException unsupported) {
+        Detachment detachment = new Detachment(records, name, record);
+        if (mode == Mode.FENCING) {
+          detachment.dropWrites();
+        } else {
+          detachment.discardIfHeld();
+        }
+      } catch (IOException | InterruptedException unsupported) {
         // The unmount then writes the dirty pages, and the proof comes after that.
+        // For a held volume, this step is repeated first and has to succeed.
       } finally {
         DROPPING.remove(record);
       }
@@ -187,7 +207,7 @@ public final class VolumeRelease {
       try {
         for (Duration pause = PAUSE_MIN; ; pause = longer(pause)) {
           try {
-            new Detachment(record).complete(left().plus(PAUSE_MAX));
+            new Detachment(records, name, record).complete(left().plus(PAUSE_MAX));
             records.remove(name);
             problems.remove(key);
             return;

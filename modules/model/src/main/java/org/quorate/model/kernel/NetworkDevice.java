@@ -16,10 +16,14 @@ public record NetworkDevice(String name) {
   private static final KernelCall OPEN = new KernelCall("open");
   private static final KernelCall SOCKET = new KernelCall("socket");
   private static final KernelCall IOCTL = new KernelCall("ioctl");
+  private static final KernelCall SENDTO = new KernelCall("sendto");
   private static final KernelCall CLOSE = new KernelCall("close");
   private static final int O_RDWR = 2;
   private static final int O_CLOEXEC = 0x80000;
   private static final int AF_UNIX = 1;
+  private static final short AF_PACKET = 17;
+  private static final int MSG_DONTWAIT = 0x40;
+  private static final int SOCK_RAW = 3;
   private static final int SOCK_DGRAM = 2;
   private static final long TUNSETIFF = 0x400454ca;
   private static final long TUNSETPERSIST = 0x400454cb;
@@ -101,6 +105,21 @@ public record NetworkDevice(String name) {
       call("find " + name, SIOCGIFFLAGS, request);
       request.set(JAVA_SHORT, NAME_BYTES, (short) (request.get(JAVA_SHORT, NAME_BYTES) | IFF_UP));
       call("set " + name + " up", SIOCSIFFLAGS, request);
+    }
+  }
+
+  /** Transmits an Ethernet frame (packet(7)). */
+  public void send(byte[] frame) throws KernelException {
+    String action = "send a frame on " + name;
+    int socket = SOCKET.require(action, AF_PACKET, SOCK_RAW | O_CLOEXEC, 0);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment to = arena.allocate(JAVA_INT, 5); // struct sockaddr_ll
+      to.set(JAVA_SHORT, 0, AF_PACKET);
+      to.set(JAVA_INT, Integer.BYTES, index());
+      long data = arena.allocateFrom(JAVA_BYTE, frame).address();
+      SENDTO.require(action, socket, data, frame.length, MSG_DONTWAIT, to.address(), to.byteSize());
+    } finally {
+      CLOSE.invoke(socket);
     }
   }
 

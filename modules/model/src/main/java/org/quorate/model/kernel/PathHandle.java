@@ -35,6 +35,7 @@ public final class PathHandle implements AutoCloseable {
   private static final int AT_STATX_FORCE_SYNC = 0x2000;
   private static final int AT_STATX_DONT_SYNC = 0x4000;
   private static final int STATX_BASIC_STATS = 0x7ff;
+  private static final int MAX_SECTOR_BYTES = 4096;
   private static final int STATX_BYTES = 256;
   private static final long SYS_OPENAT2 = 437;
   private static final long RESOLVE_NO_SYMLINKS = 0x04;
@@ -45,6 +46,7 @@ public final class PathHandle implements AutoCloseable {
   private static final KernelCall CLOSE = new KernelCall("close");
   private static final KernelCall STATX = new KernelCall("statx");
   private static final KernelCall IOCTL = new KernelCall("ioctl");
+  private static final KernelCall PREAD = new KernelCall("pread");
   private static final KernelCall FLOCK = new KernelCall("flock");
   private static final KernelCall SYNCFS = new KernelCall("syncfs");
   private static final KernelCall MKDIRAT = new KernelCall("mkdirat");
@@ -222,6 +224,17 @@ public final class PathHandle implements AutoCloseable {
       MemorySegment.copy(data, 0, buffer, JAVA_BYTE, 0, data.length);
       int unused = control(action, request, buffer.address());
       MemorySegment.copy(buffer, JAVA_BYTE, 0, data, 0, data.length);
+    }
+  }
+
+  /** Reads with the alignment that {@link #DIRECT} needs. Bytes beyond the end are zero. */
+  public byte[] readDirect(long offset, int length) throws KernelException {
+    long skipped = offset % MAX_SECTOR_BYTES;
+    long bytes = Math.ceilDiv(skipped + length, MAX_SECTOR_BYTES) * MAX_SECTOR_BYTES;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment buffer = arena.allocate(bytes, MAX_SECTOR_BYTES);
+      PREAD.require("read '" + name + "'", fd, buffer.address(), bytes, offset - skipped);
+      return buffer.asSlice(skipped, length).toArray(JAVA_BYTE);
     }
   }
 

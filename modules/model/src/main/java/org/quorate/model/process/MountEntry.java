@@ -33,6 +33,31 @@ public record MountEntry(
   private static final int OPTIONAL_FIELDS = 6;
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
+  private static final Set<String> LOCAL_TYPES =
+      Set.of(
+          "ext2",
+          "ext3",
+          "ext4",
+          "xfs",
+          "btrfs",
+          "zfs",
+          "f2fs",
+          "bcachefs",
+          "overlay",
+          "tmpfs",
+          "devtmpfs",
+          "devpts",
+          "proc",
+          "sysfs",
+          "ramfs",
+          "rootfs",
+          "hugetlbfs");
+
+  /** Whether only one kernel at a time mounts a file system of this type. */
+  public static boolean isLocal(String type) {
+    return LOCAL_TYPES.contains(type);
+  }
+
   /** The mounts that a process sees. No file system is accessed. */
   public static List<MountEntry> of(Path process) throws IOException {
     return read(process.resolve("mountinfo"));

@@ -119,6 +119,7 @@ public record ContainerCleanup(
     processes.files(vmid).revoke();
     if (!cgroup.isEmpty()) {
       cgroup.killProcesses();
+      mounts.discardIfHeld(vmid);
       if (!cgroup.awaitEmpty(MONITOR_LIMIT) && !cgroup.kill(KILL_LIMIT)) {
         throw new IOException(
             "CT %s still has processes %d s after SIGKILL: its storage may be hung"

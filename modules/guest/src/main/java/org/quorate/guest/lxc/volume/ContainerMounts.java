@@ -2,12 +2,13 @@ package org.quorate.guest.lxc.volume;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -22,13 +23,12 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
-import org.quorate.model.container.BlockDevice;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.container.MountNamespace;
+import org.quorate.model.container.VolumeFreeze;
 import org.quorate.model.container.VolumeRecord;
 import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.container.VolumeRelease;
-import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.PathHandle;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
@@ -51,8 +51,6 @@ public final class ContainerMounts {
   private static final Duration USE_LIMIT = Duration.ofSeconds(2);
 
   private static final Duration POLL = Duration.ofMillis(20);
-  private static final long FIFREEZE = 0xc0045877L;
-  private static final long FITHAW = 0xc0045878L;
 
   private final ContainerPaths paths;
   private final Storages storages;
@@ -270,6 +268,11 @@ public final class ContainerMounts {
     release(vmid, name -> name.use().equals(use));
   }
 
+  /** As {@link VolumeRelease#discardIfHeld}. */
+  public void discardIfHeld(VmId vmid) throws IOException {
+    new VolumeRelease(records).discardIfHeld(vmid);
+  }
+
   /** As {@link #release(VmId)}, for everything that is mounted for a stopped container. */
   public void releaseAll(VmId vmid) throws IOException {
     release(vmid, _ -> true);
@@ -372,17 +375,11 @@ public final class ContainerMounts {
    * {@link #thaw} afterwards, also after a failure or a crash.
    */
   public void freeze(VmId vmid) throws IOException {
-    for (VolumeRecord volume : writableVolumes(root(vmid))) {
-      try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
-        if (needsFreeze(volume, mounted)) {
-          int unused = mounted.control("freeze", FIFREEZE, 0);
-        } else {
-          mounted.syncFileSystem();
-        }
-      } catch (KernelException failed) {
-        if (!failed.is(KernelException.EBUSY)) { // frozen already
-          throw failed;
-        }
+    for (var volume : writableVolumes(root(vmid)).entrySet()) {
+      VolumeFreeze freeze = new VolumeFreeze(records, volume.getKey());
+      if (!needsFreeze(volume.getValue())
+          || !Uninterruptible.get(() -> freeze.freeze(VolumeFreeze.Holder.SNAPSHOT))) {
+        flush(volume.getValue());
       }
     }
   }
@@ -393,25 +390,28 @@ public final class ContainerMounts {
   }
 
   private static void flush(MountUse use) throws IOException {
-    for (VolumeRecord volume : writableVolumes(use)) {
-      try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
-        mounted.syncFileSystem();
-      }
+    for (VolumeRecord volume : writableVolumes(use).values()) {
+      flush(volume);
     }
   }
 
-  /** Undoes {@link #freeze}; does nothing for what is not frozen. */
+  private static void flush(VolumeRecord volume) throws IOException {
+    try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
+      mounted.syncFileSystem();
+    }
+  }
+
+  /** Undoes {@link #freeze}; does nothing for what is not frozen. A held volume stays frozen. */
   public void thaw(VmId vmid) throws IOException {
     IOException first = null;
-    for (VolumeRecord volume : writableVolumes(root(vmid))) {
-      try (PathHandle mounted = PathHandle.open(volume.mount(), PathHandle.DIRECTORY)) {
-        if (needsFreeze(volume, mounted)) {
-          int unused = mounted.control("thaw", FITHAW, 0);
+    for (var volume : writableVolumes(root(vmid)).entrySet()) {
+      try {
+        if (needsFreeze(volume.getValue())) {
+          VolumeFreeze freeze = new VolumeFreeze(records, volume.getKey());
+          Uninterruptible.run(() -> freeze.thaw(VolumeFreeze.Holder.SNAPSHOT));
         }
-      } catch (KernelException failed) {
-        if (first == null && !failed.is(KernelException.EINVAL)) {
-          first = failed;
-        }
+      } catch (IOException failed) {
+        first = first == null ? failed : first;
       }
     }
     if (first != null) {
@@ -419,23 +419,18 @@ public final class ContainerMounts {
     }
   }
 
-  /**
-   * LVM freezes the file system itself, and fails if it is frozen. An unmounted path leads to the
-   * host's file system, which must never be frozen.
-   */
-  private static boolean needsFreeze(VolumeRecord volume, PathHandle mounted) throws IOException {
-    BlockDevice device = volume.device().orElse(null);
-    return device != null
-        && device.number().equals(mounted.status().fileSystem())
-        && !Files.isDirectory(device.attributes().resolve("dm"));
+  /** LVM freezes the file system itself, and fails if it is frozen. */
+  private static boolean needsFreeze(VolumeRecord volume) {
+    return volume.device().filter(device -> !device.isMapped()).isPresent();
   }
 
-  private static List<VolumeRecord> writableVolumes(MountUse use) throws IOException {
-    List<VolumeRecord> volumes = new ArrayList<>();
+  private static Map<VolumeRecords.Name, VolumeRecord> writableVolumes(MountUse use)
+      throws IOException {
+    Map<VolumeRecords.Name, VolumeRecord> volumes = new LinkedHashMap<>();
     for (VolumeRecords.Name name : use.names()) {
       use.read(name.key())
           .filter(record -> record.writable() && VolumeUsers.volume(record).isPresent())
-          .ifPresent(volumes::add);
+          .ifPresent(record -> volumes.put(name, record));
     }
     return volumes;
   }

@@ -52,6 +52,10 @@ record MountUse(ContainerPaths paths, VmId vmid, String name) {
 
   void write(String key, VolumeRecord record) throws IOException {
     records(paths).write(new VolumeRecords.Name(vmid, name, key), record);
+    // After the write, so that a hold that begins now sees the record.
+    if (record.writable() && records(paths).isHeld(vmid)) {
+      throw new IOException("CT " + vmid + " is held because its node has lost its HA lease");
+    }
   }
 
   /** Creates the directory on which a volume is mounted. */

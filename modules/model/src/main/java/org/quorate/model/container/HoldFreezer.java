@@ -1,0 +1,63 @@
+package org.quorate.model.container;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Freezes a held container and its monitor. It uses the cgroup below the one of {@link
+ * ContainerCgroup#freeze}, so that neither thaws what the other has frozen.
+ */
+record HoldFreezer(ContainerCgroup cgroup) {
+  private static final Duration POLL = Duration.ofMillis(2);
+
+  private CgroupTree monitor() {
+    return cgroup.freezer(cgroup.monitorName());
+  }
+
+  private CgroupTree inner() {
+    return cgroup.freezer(cgroup.name() + "/" + ContainerCgroup.INNER);
+  }
+
+  /** A process that has not stopped at the limit is in the kernel, and stops when it returns. */
+  void freeze(Duration limit) throws IOException, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    freeze(monitor(), end); // first, since it replaces the other cgroup at a reboot
+    freeze(inner(), end);
+    if (!cgroup.freezer(cgroup.name()).processes().isEmpty()
+        || (inner().populated() && !inner().isFreezeRequested())) {
+      throw new IOException("some of its processes cannot be frozen");
+    }
+  }
+
+  private static void freeze(CgroupTree tree, long endNanos)
+      throws IOException, InterruptedException {
+    if (!tree.isFreezeRequested() && tree.setFrozen(true)) {
+      while (!tree.isFrozen() && System.nanoTime() - endNanos < 0) {
+        Thread.sleep(POLL);
+      }
+    }
+  }
+
+  /**
+   * The container's processes.
+   *
+   * @throws IOException if one of them is still in a system call
+   */
+  List<Long> stoppedProcesses() throws IOException {
+    if (inner().populated() && !inner().isFrozen()) {
+      throw new IOException("one of its processes is waiting for I/O");
+    }
+    List<Long> processes = new ArrayList<>();
+    for (CgroupTree group : inner().groups()) {
+      processes.addAll(group.processes());
+    }
+    return processes;
+  }
+
+  void thaw() throws IOException {
+    inner().setFrozen(false);
+    monitor().setFrozen(false);
+  }
+}
