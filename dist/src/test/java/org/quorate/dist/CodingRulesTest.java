@@ -133,6 +133,7 @@ class CodingRulesTest {
           Map.entry("TemporaryCopy", "a file system of the kernel"),
           Map.entry("CopyAdmission", "a file system of the kernel"),
           Map.entry("VolumeAttachment", "a file system of the kernel"),
+          Map.entry("MountEntry", "a file system of the kernel"),
           Map.entry("FileSystemKind", "a file system of the kernel"),
           Map.entry("StorageClients", "a file system of the kernel"),
           Map.entry("Mappings", "a kind of resource mapping"),
