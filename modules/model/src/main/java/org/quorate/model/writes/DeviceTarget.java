@@ -1,11 +1,7 @@
 package org.quorate.model.writes;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.quorate.model.container.BlockDevice;
 import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.io.ReadLimit;
@@ -27,18 +23,9 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
     return "'" + (name.isEmpty() ? device.path() : "/dev/mapper/" + name) + "'";
   }
 
-  /** A ZFS pool and a thin pool are active on one host only. */
   @Override
   public boolean isShared() {
-    try {
-      return stack().stream()
-          .noneMatch(
-              layer ->
-                  name(layer).matches("zd[0-9].*")
-                      || attribute(layer, "dm/uuid").matches("LVM-.*-tpool"));
-    } catch (IOException unknown) {
-      return true;
-    }
+    return device.isShared();
   }
 
   @Override
@@ -115,23 +102,7 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
   }
 
   private boolean hasHostCache() throws IOException {
-    return stack().stream().anyMatch(layer -> name(layer).matches("(loop|nbd)[0-9].*"));
-  }
-
-  /** The sysfs directories of the device and of all devices below it. */
-  private List<Path> stack() throws IOException {
-    List<Path> layers = new ArrayList<>(List.of(device.attributes().toRealPath()));
-    for (int next = 0; next < layers.size(); next++) {
-      Path slaves = layers.get(next).resolve("slaves");
-      if (Files.isDirectory(slaves)) {
-        try (DirectoryStream<Path> below = Files.newDirectoryStream(slaves)) {
-          for (Path slave : below) {
-            layers.add(slave.toRealPath());
-          }
-        }
-      }
-    }
-    return layers;
+    return device.stack().stream().anyMatch(layer -> name(layer).matches("(loop|nbd)[0-9].*"));
   }
 
   private static String name(Path layer) {

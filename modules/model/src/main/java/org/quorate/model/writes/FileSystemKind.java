@@ -1,6 +1,6 @@
 package org.quorate.model.writes;
 
-import java.util.Set;
+import org.quorate.model.process.MountEntry;
 
 /** What it takes to prove that a file system holds no writes for a file. */
 enum FileSystemKind {
@@ -16,31 +16,11 @@ enum FileSystemKind {
    */
   NETWORK;
 
-  private static final Set<String> LOCAL_TYPES =
-      Set.of(
-          "ext2",
-          "ext3",
-          "ext4",
-          "xfs",
-          "btrfs",
-          "zfs",
-          "f2fs",
-          "bcachefs",
-          "overlay",
-          "tmpfs",
-          "devtmpfs",
-          "devpts",
-          "proc",
-          "sysfs",
-          "ramfs",
-          "rootfs",
-          "hugetlbfs");
-
   /**
    * @param type as in /proc/mounts; empty if it is unknown
    */
   static FileSystemKind of(String type) {
-    if (LOCAL_TYPES.contains(type)) {
+    if (MountEntry.isLocal(type)) {
       return LOCAL;
     }
     if (type.equals("cifs") || type.equals("smb3")) {
