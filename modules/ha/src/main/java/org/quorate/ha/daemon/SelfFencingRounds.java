@@ -1,5 +1,6 @@
 package org.quorate.ha.daemon;
 
+import java.util.stream.Collectors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,7 +68,7 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   /** Null until this node is in a cluster. */
   private volatile @Nullable QuerySocket socket;
 
-  /** The nodes whose links are down; replaced by {@link #suspect}. */
+  /** The members whose links are down; replaced by {@link #suspect}. */
   private volatile Set<NodeName> suspected = Set.of();
 
   /** The nodes that had a valid answer in the last round. */
@@ -82,11 +83,11 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     endpoint = where;
   }
 
-  /** Returns whether that is a change. */
+  /** Returns whether that is a change. A node that rejoins is not asked for an earlier suspicion. */
   boolean suspect(Set<NodeName> nodes) {
-    boolean changed = !nodes.equals(suspected);
-    suspected = Set.copyOf(nodes);
-    return changed;
+    Set<NodeName> before = suspected;
+    suspected = others().stream().filter(ClusterNode::member).map(ClusterNode::name).filter(nodes::contains).collect(Collectors.toSet());
+    return !suspected.equals(before);
   }
 
   /** The valid answers. May be called at any time. */
@@ -133,7 +134,7 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     answering.stream()
         .filter(other -> !before.contains(other))
         .forEach(
-            other -> LOG.info("{} is alive and fences itself, so it is not powered off", other));
+            other -> LOG.info("{} answers outside Corosync, so it will not be powered off", other));
     return any ? Duration.ofMillis(SelfFencing.ASK_EVERY_MS) : IDLE;
   }
 
