@@ -14,7 +14,7 @@ import org.quorate.model.process.Program;
 /**
  * Takes a container off the network by disabling its bridge ports, which it does not notice. That
  * keeps their settings, and ends with the interfaces. Where the spanning tree protocol owns a
- * port's state, the link is set down instead. Source: ip-link(8).
+ * port's state, the link is set down instead. Sources: bridge(8), ip-link(8).
  *
  * @param state the directory that records, before each change, what has to be undone
  */
@@ -42,10 +42,11 @@ record ContainerPorts(VmId vmid, Path state) {
       }
       if (hasManualState(port)) {
         DurableFile.writeUnsynced(note(port, "disabled"), "");
-        set(port, "type", "bridge_slave", "state", DISABLED, "fdb_flush");
+        set("ip", port, "type", "bridge_slave", "fdb_flush");
+        set("bridge", port, "state", DISABLED); // last, since a change through 'ip' enables it
       } else {
         DurableFile.writeUnsynced(note(port, "down"), "");
-        set(port, "down");
+        set("ip", port, "down");
       }
     }
   }
@@ -53,11 +54,11 @@ record ContainerPorts(VmId vmid, Path state) {
   void enable() throws IOException, InterruptedException {
     for (Path port : all()) {
       if (Files.exists(note(port, "down"))) {
-        set(port, "up");
+        set("ip", port, "up");
       } else if (Files.exists(note(port, "disabled"))
           && hasManualState(port)
           && Sysfs.read(port, "carrier").equals("1")) { // otherwise the next carrier enables it
-        set(port, "type", "bridge_slave", "state", FORWARDING);
+        set("bridge", port, "state", FORWARDING);
       }
       Files.deleteIfExists(note(port, "disabled"));
       Files.deleteIfExists(note(port, "down"));
@@ -72,9 +73,10 @@ record ContainerPorts(VmId vmid, Path state) {
     return state.resolve(port.getFileName() + "." + change);
   }
 
-  private static void set(Path port, String... settings) throws IOException, InterruptedException {
+  private static void set(String program, Path port, String... settings)
+      throws IOException, InterruptedException {
     String name = String.valueOf(port.getFileName());
-    List<String> argv = new ArrayList<>(List.of("ip", "link", "set", "dev", name));
+    List<String> argv = new ArrayList<>(List.of(program, "link", "set", "dev", name));
     argv.addAll(List.of(settings));
     Program.Result result = Program.of(argv).inheritOomScore().run(LIMIT);
     if (result.exitCode() != 0 && Files.exists(port)) {
