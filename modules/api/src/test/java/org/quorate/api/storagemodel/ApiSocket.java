@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A node's local API socket, for its HA manager. Each POST becomes a task in the background. A call
- * first restarts the killed daemons.
+ * to a killed daemon restarts it.
  */
 final class ApiSocket implements AutoCloseable {
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -73,8 +73,12 @@ final class ApiSocket implements AutoCloseable {
       if (call == null) {
         return;
       }
-      cluster.restartKilledDaemons();
+      cluster.restartIfKilled(node);
       JsonNode request = JSON.readTree(call.payload());
+      String target = request.at("/params/target").asString("");
+      if (!target.isEmpty()) { // systemd has restarted it when HA repeats a migration
+        cluster.restartIfKilled(target);
+      }
       Map<String, Object> answer;
       try {
         answer = Map.of("status", 200, "data", answer(request));

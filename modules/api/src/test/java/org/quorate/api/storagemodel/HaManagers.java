@@ -146,7 +146,9 @@ final class HaManagers implements AutoCloseable {
       if (System.nanoTime() > end) {
         throw new IOException("HA did not " + what + ": " + files.managerStatus());
       }
-      cluster.restartKilledDaemons(); // HA does not call the daemon for a locked guest
+      for (String node : cluster.nodesOn()) { // HA does not call the daemon for a locked guest
+        cluster.restartIfKilled(node);
+      }
       Thread.sleep(100);
     }
   }

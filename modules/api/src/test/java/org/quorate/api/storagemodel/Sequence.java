@@ -152,7 +152,9 @@ final class Sequence {
         annotate(context.randomWrite("scsi0") + " to scsi0 before the restart");
       }
     }
-    cluster.restartKilledDaemons();
+    for (String node : TestCluster.NODES) {
+      cluster.restartIfKilled(node);
+    }
 
     boolean harmless = fault == Fault.CONCURRENT_WRITE || fault == Fault.CLOCK_AHEAD;
     boolean faulty = struck.isPresent() && !harmless;

@@ -321,12 +321,6 @@ final class TestCluster implements AutoCloseable {
     daemon.adopt();
   }
 
-  void restartKilledDaemons() throws IOException, InterruptedException {
-    for (String node : NODES) {
-      restartIfKilled(node);
-    }
-  }
-
   /** Does what systemd does for a daemon that was killed. */
   synchronized void restartIfKilled(String node) throws IOException, InterruptedException {
     if (isOn(node) && daemon(node).isDead()) {
