@@ -86,15 +86,18 @@ public final class NftBarrier implements StorageBarrier {
 
   @Override
   public void unblock(ServiceId guest) throws IOException, InterruptedException {
-    synchronized (this) {
-      Files.deleteIfExists(recordOf(guest));
-    }
+    unblockLater(guest);
     lock.lockInterruptibly();
     try {
       update();
     } finally {
       lock.unlock();
     }
+  }
+
+  @Override
+  public synchronized void unblockLater(ServiceId guest) throws IOException {
+    Files.deleteIfExists(recordOf(guest));
   }
 
   @Override

@@ -193,7 +193,9 @@ final class ProfileChooser {
           choice.reason(),
           choice.lease().renewMs() / 1_000.0,
           choice.guestsFirst()
-              ? "guests are stopped after " + choice.lease().stopGuestsMs() / 1_000.0 + " s, "
+              ? "guests are held or stopped after "
+                  + choice.lease().stopGuestsMs() / 1_000.0
+                  + " s, "
               : "",
           choice.lease().feedMs() / 1_000.0,
           choice.promiseMs().isPresent()

@@ -1,6 +1,5 @@
 package org.quorate.ha.daemon;
 
-import java.util.stream.Collectors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -83,10 +83,17 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     endpoint = where;
   }
 
-  /** Returns whether that is a change. A node that rejoins is not asked for an earlier suspicion. */
+  /**
+   * Returns whether that is a change. A node that rejoins is not asked for an earlier suspicion.
+   */
   boolean suspect(Set<NodeName> nodes) {
     Set<NodeName> before = suspected;
-    suspected = others().stream().filter(ClusterNode::member).map(ClusterNode::name).filter(nodes::contains).collect(Collectors.toSet());
+    suspected =
+        others().stream()
+            .filter(ClusterNode::member)
+            .map(ClusterNode::name)
+            .filter(nodes::contains)
+            .collect(Collectors.toSet());
     return !suspected.equals(before);
   }
 
@@ -122,7 +129,7 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     for (ClusterNode other : others()) {
       boolean doubtful = suspected.contains(other.name());
       any |= doubtful || !other.member();
-      if (doubtful || node.fencer().needsProof(other.name())) {
+      if (doubtful || (!other.member() && node.fencer().needsProof(other.name()))) {
         open.ask(other.nodeid(), addresses.getOrDefault(other.name(), List.of()));
       }
     }

@@ -29,9 +29,8 @@ import org.quorate.model.config.Sites;
  *
  * <p>A node that was itself without quorum gives the others as much time to rejoin as it needed, up
  * to {@link #GATHERING_MAX_MS}. A network does not recover everywhere at once, and a node that is
- * slightly late must not be fenced. After a longer outage, the nodes that may be holding their
- * guests get {@link Outage#RETURN_MS}, during which not even an expired lease starts their
- * failover.
+ * slightly late must not be fenced. After a longer outage, they get {@link Outage#RETURN_MS},
+ * during which not even an expired lease starts their failover.
  *
  * <p>A node that answers on another network is not powered off while its lease runs out.
  *
@@ -270,7 +269,7 @@ public final class FencingDuty {
     Set<NodeName> leased = leased(memory, now);
     Set<NodeName> byLease = new TreeSet<>(lostSince.keySet());
     byLease.retainAll(leased);
-    Outage outage = memory.outage().after(now.quorate(), byLease, now.nowMs());
+    Outage outage = memory.outage().after(now.quorate(), lostSince.keySet(), now.nowMs());
     needed.removeAll(outage.awaited());
     OptionalLong again =
         outage.awaited().isEmpty() ? OptionalLong.empty() : OptionalLong.of(outage.untilMs());

@@ -7,7 +7,7 @@ import org.quorate.model.NodeName;
 
 /**
  * Tracks the nodes that have not returned from an outage which cost this node its quorum. They are
- * probably holding their guests, which a failover would reboot.
+ * probably holding their guests, which a failover would reboot, or are still booting.
  *
  * @param sinceMs since when this node lacks quorum because nodes are missing; empty otherwise
  * @param awaited the nodes that have been missing ever since; empty without quorum
@@ -27,7 +27,7 @@ public record Outage(OptionalLong sinceMs, Set<NodeName> awaited, long untilMs) 
   }
 
   /**
-   * @param missing the absent nodes that were last seen with a lease; empty if that is unknown
+   * @param missing the absent nodes; empty if that is unknown
    */
   Outage after(boolean quorate, Set<NodeName> missing, long nowMs) {
     if (!quorate) {

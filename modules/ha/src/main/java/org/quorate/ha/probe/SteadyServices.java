@@ -45,6 +45,7 @@ public final class SteadyServices {
           && config != null
           && isStartedHere(record, config, reading.self())
           && reading.runningGuests().contains(sid)
+          && !reading.held().contains(sid)
           && !after.running().containsKey(sid)) {
         steady.put(sid, new HealthReading.Limits(config.maxRestart(), config.maxRelocate()));
       }

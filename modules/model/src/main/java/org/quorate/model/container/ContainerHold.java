@@ -67,15 +67,20 @@ public final class ContainerHold implements GuestHold {
   }
 
   @Override
+  public void requireHoldable(VmId vmid) throws IOException {
+    if (!volumes.hasAny(vmid)) {
+      throw new IOException("it was not started by Quorate, so its volumes are unknown");
+    }
+    for (HeldVolume volume : HeldVolume.all(volumes, vmid)) {
+      volume.requireDiscardable();
+    }
+  }
+
+  @Override
   public void suspend(VmId vmid, Duration limit) throws IOException, InterruptedException {
     synchronized (lock(vmid)) {
       if (read(vmid, SUSPENSION).isEmpty()) {
-        if (!volumes.hasAny(vmid)) {
-          throw new IOException("it was not started by Quorate, so its volumes are unknown");
-        }
-        for (HeldVolume volume : HeldVolume.all(volumes, vmid)) {
-          volume.requireDiscardable();
-        }
+        requireHoldable(vmid);
         DurableFile.writeUnsynced(state(vmid, SUSPENSION), UUID.randomUUID().toString());
       }
       freezer(vmid).freeze(limit.compareTo(FREEZE_LIMIT) < 0 ? limit : FREEZE_LIMIT);

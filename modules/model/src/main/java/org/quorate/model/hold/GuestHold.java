@@ -19,6 +19,9 @@ public interface GuestHold {
   /** Whether the guest has processes here, suspended or not. */
   boolean runs(VmId vmid);
 
+  /** Throws if the guest can never be held, so that it is killed without delay. */
+  default void requireHoldable(VmId vmid) throws IOException {}
+
   /**
    * Keeps the guest and its helpers from issuing writes, whatever quorate-api does, and takes it
    * off the network. It does not wait for earlier requests, and returns within the limit plus a

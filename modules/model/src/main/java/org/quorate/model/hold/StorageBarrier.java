@@ -19,6 +19,11 @@ public interface StorageBarrier {
   /** Opens the guest's routes, except those that are blocked for another guest too. */
   void unblock(ServiceId guest) throws IOException, InterruptedException;
 
+  /**
+   * As {@link #unblock}, but takes effect with the next {@link #verify}, for many guests at once.
+   */
+  void unblockLater(ServiceId guest) throws IOException;
+
   /** Whether routes were blocked for the guest, by this daemon or an earlier one. */
   boolean blocks(ServiceId guest);
 

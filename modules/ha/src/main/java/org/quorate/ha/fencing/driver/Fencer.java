@@ -240,9 +240,10 @@ public final class Fencer implements AutoCloseable {
     agents.prepare();
   }
 
-  /** Whether the node is lost, and a recovery waits for its fencing. May be called at any time. */
+  /** Whether the node is lost, and may have to be fenced. May be called at any time. */
   public boolean needsProof(NodeName node) {
-    return duty.needed().contains(node);
+    FencingDuty.Decision now = duty;
+    return now.needed().contains(node) || now.memory().outage().awaited().contains(node);
   }
 
   /** Lost nodes that this node must power off. May be called at any time. */

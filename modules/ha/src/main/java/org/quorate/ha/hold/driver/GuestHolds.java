@@ -42,6 +42,9 @@ public final class GuestHolds {
 
   private static final long VERIFY_EVERY_MS = 1_000;
 
+  /** A single failure may be a busy host. */
+  static final int BARRIER_FAILURES_MAX = 3;
+
   /** For a hold that an earlier daemon has left incomplete. */
   private static final Duration PAUSE_LIMIT = Duration.ofSeconds(1);
 
@@ -52,7 +55,7 @@ public final class GuestHolds {
   private final Predicate<Set<ServiceId>> kill;
   private final LongSupplier bootMs;
 
-  /** The guests that have a record. Changed under this object's monitor, like the next two. */
+  /** The guests that have a record. Changed under this object's monitor. */
   private final Map<ServiceId, HeldGuest> held = new ConcurrentHashMap<>();
 
   /** When each was discarded; its queued writes must never be sent. */
@@ -65,7 +68,10 @@ public final class GuestHolds {
   private volatile boolean shuttingDown;
 
   /** When {@link #verify} is next due. */
-  private long verifyAtMs = Long.MIN_VALUE;
+  private volatile long verifyAtMs = Long.MIN_VALUE;
+
+  /** How often in a row the barrier could not be verified. */
+  private int barrierFailures;
 
   /**
    * Takes over the holds of an earlier daemon.
@@ -144,6 +150,7 @@ public final class GuestHolds {
       return false;
     }
     try {
+      type.requireHoldable(VmId.parse(sid.name()));
       records.begin(sid);
       add(sid, type);
       return true;
@@ -215,6 +222,8 @@ public final class GuestHolds {
       case ResumeRule.Resume _ -> {
         if (fresh.getAsBoolean()) {
           guest.release();
+          verifyAtMs = Long.MIN_VALUE; // which opens its barrier
+
           releasedMs.put(sid, bootMs.getAsLong());
         }
       }
@@ -272,7 +281,7 @@ public final class GuestHolds {
     if (guest == null || guest.isBusy() || !(gone || guest.hasResumed())) {
       return Optional.empty();
     }
-    barrier.unblock(sid);
+    guest.unblock();
     if (gone && !leased.getAsBoolean()) {
       return Optional.empty();
     }
@@ -297,11 +306,18 @@ public final class GuestHolds {
     for (HeldGuest guest : held.values()) {
       guest.verify();
     }
+    select((_, guest) -> guest.hasEscaped()).forEach(sid -> discardedMs.putIfAbsent(sid, nowMs));
     try {
       barrier.verify();
-    } catch (IOException open) {
-      return Optional.of(
-          "the queued writes of held guests are no longer blocked: " + open.getMessage());
+      barrierFailures = 0;
+    } catch (IOException failed) {
+      if (barrierFailures++ == 0) {
+        LOG.warn("cannot update the storage barrier, will retry: {}", failed.getMessage());
+      }
+      if (barrierFailures >= BARRIER_FAILURES_MAX && hasQueuedWrites()) {
+        return Optional.of(
+            "the queued writes of held guests are no longer blocked: " + failed.getMessage());
+      }
     }
     return select(
             (sid, guest) ->

@@ -45,6 +45,9 @@ final class HeldGuest {
   /** Exists from the proof that the writes have drained until the release. */
   private final Path drainedMark;
 
+  /** Exists from the proof that all its routes are blocked until they may be opened. */
+  private final Path blockedMark;
+
   /** Suspends and blocks. */
   private final BackgroundStep control;
 
@@ -57,8 +60,8 @@ final class HeldGuest {
   /** Counts the releases; the result of a step from before the last one is void. */
   private int releases;
 
-  /** Whether all its routes are blocked; reset by the release. */
-  private boolean blocked;
+  /** Whether it may have written after its proof; reset when it has ended. */
+  private volatile boolean escaped;
 
   /** Null until the disks were checked, and after the release. */
   private @Nullable Disks disks;
@@ -75,6 +78,7 @@ final class HeldGuest {
     this.type = type;
     this.barrier = barrier;
     this.drainedMark = records.stateOf(sid).resolve("proven");
+    this.blockedMark = records.stateOf(sid).resolve("blocked");
     this.control = new BackgroundStep(sid);
     this.storage = new BackgroundStep(sid);
   }
@@ -90,7 +94,7 @@ final class HeldGuest {
       phase = Phase.SUSPENDING;
     }
     advance(Duration.ofMillis(Math.max(0, deadlines.pauseMs() - overdueMs)));
-    if (blocked || Files.exists(drainedMark)) {
+    if (isProven()) {
       return true;
     }
     if (overdueMs >= deadlines.killMs()) {
@@ -106,6 +110,10 @@ final class HeldGuest {
     return false;
   }
 
+  private boolean isProven() {
+    return !escaped && (Files.exists(blockedMark) || Files.exists(drainedMark));
+  }
+
   /** Starts the next step, or repeats one that has failed. */
   synchronized void advance(Duration pauseLimit) {
     if (phase != Phase.RESUMED && !type.runs(vmid)) {
@@ -118,7 +126,7 @@ final class HeldGuest {
     switch (phase) {
       case SUSPENDING -> control.start("suspend it", () -> suspend(pauseLimit));
       case SUSPENDED -> {
-        if (!blocked && !Files.exists(drainedMark)) {
+        if (!isProven()) {
           storage.start("drain its writes", () -> drain(current));
         }
       }
@@ -147,9 +155,7 @@ final class HeldGuest {
 
   private void block() throws IOException, InterruptedException {
     barrier.block(sid, type.routes(vmid));
-    synchronized (this) {
-      blocked = true;
-    }
+    DurableFile.writeUnsynced(blockedMark, "");
     LOG.warn("{} is held, and this host's traffic to its storage is blocked", sid);
   }
 
@@ -162,12 +168,13 @@ final class HeldGuest {
     }
   }
 
-  /** Suspends a guest again that another program has continued. */
+  /** A guest that another program has continued has lost its proof, and is killed. */
   synchronized void verify() throws InterruptedException {
     if (phase == Phase.SUSPENDED && stopReason == null) {
       try {
         type.suspend(vmid, Duration.ZERO);
       } catch (IOException failed) {
+        escaped = isProven();
         stop("it did not stay suspended (" + failed.getMessage() + ")");
       }
     }
@@ -205,12 +212,13 @@ final class HeldGuest {
       return;
     }
     releases++;
-    blocked = false;
+
     disks = null;
     diskErrors = 0;
     Files.deleteIfExists(drainedMark);
+    Files.deleteIfExists(blockedMark);
     phase = Phase.SUSPENDING; // if one of the next steps fails
-    barrier.unblock(sid);
+    barrier.unblockLater(sid);
     if (stopReason == null) {
       type.release(vmid);
     }
@@ -243,8 +251,19 @@ final class HeldGuest {
     return phase == Phase.RESUMED && stopReason == null;
   }
 
-  /** Whether only the barrier keeps writes of it from the storage. */
+  /** Whether the watchdog may have been closed for it although this host still has its writes. */
   boolean hasQueuedWrites() {
-    return barrier.blocks(sid) && !Files.exists(drainedMark);
+    return escaped || (Files.exists(blockedMark) && !Files.exists(drainedMark));
+  }
+
+  boolean hasEscaped() {
+    return escaped;
+  }
+
+  /** Removes the barrier of a guest that has resumed, or is proven to have ended. */
+  void unblock() throws IOException, InterruptedException {
+    escaped = false;
+    Files.deleteIfExists(blockedMark);
+    barrier.unblock(sid);
   }
 }

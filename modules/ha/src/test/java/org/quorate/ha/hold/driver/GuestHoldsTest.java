@@ -45,6 +45,7 @@ class GuestHoldsTest {
     volatile boolean runs = true;
     volatile boolean suspended;
     volatile boolean blocked;
+    volatile boolean continued;
     volatile boolean networked = true;
     volatile boolean barrierLost;
     volatile DiskEvidence evidence = DiskEvidence.UNCHANGED;
@@ -57,7 +58,10 @@ class GuestHoldsTest {
     }
 
     @Override
-    public void suspend(VmId vmid, Duration limit) {
+    public void suspend(VmId vmid, Duration limit) throws IOException {
+      if (continued) {
+        throw new IOException("continued");
+      }
       suspended = true;
     }
 
@@ -96,6 +100,11 @@ class GuestHoldsTest {
 
     @Override
     public void unblock(ServiceId guest) {
+      blocked = false;
+    }
+
+    @Override
+    public void unblockLater(ServiceId guest) {
       blocked = false;
     }
 
@@ -248,7 +257,33 @@ class GuestHoldsTest {
   void theHostIsResetIfTheBarrierIsLost() throws Exception {
     holdBlocked();
     host.barrierLost = true;
-    assertThat(holds.verify().orElseThrow()).contains("no longer blocked");
+    startDaemon();
+    assertThat(verifyRepeatedly().orElseThrow()).contains("no longer blocked");
+  }
+
+  private Optional<String> verifyRepeatedly() throws InterruptedException {
+    for (int failure = 1; failure < GuestHolds.BARRIER_FAILURES_MAX; failure++) {
+      assertThat(holds.verify()).isEmpty();
+      nowMs.addAndGet(1_000);
+    }
+    return holds.verify();
+  }
+
+  @Test
+  void aFailingBarrierThatNoGuestReliesOnResetsNothing() throws Exception {
+    holdDrained();
+    host.barrierLost = true;
+    assertThat(verifyRepeatedly()).isEmpty();
+  }
+
+  @Test
+  void aGuestThatWasContinuedLosesItsProof() throws Exception {
+    holdDrained();
+    host.continued = true;
+    assertThat(holds.verify()).isEmpty();
+    assertThat(hold(0).toKill()).containsExactly(VM);
+    nowMs.addAndGet(GuestHolds.DISCARD_MAX_MS);
+    assertThat(holds.verify()).isPresent();
   }
 
   @Test
