@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.ha.Stage.node;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.crm.CrmState;
@@ -26,6 +27,18 @@ class NodeFailureTest {
     assertThat(stage.runs("vm:101", "node2")).isTrue();
     assertThat(stage.runs("vm:102", "node3")).isTrue();
     assertThat(stage.at("node1").crm.state()).isEqualTo(CrmState.MASTER);
+  }
+
+  @Test
+  void aNodeThatReturnsWithinALongLeaseKeepsItsGuest() {
+    stage.signed = status -> status.promising(OptionalLong.of(86_900));
+    stage.rounds(1);
+    stage.at("node3").up = false;
+    stage.rounds(7);
+    stage.at("node3").up = true;
+    stage.rounds(2);
+    assertThat(stage.state("vm:102")).isEqualTo(ServiceState.STARTED);
+    assertThat(stage.at("node3").lrm.state()).isEqualTo(LrmState.ACTIVE);
   }
 
   @Test

@@ -26,6 +26,20 @@ class LeaseTest {
           Lease.fast(20_000, 4_000, 1_000, false));
 
   @Test
+  void aRestartExtendsALeaseAsFarAsTheLockAllows() {
+    Lease fast = Lease.fast(12_000, DEVICE_MS, 1_125, true);
+    assertThat(fast.outlastingRestart())
+        .isEqualTo(new Lease(3_000, 7_000, 75_000, 76_000, 10_000, 900));
+    assertThat(Lease.compatible(DEVICE_MS).outlastingRestart())
+        .isEqualTo(new Lease(10_000, 30_000, 72_000, 87_000, 10_000, 20_000));
+    assertThat(fast.allowingProofOf(80_000).outlastingRestart().fitsTheLock()).isTrue();
+    for (Lease kept :
+        List.of(Lease.behindMultiplexer(), Lease.fast(90_000, DEVICE_MS, 1_125, true))) {
+      assertThat(kept.outlastingRestart()).isEqualTo(kept);
+    }
+  }
+
+  @Test
   void theNumbersAreThoseOfTheDocument() {
     assertThat(Lease.compatible(DEVICE_MS))
         .isEqualTo(new Lease(10_000, 30_000, 45_000, 60_000, 10_000, 20_000));
