@@ -43,6 +43,11 @@ final class PowerOnRounds implements Rounds.Round {
 
   private static final Duration RETRY = Duration.ofSeconds(20);
 
+  /** A node that keeps failing would take the guests that return to it down each time. */
+  private static final int POWER_ONS_MAX = 3;
+
+  private static final Duration POWER_ONS_WINDOW = Duration.ofHours(24);
+
   private record Failures(int count, long retryAtNs) {}
 
   private final FenceControl control;
@@ -103,14 +108,27 @@ final class PowerOnRounds implements Rounds.Round {
         && !isMeantToBeOff(node);
   }
 
-  private static boolean isFencedBy(NodeName self, LedgerFile ledger) {
+  static boolean isFencedBy(NodeName self, LedgerFile ledger) {
     LedgerFile.Proven proven = ledger.proven();
     return proven != null
         && proven.proof().equals(Proof.FENCE_AGENT.label())
         && proven.by().equals(self.value())
         && System.currentTimeMillis() - proven.wallMs() < PROOF_AGE_MAX.toMillis()
-        && ledger.open().stream()
-            .noneMatch(entry -> entry.kind().equals(Evidence.Kind.POWER_ON.label()));
+        && ledger.open().stream().noneMatch(PowerOnRounds::isPowerOn);
+  }
+
+  static boolean keepsFailing(LedgerFile ledger) {
+    long sinceMs = System.currentTimeMillis() - POWER_ONS_WINDOW.toMillis();
+    return ledger.history().stream()
+            .filter(
+                loss ->
+                    loss.stream().anyMatch(entry -> isPowerOn(entry) && entry.wallMs() > sinceMs))
+            .count()
+        >= POWER_ONS_MAX;
+  }
+
+  private static boolean isPowerOn(LedgerFile.Entry entry) {
+    return entry.kind().equals(Evidence.Kind.POWER_ON.label());
   }
 
   private boolean hasGuestsToRecover(NodeName node) throws IOException {
@@ -133,6 +151,13 @@ final class PowerOnRounds implements Rounds.Round {
   private void powerOn(NodeName node) throws IOException, InterruptedException {
     List<FenceSwitch> switches = states.get().usable(node);
     if (switches.isEmpty()) {
+      return;
+    }
+    if (keepsFailing(control.ledger().read(node))) {
+      failures.put(node, new Failures(ATTEMPTS_MAX, 0));
+      log.accept(
+          "%s stays off after fencing: it was powered on %d times within %d hours. Repair it, then run 'quorate fence on %s'"
+              .formatted(node, POWER_ONS_MAX, POWER_ONS_WINDOW.toHours(), node));
       return;
     }
     List<NodePower.Answer> answers =

@@ -27,7 +27,9 @@ import org.quorate.fencing.agent.AgentRunner;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.DeviceCheck;
+import org.quorate.fencing.ledger.Evidence;
 import org.quorate.fencing.ledger.FenceAction;
+import org.quorate.fencing.ledger.Proof;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.FenceStates;
@@ -281,6 +283,43 @@ class FenceDevicesTest {
     startVerified();
     loseNode1AndRecover();
     until("both outlets were switched on", () -> asked.containsAll(List.of("11 ON", "12 ON")));
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void aNodeThatKeepsFailingStaysOff() throws Exception {
+    long nowMs = System.currentTimeMillis();
+    LedgerFile twice = poweredOnAt(nowMs - Duration.ofHours(25).toMillis(), nowMs, nowMs);
+    assertThat(PowerOnRounds.keepsFailing(twice)).isFalse();
+
+    write("ha/fence.cfg", PDU + "options power-on=1\n");
+    files.write(poweredOnAt(nowMs, nowMs, nowMs));
+    startVerified();
+    loseNode1AndRecover();
+
+    until(
+        "the log says why",
+        () -> cluster.log.stream().anyMatch(line -> line.startsWith("node1 stays off")));
+    assertThat(outletsOff).hasSize(2);
+  }
+
+  private static LedgerFile poweredOnAt(long... times) {
+    LedgerFile ledger = LedgerFile.empty(NODE1);
+    for (long wallMs : times) {
+      ledger = ledger.with(Evidence.Kind.POWER_ON, wallMs, "node2", "pdu").closed(List.of());
+    }
+    return ledger;
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void onlyANodeThatWasPoweredOffIsPoweredOn() {
+    for (Proof proof : Proof.values()) {
+      LedgerFile ledger =
+          LedgerFile.empty(NODE1).proven(proof, System.currentTimeMillis(), "node2", Set.of());
+      assertThat(PowerOnRounds.isFencedBy(FakeCluster.name(2), ledger))
+          .isEqualTo(proof == Proof.FENCE_AGENT);
+    }
   }
 
   @Test
