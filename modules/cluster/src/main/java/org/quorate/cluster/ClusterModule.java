@@ -93,6 +93,8 @@ public final class ClusterModule {
     this.etcPve = etcPve;
     this.clusterFs = clusterFs;
     state = new ClusterState(clusterFs);
+    SharedConfiguration configuration = new SharedConfiguration(FILES, clusterFs);
+    links = new ClusterLinks(configuration, transport.links(), self, ClusterLinks::queryCorosync);
     formation =
         new ClusterFormation(
             FILES,
@@ -103,11 +105,10 @@ public final class ClusterModule {
             HostNetwork.OF_THIS_HOST,
             ClusterFormation.PEER_PORT,
             IsolationReason.ofThisNode(),
-            journal);
+            journal,
+            links::advise);
     admission = new Admission(FILES, state, new ClusterKeys(etcPve), cleanup);
     tokens = new TokenAdmission(admission, FILES.etcPve(), clock);
-    SharedConfiguration configuration = new SharedConfiguration(FILES, clusterFs);
-    links = new ClusterLinks(configuration, transport.links(), self, ClusterLinks::queryCorosync);
     qdevice = new QDeviceSetup(configuration, FILES.etcPve(), FILES.etcCorosync());
     caRenewer =
         new CertificateAuthorityRenewer(

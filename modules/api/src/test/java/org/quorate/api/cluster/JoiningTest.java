@@ -171,7 +171,8 @@ class JoiningTest {
               network,
               member.port(),
               new IsolationReason(own.database()),
-              journal);
+              journal,
+              _ -> {});
     }
 
     boolean recover() throws Exception {

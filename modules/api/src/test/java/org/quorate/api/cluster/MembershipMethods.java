@@ -34,7 +34,8 @@ final class MembershipMethods {
             new FakeNetwork(),
             0,
             new IsolationReason(run),
-            Journal.in(run));
+            Journal.in(run),
+            _ -> {});
     Admission admission =
         new Admission(
             files,

@@ -77,6 +77,7 @@ final class ClusterFormationScenario implements CrashScenario {
         new FakeNetwork(),
         0,
         new IsolationReason(files.database()),
-        journal);
+        journal,
+        _ -> {});
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.cluster.config.CorosyncConfiguration;
@@ -16,7 +17,10 @@ import org.quorate.corosync.cfg.LinkStatus;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +86,43 @@ public final class ClusterLinks {
       }
     }
     return rows;
+  }
+
+  /** Logs the {@link LinkAdvice} for a node that has just become a member; never fails. */
+  public void advise(Progress log) {
+    try {
+      CorosyncConf conf = configuration.read();
+      advise(
+          conf.nodes().stream().map(ConfNode::name).toList(),
+          LinkInterface.ofThisHost(conf, self),
+          log);
+    } catch (IOException | Refused | InvalidInput unknown) {
+      log.line(
+          "cannot check for further cluster links ("
+              + unknown.getMessage()
+              + "): run 'quorate doctor' later");
+    }
+  }
+
+  void advise(List<NodeName> all, List<LinkInterface> interfaces, Progress log) throws IOException {
+    SortedMap<NodeName, List<LinkInterface>> nodes = new TreeMap<>();
+    nodes.put(self, interfaces);
+    LinkAdvice own = new LinkAdvice(nodes);
+    own.sharedDevices()
+        .forEach(shared -> log.warn(shared.title() + ". " + LinkAdvice.SharedDevice.REMEDY));
+    if (own.proposals(Set.of(self)).isEmpty()) {
+      return; // without waiting for the other nodes
+    }
+    for (NodeName node : all) {
+      if (!node.equals(self)) {
+        nodes.put(
+            node,
+            report(node).addresses().stream()
+                .map(address -> new LinkInterface(address, Set.of(), Set.of()))
+                .toList());
+      }
+    }
+    new LinkAdvice(nodes).proposals(nodes.keySet()).forEach(log::line);
   }
 
   private LinkReport report(NodeName node) throws IOException {

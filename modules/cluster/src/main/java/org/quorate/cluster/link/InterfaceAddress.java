@@ -1,9 +1,11 @@
 package org.quorate.cluster.link;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.corosync.conf.LinkAddress;
@@ -99,6 +101,22 @@ public record InterfaceAddress(String text, int prefix) {
   @Override
   public String toString() {
     return text + "/" + prefix;
+  }
+
+  /** The address of its network; empty if the prefix leaves no room for another host. */
+  Optional<InterfaceAddress> network() {
+    byte[] bytes = InetAddress.ofLiteral(text).getAddress();
+    for (int bit = prefix; bit < bytes.length * 8; bit++) {
+      bytes[bit / 8] &= (byte) ~(0x80 >> bit % 8);
+    }
+    try {
+      return prefix >= bytes.length * 8
+          ? Optional.empty()
+          : Optional.of(
+              new InterfaceAddress(InetAddress.getByAddress(bytes).getHostAddress(), prefix));
+    } catch (UnknownHostException impossible) {
+      throw new IllegalStateException(impossible);
+    }
   }
 
   /** Whether the other address is in this one's network. */

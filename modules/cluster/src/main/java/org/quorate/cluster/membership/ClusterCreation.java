@@ -8,9 +8,11 @@ import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.ha.files.HaFiles;
 import org.quorate.host.system.Services;
 import org.quorate.model.Progress;
 import org.quorate.model.Secret;
+import org.quorate.model.tree.Tree;
 
 /**
  * Creates a cluster with this node as its first member, and rolls back if a step fails. Each step
@@ -85,6 +87,9 @@ public final class ClusterCreation {
     CorosyncConf conf = CorosyncConf.parse(files.local().orElse(new byte[0]));
     if (!Files.exists(files.sharedConf())) {
       files.writeShared(conf);
+    }
+    try (Tree tree = new Tree(files.etcPve(), Tree.LIMIT)) {
+      new HaFiles(tree).writeNewClusterDefaults();
     }
     certificate.make(); // the join information needs it
     formation.done();

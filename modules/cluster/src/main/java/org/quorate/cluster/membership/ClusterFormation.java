@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.cluster.link.HostNetwork;
@@ -39,6 +40,7 @@ public final class ClusterFormation {
   private final NodeName self;
   private final HostNetwork network;
   private final Journal journal;
+  private final Consumer<Progress> linkAdvice;
   private final FormationState progress;
   private final ClusterCreation creation;
   private final ClusterJoin join;
@@ -46,6 +48,7 @@ public final class ClusterFormation {
 
   /**
    * @param peerPort normally {@link #PEER_PORT}
+   * @param linkAdvice runs when this node has become a member
    */
   public ClusterFormation(
       ClusterFiles files,
@@ -56,7 +59,9 @@ public final class ClusterFormation {
       HostNetwork network,
       int peerPort,
       IsolationReason isolation,
-      Journal journal) {
+      Journal journal,
+      Consumer<Progress> linkAdvice) {
+    this.linkAdvice = linkAdvice;
     this.files = files;
     this.self = self;
     this.network = network;
@@ -111,6 +116,7 @@ public final class ClusterFormation {
     try (TrackedOperation _ = journal.track(KIND.of(SUBJECT))) {
       creation.run(conf, log);
     }
+    linkAdvice.accept(log);
   }
 
   /** Refuses if this node is in a cluster from which it was not removed. */
@@ -122,5 +128,6 @@ public final class ClusterFormation {
     try (TrackedOperation _ = journal.track(KIND.of(SUBJECT))) {
       join.run(request, log);
     }
+    linkAdvice.accept(log);
   }
 }

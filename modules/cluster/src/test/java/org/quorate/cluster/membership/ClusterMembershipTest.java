@@ -132,6 +132,23 @@ class ClusterMembershipTest {
     assertThat(host.services).containsExactly("restart corosync", "restart quorate-clusterfs");
   }
 
+  @Test
+  void aNewClusterPowersFencedNodesOnUnlessThatIsConfigured() throws Exception {
+    Path fence = files.etcPve().resolve("ha/fence.cfg");
+    createDemo();
+    assertThat(fence).hasContent("options power-on=1");
+
+    Files.writeString(fence, "# rack 1\noptions delay=9\n");
+    creation().complete(host);
+    assertThat(fence).hasContent("# rack 1\noptions delay=9 power-on=1");
+
+    for (String kept : List.of("options power-on=0", "options power-on=never")) {
+      Files.writeString(fence, kept);
+      creation().complete(host);
+      assertThat(fence).hasContent(kept);
+    }
+  }
+
   /** The groups are notified of a new membership before all nodes have counted its votes. */
   @Test
   void aNewClusterIsReadyWhenItTakesChanges() throws Exception {
@@ -295,7 +312,8 @@ class ClusterMembershipTest {
             HostNetwork.OF_THIS_HOST,
             0,
             new IsolationReason(root),
-            journal)
+            journal,
+            _ -> {})
         .registerRecovery();
     assertThat(journal.pending()).hasSize(1);
     journal.recoverNow(ClusterFormation.KIND);
@@ -367,7 +385,7 @@ class ClusterMembershipTest {
     while (isRemovedAfterAPowerCutAt(cuts)) {
       cuts++;
     }
-    assertThat(cuts).isEqualTo(2);
+    assertThat(cuts).isEqualTo(3);
     assertThatThrownBy(() -> admission().remove(NODE2))
         .hasMessageContaining("Node node2 is not in the cluster");
   }

@@ -63,6 +63,16 @@ public record FenceFile(String text) {
     return checked(lines, lines.size() - 1, 1);
   }
 
+  /**
+   * With this setting for the cluster, unless it has one or an invalid line may be meant as one.
+   */
+  public FenceFile withDefault(String setting, String value) {
+    return read().settings(Optional.empty()).containsKey(setting)
+            || !FenceConfig.parse(text).problems().isEmpty()
+        ? this
+        : withOptions(Optional.empty(), Map.of(setting, value));
+  }
+
   /** Refuses a problem in the new lines, including a conflict with other lines. */
   private static FenceFile checked(List<String> lines, int first, int count) {
     String text = String.join("\n", lines) + "\n";

@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.fencing.agent.FenceConfig;
+import org.quorate.fencing.agent.FenceFile;
+import org.quorate.fencing.agent.FenceOptions;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.lrm.ShutdownRequest;
 import org.quorate.ha.probe.ProbesFile;
@@ -189,6 +191,16 @@ public final class HaFiles {
   public FenceConfig fence() throws IOException {
     Optional<String> text = tree.read(FENCE);
     return text.isEmpty() ? FenceConfig.empty() : FenceConfig.parse(text.get(), knownNodes());
+  }
+
+  /** Writes the settings that only a new cluster gets; may be repeated. */
+  public void writeNewClusterDefaults() throws IOException {
+    FenceFile before = new FenceFile(tree.read(FENCE).orElse(""));
+    FenceFile after = before.withDefault(FenceOptions.POWER_ON, "1");
+    if (!after.equals(before)) {
+      tree.directories("ha");
+      tree.write(FENCE, after.text());
+    }
   }
 
   /** The cluster's nodes, and former ones whose directory remains; any name without a cluster. */

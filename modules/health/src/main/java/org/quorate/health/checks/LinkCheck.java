@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.quorate.cluster.link.LinkAdvice;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
@@ -17,8 +18,18 @@ import org.quorate.health.Words;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.NodeName;
 
-/** The check {@code links}: whether each Corosync link connects all members. */
+/**
+ * The check {@code links}: whether each Corosync link connects all members, and whether the links
+ * are redundant.
+ */
 public record LinkCheck(ClusterFacts cluster) {
+  private static final String SHARED = "links/shared:";
+
+  /** Whether a finding of this check is about a link that is down. */
+  public static boolean isOutage(Finding finding) {
+    return !finding.id().startsWith(SHARED);
+  }
+
   /** One link from one member to another. */
   public record Path(
       int link, NodeName from, NodeName to, boolean connected, Optional<Double> latencyMs) {}
@@ -62,6 +73,8 @@ public record LinkCheck(ClusterFacts cluster) {
             findings.add(finding(link, down));
           }
         });
+    LinkAdvice advice = new LinkAdvice(cluster.reported(NodeReport::interfaces));
+    advice.sharedDevices().forEach(shared -> findings.add(finding(shared)));
     // Corosync lists no link to a peer that it cannot query.
     List<NodeName> checked = new ArrayList<>(cluster.reported(NodeReport::links).keySet());
     if (cluster.members().size() > 1) {
@@ -71,7 +84,17 @@ public record LinkCheck(ClusterFacts cluster) {
         links.size() == 1
             ? "1 link connects all nodes; there is no redundant link"
             : Words.count(links.size(), "link") + " connect all nodes";
-    return CheckOutcome.of(summary, findings).without(cluster.except(checked));
+    List<String> parts = new ArrayList<>(List.of(summary));
+    parts.addAll(advice.proposals(cluster.nodes()));
+    return CheckOutcome.of(String.join("; ", parts), findings).without(cluster.except(checked));
+  }
+
+  private static Finding finding(LinkAdvice.SharedDevice shared) {
+    return Finding.warning(
+            SHARED + shared.node() + ":" + shared.device(),
+            shared.title(),
+            LinkAdvice.SharedDevice.REMEDY)
+        .about(Finding.NODE, shared.node());
   }
 
   /** A cut cable shows on every node, but all broken paths end at its own. */

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.cluster.link.LinkInterface;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.corosync.cfg.Cfg;
 import org.quorate.corosync.cfg.LinkStatus;
 import org.quorate.corosync.cfg.NodeStatus;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
+import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.OsRelease;
 import org.quorate.model.io.ReadLimit;
@@ -116,6 +118,11 @@ public final class HostReadings {
     } catch (UnknownHostException unknown) {
       return "does not resolve";
     }
+  }
+
+  List<LinkInterface> interfaces(NodeName node) throws IOException {
+    byte[] conf = ReadLimit.DEFAULT.readBytes(root.resolve("etc/corosync/corosync.conf"));
+    return LinkInterface.ofThisHost(CorosyncConf.parse(conf), node);
   }
 
   /** Queries this node's Corosync. */

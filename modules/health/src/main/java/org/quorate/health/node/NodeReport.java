@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.quorate.cluster.link.LinkInterface;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.model.config.FileNotice;
 
@@ -27,10 +28,12 @@ public record NodeReport(
     Optional<String> nameProblem,
     Optional<List<ReplicationStatus>> replication,
     Optional<List<FileNotice>> notices,
-    Optional<String> refusal) {
-  /** A report of release 0.3.0 has no refusal. */
+    Optional<String> refusal,
+    Optional<List<LinkInterface>> interfaces) {
+  /** A report of release 0.3.0 has no refusal and no interfaces. */
   public NodeReport {
     refusal = Objects.requireNonNullElse(refusal, Optional.empty());
+    interfaces = Objects.requireNonNullElse(interfaces, Optional.empty());
   }
 
   /** The status key, whose value is in {@link CompressedJson}. */
@@ -103,6 +106,7 @@ public record NodeReport(
         nameProblem,
         Optional.empty(),
         notices,
-        refusal);
+        refusal,
+        interfaces);
   }
 }

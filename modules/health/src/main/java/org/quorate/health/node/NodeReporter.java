@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.quorate.cluster.link.LinkInterface;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.health.run.Sample;
@@ -40,6 +41,7 @@ public final class NodeReporter {
   private final Sample<String> reboot;
   private final Sample<NodeReport.DiskSpace> disk;
   private final Sample<List<NodeReport.PeerLink>> links;
+  private final Sample<List<LinkInterface>> interfaces;
   private final Sample<String> name;
   private final Sample<String> refusal;
   private final Sample<List<NodeReport.ReplicationStatus>> replication;
@@ -66,6 +68,8 @@ public final class NodeReporter {
     reboot = sample("reboot", host::rebootReason);
     disk = sample("root-disk", host::rootDisk);
     links = sample("links", () -> cluster.info().clustered() ? HostReadings.links() : List.of());
+    interfaces =
+        sample("interfaces", () -> cluster.info().clustered() ? host.interfaces(node) : List.of());
     notices = sample("notices", () -> files.call().stream().limit(NOTICES_MAX).toList());
     name = sample("host-name", () -> HostReadings.nameProblem(node));
     refusal = sample("refusal", () -> cluster.refusal().orElse(""));
@@ -96,8 +100,11 @@ public final class NodeReporter {
 
   public void publish() throws IOException, InterruptedException {
     Object nodes = cluster.info().nodes();
-    List<Sample<?>> samples = List.of(version, reboot, disk, links, name, replication, refusal);
-    samples.forEach(sample -> sample.refresh(nodes, sample.equals(name) ? SLOW : Duration.ZERO));
+    List<Sample<?>> samples =
+        List.of(version, reboot, disk, links, name, replication, refusal, interfaces);
+    List<Sample<?>> costly = List.of(name, interfaces);
+    samples.forEach(
+        sample -> sample.refresh(nodes, costly.contains(sample) ? SLOW : Duration.ZERO));
     notices.refresh(nodes, NOTICES_INTERVAL); // not awaited: a later report has it
     long deadlineNs = System.nanoTime() + WAIT.toNanos();
     for (Sample<?> sample : samples) {
@@ -114,7 +121,8 @@ public final class NodeReporter {
             value(name, nodes),
             value(replication, nodes),
             value(notices, nodes),
-            value(refusal, nodes));
+            value(refusal, nodes),
+            value(interfaces, nodes));
     byte[] bytes = CompressedJson.bytes(report);
     publisher.publish(
         NodeReport.KEY,

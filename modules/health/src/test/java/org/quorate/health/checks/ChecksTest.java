@@ -469,6 +469,28 @@ class ChecksTest {
   }
 
   @Test
+  void aFurtherNetworkIsProposedWithoutAFinding() throws Exception {
+    cluster.hosts.forEach(host -> host.devices = List.of("eno1", "eno2", "eno3"));
+    is("links", OK);
+    assertThat(outcome("links").text()).endsWith("'pvecm link add 2 --network 10.0.2.0/24'");
+    cluster.host(3).readable = false;
+    assertThat(outcome("links").summary()).doesNotContain("pvecm");
+  }
+
+  @Test
+  void twoLinksShareABond() throws Throwable {
+    comesAndGoes(
+        "links/shared:node3:bond0",
+        WARNING,
+        "links 0, 1 use the same interface 'bond0' on node node3",
+        () -> {
+          cluster.host(3).devices = List.of("bond0", "bond0");
+          assertThat(outcome("links").findings()).noneMatch(LinkCheck::isOutage);
+        },
+        () -> cluster.host(3).devices = List.of("bond0", "eno1"));
+  }
+
+  @Test
   void aCableIsCut() throws Throwable {
     comesAndGoes(
         "links/1",

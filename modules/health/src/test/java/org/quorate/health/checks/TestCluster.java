@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorate.ceph.Health;
 import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.cluster.link.InterfaceAddress;
+import org.quorate.cluster.link.LinkInterface;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
@@ -74,6 +76,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
     long used = 10;
     long clockAheadMs;
     List<Integer> links = List.of(0, 1);
+    List<String> devices = List.of();
     Set<Integer> cut = Set.of();
     List<NodeReport.ReplicationStatus> replication = List.of();
   }
@@ -239,7 +242,19 @@ final class TestCluster implements ClusterView, AutoCloseable {
         read.map(_ -> host.nameProblem),
         read.map(_ -> host.replication),
         read.map(_ -> host.notices),
-        read.map(_ -> host.refusal));
+        read.map(_ -> host.refusal),
+        read.map(_ -> interfaces(host)));
+  }
+
+  private List<LinkInterface> interfaces(Host host) {
+    return IntStream.range(0, host.devices.size())
+        .mapToObj(
+            n ->
+                new LinkInterface(
+                    new InterfaceAddress("10.0." + n + "." + (hosts.indexOf(host) + 1), 24),
+                    Set.of(host.devices.get(n)),
+                    host.links.contains(n) ? Set.of(n) : Set.of()))
+        .toList();
   }
 
   private SortedMap<NodeName, ClockOffset> offsets() {

@@ -29,7 +29,8 @@ class NodeReportTest {
                     new NodeReport.ReplicationStatus(
                         "100-0", "node2", 1, 2, 3, 4.5, 6, "no space"))),
             Optional.of(List.of(new FileNotice("/etc/vzdump.conf", 2, "unknown option"))),
-            Optional.of("its disk hangs"));
+            Optional.of("its disk hangs"),
+            Optional.of(List.of()));
     assertThat(CompressedJson.read(CompressedJson.bytes(report), NodeReport.class))
         .contains(report);
   }

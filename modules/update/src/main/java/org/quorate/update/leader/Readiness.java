@@ -16,6 +16,7 @@ import org.quorate.health.HealthStatus;
 import org.quorate.health.Words;
 import org.quorate.health.checks.CephCheck;
 import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.checks.LinkCheck;
 import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.NodeName;
@@ -29,7 +30,7 @@ record Readiness(UpdateContext context, Set<String> ignoredChecks) {
               "quorum", finding -> finding.status() == HealthStatus.CRITICAL,
               "nodes", _ -> true,
               "qdevice", _ -> true,
-              "links", _ -> true,
+              "links", LinkCheck::isOutage,
               "storages", _ -> true,
               "space",
                   finding ->
