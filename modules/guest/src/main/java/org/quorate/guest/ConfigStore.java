@@ -55,6 +55,9 @@ public class ConfigStore<C extends GuestConfig> {
   private final Function<byte[], C> parser;
   private final ReplicaCatalogs catalogs;
 
+  /** Set once, by {@link #deferWritesOf}. */
+  private volatile Optional<HeldGuests> holds = Optional.empty();
+
   /**
    * @param nodes normally {@code /etc/pve/nodes}
    * @param node this node
@@ -193,8 +196,34 @@ public class ConfigStore<C extends GuestConfig> {
     }
   }
 
+  /** Makes {@link #write} wait for a held guest: HA resumes it only with an unchanged file. */
+  public void deferWritesOf(HeldGuests held) {
+    holds = Optional.of(held);
+  }
+
+  private void awaitHoldEnd(VmId vmid) throws IOException {
+    Optional<HeldGuests> held = holds.filter(all -> all.contains(vmid));
+    if (held.isPresent()) {
+      Optional<String> before = read(vmid).map(GuestConfig::text);
+      Uninterruptible.run(() -> held.get().awaitEnd(vmid));
+      if (before.isEmpty() || !before.equals(read(vmid).map(GuestConfig::text))) {
+        throw new Superseded(type.label(vmid));
+      }
+    }
+  }
+
+  /** A deferred write would undo what another node has done meanwhile. */
+  private static final class Superseded extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    Superseded(String guest) {
+      super("the configuration of " + guest + " was moved or changed while it was held");
+    }
+  }
+
   /** Replaces the file atomically; readers see either the old or the new text. */
   public void write(VmId vmid, C config) throws IOException {
+    awaitHoldEnd(vmid);
     Path file = file(node, vmid);
     try {
       catalogs.replacing(
@@ -217,7 +246,7 @@ public class ConfigStore<C extends GuestConfig> {
               write(vmid, config);
               return;
             } catch (IOException refused) {
-              if (System.nanoTime() > end) {
+              if (refused instanceof Superseded || System.nanoTime() > end) {
                 throw refused;
               }
             }

@@ -77,6 +77,7 @@ public final class RuntimeWiring {
     this.cluster = cluster;
     runFiles = new RunFiles(settings.run().toString());
     HeldGuests holds = settings.heldGuests();
+    store.deferWritesOf(holds);
     locks = new GuestLocks(settings.locks(), holds::contains);
     taps = new Taps(settings.nodes().resolveSibling(""));
     probe = HostProbe.of(settings.qemu());

@@ -49,6 +49,7 @@ public final class RunWiring {
 
   public RunWiring(SharedWithVms node, ContainerStore store, ContainerMounts mounts) {
     this.store = store;
+    store.deferWritesOf(node.settings().heldGuests());
     bootQueue = node.bootQueue();
     ownership = new Ownership(GuestType.CONTAINER, node.quorum());
     processes = new ContainerProcesses(ContainerPaths.of(node.settings()), ContainerCgroup.ROOT);

@@ -124,7 +124,10 @@ public final class Replication {
     var there = cluster.replicas(target).holding(vmid);
     GuestLocks.Held held = locks.take(vmid, LOCK_WAIT);
     if (held == null) {
-      progress.line(passed(vmid));
+      progress.line(
+          locker.holds().contains(vmid)
+              ? store.label(vmid) + " is held: replication waits until it has resumed"
+              : passed(vmid));
       return Optional.empty();
     }
     boolean begun = false;

@@ -40,9 +40,11 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.testing.Suite;
 
 /** Real QEMU processes migrate a guest over TLS. */
@@ -180,6 +182,21 @@ class LiveMigrationTest extends TwoNodes {
     way.set(new Disturbed(new Direct(destination), () -> quorate = false, () -> {}));
     stays("no quorum");
     quorate = true;
+  }
+
+  @Test
+  void aGuestThatWasHeldMeanwhileIsNotHandedOver() throws Exception {
+    HoldRecords records = HoldRecords.below(dir.resolve("run1"));
+    Runnable hold =
+        () ->
+            assertThatCode(
+                    () -> {
+                      records.begin(GuestType.VM.service(VM));
+                      records.end(GuestType.VM.service(VM), "");
+                    })
+                .doesNotThrowAnyException();
+    way.set(new Disturbed(new Direct(destination), hold, () -> {}));
+    stays("was held during the migration");
   }
 
   @Test
