@@ -147,11 +147,13 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     this.selfFencing = new SelfFencingRounds(node, this::wakeFencer);
     this.questions = new Rounds("questions", settings.period(), selfFencing);
     this.addresses = new Rounds("addresses", settings.period(), selfFencing::exchange);
+    HoldRecords held = new HoldRecords(settings.run().resolve(HoldRecords.NAME));
     this.health =
         new HealthRounds(
             node,
             lrm::lastRound,
-            new ProbeRunner(look, guests::isPaused, this::wakeHealth),
+            new ProbeRunner(
+                look, sid -> held.isHeld(sid) || guests.isPaused(sid), this::wakeHealth),
             remedies,
             this::wakeLrm);
     this.healthRounds = new Rounds("health", settings.period(), health);
