@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords.Hold;
+import org.quorate.model.hold.HoldText;
 import org.quorate.model.pressure.Pressure;
 
 /**
@@ -13,6 +15,7 @@ import org.quorate.model.pressure.Pressure;
  * @param lock the operation that locked the configuration, if any
  * @param maxDiskBytes size of the first disk
  * @param reason why it is not executing although its process runs, or what its start waits for
+ * @param held for how long HA has held it; empty unless it does
  */
 public record GuestStatus(
     VmId vmid,
@@ -25,7 +28,36 @@ public record GuestStatus(
     int cpus,
     long maxMemoryBytes,
     long maxDiskBytes,
-    Optional<String> reason) {
+    Optional<String> reason,
+    Optional<Duration> held) {
+  /** Of a guest that is not held. */
+  public GuestStatus(
+      VmId vmid,
+      String name,
+      Optional<Run> run,
+      Optional<String> lock,
+      Optional<String> tags,
+      boolean template,
+      boolean agent,
+      int cpus,
+      long maxMemoryBytes,
+      long maxDiskBytes,
+      Optional<String> reason) {
+    this(
+        vmid,
+        name,
+        run,
+        lock,
+        tags,
+        template,
+        agent,
+        cpus,
+        maxMemoryBytes,
+        maxDiskBytes,
+        reason,
+        Optional.empty());
+  }
+
   /**
    * A guest's running process.
    *
@@ -86,5 +118,22 @@ public record GuestStatus(
   public GuestStatus with(Optional<Run> now, Optional<String> why) {
     return new GuestStatus(
         vmid, name, now, lock, tags, template, agent, cpus, maxMemoryBytes, maxDiskBytes, why);
+  }
+
+  /** A copy whose reason is the hold, if there is one. */
+  public GuestStatus during(Optional<Hold> hold) {
+    return new GuestStatus(
+        vmid,
+        name,
+        run,
+        lock,
+        tags,
+        template,
+        agent,
+        cpus,
+        maxMemoryBytes,
+        maxDiskBytes,
+        hold.map(HoldText::of).or(this::reason),
+        hold.map(Hold::age));
   }
 }

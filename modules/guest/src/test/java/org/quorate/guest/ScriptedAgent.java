@@ -20,7 +20,7 @@ import java.util.concurrent.CountDownLatch;
  * it would freeze the file systems of the machine that runs the tests.
  */
 public final class ScriptedAgent implements AutoCloseable {
-  /** The freezes and thaws received so far. */
+  /** The freezes, thaws and clock changes received so far. */
   public final List<String> commands = new CopyOnWriteArrayList<>();
 
   /** Changed by freeze and thaw, and by tests that start with a frozen guest. */
@@ -71,6 +71,10 @@ public final class ScriptedAgent implements AutoCloseable {
       }
       onShutdown.run();
       return "";
+    }
+    if (call.contains("guest-set-time")) {
+      commands.add("set-time");
+      return "{\"return\": {}}\n";
     }
     if (call.contains("fsfreeze-freeze")) {
       commands.add("freeze");

@@ -20,6 +20,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.watch.AutoBallooning;
 import org.quorate.guest.watch.CrashReporter;
+import org.quorate.guest.watch.HoldWatch;
 import org.quorate.guest.watch.MisplacedGuestAlarm;
 import org.quorate.guest.watch.NicWatch;
 import org.quorate.guest.watch.PauseReporter;
@@ -115,6 +116,7 @@ final class GuestWiring {
     AutoBallooning.watch(scheduler, guests.machines(), nodeConfig());
     guests.devices().start(scheduler, log::error);
     new NicWatch(log::error).watch(scheduler, guests.nics());
+    new HoldWatch(settings, guests.configs(), guests.agents()).watch(scheduler, statusChanged);
     new PauseReporter(log::error, log::info).watch(scheduler, guests.pauses(), statusChanged);
   }
 }

@@ -48,6 +48,7 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
       out.put(GuestState.QMP_STATUS, run.runState());
       out.put(GuestState.REASON, guest.reason().get());
     }
+    guest.held().ifPresent(time -> out.put(GuestState.HELD, time.toSeconds()));
     out.put("uptime", run.uptime().toSeconds());
     out.put("cpu", run.cpu());
     out.put("mem", run.memoryBytes());
@@ -66,7 +67,7 @@ record LocalGuestStates(List<GuestDriver> drivers, MetricStore history) implemen
   /** The row with the guest's limits, under the names of the metric history. */
   private static Map<String, Object> metrics(GuestStatus guest, Map<String, Object> row) {
     Map<String, Object> out = new LinkedHashMap<>(row);
-    out.keySet().removeAll(Set.of(GuestState.QMP_STATUS, GuestState.REASON));
+    out.keySet().removeAll(Set.of(GuestState.QMP_STATUS, GuestState.REASON, GuestState.HELD));
     out.computeIfPresent(
         "mem", (key, used) -> Math.min(((Number) used).longValue(), guest.maxMemoryBytes()));
     out.put("maxcpu", guest.cpus());

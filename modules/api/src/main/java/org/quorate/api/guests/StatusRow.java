@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.model.GuestType;
@@ -39,6 +40,10 @@ public final class StatusRow {
     row.put("diskwrite", run.disks().map(GuestStatus.DiskTraffic::writtenBytes).orElse(0L));
     row.putAll(run.pressure().percentages());
     guest.reason().ifPresent(reason -> row.put("status-reason", reason));
+    if (guest.held().isPresent()) {
+      row.put(GuestState.HELD, guest.held().get().toSeconds());
+      row.put(GuestState.QMP_STATUS, run.runState());
+    }
     if (guest.run().isPresent()) {
       row.put("pid", run.pid());
     }

@@ -30,7 +30,7 @@ final class ContainerText {
                     line(
                         text(row, "vmid"),
                         text(row, "status"),
-                        text(row, "lock"),
+                        row.containsKey("held") ? "held" : text(row, "lock"),
                         text(row, "name"))));
     session.out().print(lines);
     return 0;

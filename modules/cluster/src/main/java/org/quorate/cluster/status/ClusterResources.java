@@ -141,7 +141,7 @@ public final class ClusterResources {
     out.put("node", guest.node().value());
     out.put("name", guest.name());
     out.put("status", state.getOrDefault("status", "stopped"));
-    for (String key : List.of(GuestState.QMP_STATUS, GuestState.REASON)) {
+    for (String key : List.of(GuestState.QMP_STATUS, GuestState.REASON, GuestState.HELD)) {
       if (state.containsKey(key)) {
         out.put(key, state.get(key));
       }

@@ -50,8 +50,15 @@ public final class StatusPublisher {
 
   private static final List<Set<String>> LESS =
       List.of(
-          Set.of("status", "cpu", "mem", "uptime", GuestState.QMP_STATUS, GuestState.REASON),
-          Set.of("status", GuestState.QMP_STATUS, GuestState.REASON),
+          Set.of(
+              "status",
+              "cpu",
+              "mem",
+              "uptime",
+              GuestState.QMP_STATUS,
+              GuestState.REASON,
+              GuestState.HELD),
+          Set.of("status", GuestState.QMP_STATUS, GuestState.REASON, GuestState.HELD),
           Set.of("status", GuestState.QMP_STATUS),
           Set.of("status"));
 

@@ -29,6 +29,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
+import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.storage.DiskSize;
 
 /** Reads the status of guests. */
@@ -180,7 +181,10 @@ public final class StatusReader {
     }
     Optional<PauseState> pause = standstills.known(stopped.vmid(), process.get());
     String state = pause.map(PauseState::state).orElse("");
-    if (ask) {
+    Optional<Hold> hold = nodeProcesses.holds().of(stopped.vmid());
+    if (hold.isPresent()) {
+      state = "paused";
+    } else if (ask) {
       try {
         pause = standstills.ask(stopped.vmid(), process.get());
         state = pause.map(PauseState::state).orElse("running");
@@ -189,11 +193,11 @@ public final class StatusReader {
       }
     }
     GuestStatus.Run run = run(stopped.vmid(), process.get(), stopped.cpus(), state);
-    return stopped.with(Optional.of(run), pause.map(PauseState::reason));
+    return stopped.with(Optional.of(run), pause.map(PauseState::reason)).during(hold);
   }
 
   private GuestStatus.Run run(VmId vmid, QemuProcess process, int cpus, String state)
-      throws IOException, InterruptedException {
+      throws IOException {
     Taps.Traffic traffic = taps.traffic(vmid);
     Duration uptime = Duration.between(process.started(), Instant.now());
     return new GuestStatus.Run(

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,12 +22,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 import org.quorate.guest.ConfigChange;
+import org.quorate.guest.GuardedStop;
 import org.quorate.guest.GuestDriver;
+import org.quorate.guest.GuestStatus;
+import org.quorate.guest.ScriptedAgent;
+import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.watch.HoldWatch;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -95,6 +102,11 @@ class HeldVmTest {
   @Test
   void operationsAreRefusedUntilItHasResumed() throws Exception {
     hold();
+    for (GuestStatus status : List.of(driver.status(VM), driver.list().getFirst())) {
+      assertThat(status.run().orElseThrow().runState()).isEqualTo("paused");
+      assertThat(status.reason().orElseThrow()).startsWith("held since");
+      assertThat(status.held()).isPresent();
+    }
     var machines = node.guests.machines();
     for (ThrowingCallable operation :
         List.<ThrowingCallable>of(
@@ -116,6 +128,7 @@ class HeldVmTest {
     assertThat(node.runtime().locks.take(VM, Duration.ZERO)).as("a recovery's lock").isNull();
     resume();
     machines.reset(VM, false);
+    assertThat(driver.status(VM).reason()).isEmpty();
   }
 
   @Test
@@ -161,5 +174,70 @@ class HeldVmTest {
     assertThat(crashes).isEmpty();
     assertThatThrownBy(() -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageEndingWith("'qm stop 100'");
+  }
+
+  @Test
+  void itsClockIsSetOncePerHoldByWhicheverDaemonRuns() throws Exception {
+    try (var agent = new ScriptedAgent(Path.of(node.runtime().runFiles.agent(VM)))) {
+      for (int holds = 1; holds <= 2; holds++) {
+        hold();
+        resume();
+        for (int daemon = 0; daemon < 2; daemon++) {
+          var watch =
+              new HoldWatch(node.runtime().settings, node.guests.configs(), node.guests.agents());
+          for (Thread thread : watch.setClocks()) {
+            thread.join();
+          }
+        }
+        assertThat(agent.commands).hasSize(holds).containsOnly("set-time");
+      }
+    }
+  }
+
+  @Test
+  void neitherAShutdownsTimeoutNorAConfigurationWriteEndsAHold() throws Exception {
+    var runtime = node.runtime();
+    AtomicInteger waits = new AtomicInteger();
+    GuardedStop.Wait exit =
+        limit -> {
+          if (waits.incrementAndGet() > 1) {
+            return Optional.empty();
+          }
+          hold();
+          return Optional.of(GuardedStop.Failure.timeout(limit, ""));
+        };
+    var steps =
+        new GuardedStop.Steps() {
+          @Override
+          public boolean isStoppable(VmId vmid, boolean ignoreLock) {
+            return true;
+          }
+
+          @Override
+          public void killHeld(VmId vmid) {}
+
+          @Override
+          public Optional<GuardedStop.Shutdown> beginShutdown(
+              VmId vmid, boolean force, Progress progress) {
+            return Optional.of(new GuardedStop.Shutdown(exit, () -> {}));
+          }
+        };
+    var stop = new GuardedStop(runtime.store, runtime.locker, runtime.bootQueue, steps);
+    var shutdown =
+        begin(
+            () ->
+                stop.shutdown(VM, new ShutdownOptions(LIMIT, true, false, false), Progress.SILENT));
+    await().atMost(LIMIT).until(() -> records.isHeld(SID));
+    var write =
+        begin(
+            () -> {
+              runtime.store.write(VM, runtime.store.require(VM).with("name", "later"));
+              return driver.option(VM, "name");
+            });
+    assertWaits(write);
+    assertThat(shutdown).isNotDone();
+    resume();
+    assertThat(shutdown.get()).as("orderly").isTrue();
+    assertThat(write.get()).contains("later");
   }
 }

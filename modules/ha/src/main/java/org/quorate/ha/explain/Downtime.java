@@ -16,10 +16,12 @@ import org.quorate.model.ServiceId;
  * it as {@code started}.
  *
  * @param state replaces the record's state: {@code waiting}, {@code starting}, {@code paused},
- *     {@code unknown}; or the record's own
+ *     {@code held}, {@code unknown}; or the record's own
  * @param why a phrase whose subject is the guest
  */
 public record Downtime(String state, String why) {
+  public static final String HELD = "held";
+
   /**
    * The observed state on the service's node.
    *

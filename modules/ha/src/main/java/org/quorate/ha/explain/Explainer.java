@@ -187,6 +187,12 @@ public final class Explainer {
 
   private void state(ServiceConfig config, ServiceRecord record, Ranking ranking) {
     NodeName node = record.node();
+    Optional<Downtime> hold = facts.downtime().filter(down -> down.state().equals(Downtime.HELD));
+    if (hold.isPresent()) {
+      because.add("it " + hold.get().why());
+      waitsFor.add("quorum and a new HA lease on " + node);
+      return;
+    }
     switch (record.state()) {
       case REQUEST_START -> {
         because.add("a start is requested");

@@ -8,8 +8,7 @@ public final class HoldText {
   /** The first word of {@link #of}, by which clients recognize a held guest. */
   public static final String HELD = "held";
 
-  /** Why a guest is held, and what happens next. */
-  public static final String EXPLANATION =
+  private static final String EXPLANATION =
       "because its node's HA lease has expired; it resumes automatically when the node has quorum"
           + " and a new lease, unless another node has taken it over";
 

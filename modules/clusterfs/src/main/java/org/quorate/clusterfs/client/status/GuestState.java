@@ -18,6 +18,9 @@ public record GuestState(String status, String qmpStatus, Optional<String> reaso
   /** The key of {@link #reason}. */
   public static final String REASON = "status-reason";
 
+  /** The key of the seconds for which HA has held the guest; absent unless it does. */
+  public static final String HELD = "held";
+
   static GuestState of(Map<String, Object> published) {
     Object status = published.getOrDefault("status", "stopped");
     return new GuestState(

@@ -24,6 +24,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
+import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.model.pressure.Pressure;
 
 /** Reads the status of containers from their cgroups; it runs no program. */
@@ -166,7 +167,8 @@ public final class ContainerStatusReader {
     ContainerCgroup.Counters counters = cgroup.counters();
     Taps.Traffic traffic = veths.traffic(vmid);
     LaunchFiles files = processes.files(vmid);
-    boolean frozen = cgroup.isFrozen();
+    Optional<Hold> hold = settings.heldGuests().of(vmid);
+    boolean frozen = hold.isPresent() || cgroup.isFrozen();
     File root = processes.paths().rootfs(vmid).toFile();
     long usedBytes =
         stopped.ownFileSystem() ? Math.max(0, root.getTotalSpace() - root.getFreeSpace()) : 0;
@@ -183,8 +185,10 @@ public final class ContainerStatusReader {
             OptionalLong.of(usedBytes),
             Pressure.ofCgroup(cgroup.root(), cgroup.name()));
     return new ContainerStatus(
-        guest.with(
-            Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason()),
+        guest
+            .with(
+                Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason())
+            .during(hold),
         usedBytes,
         counters.swapBytes(),
         stopped.maxSwapBytes());

@@ -24,6 +24,7 @@ import org.quorate.ha.watch.Heartbeat;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.hold.HoldText;
 
 /** Finds guests whose published state contradicts their HA record. */
 final class Downtimes {
@@ -62,6 +63,13 @@ final class Downtimes {
             ? new TieFiles(files).read(Map.of(sid, config), home -> true)
             : Map.of();
     Optional<GuestState> state = live.state(sid, node);
+    Optional<String> hold =
+        state.flatMap(GuestState::reason).filter(reason -> reason.startsWith(HoldText.HELD));
+    // A node knows its own guests even without Corosync.
+    if (hold.isPresent()
+        && (node.equals(cluster.info().node()) || live.online(node).orElse(false))) {
+      return Optional.of(new Downtime(Downtime.HELD, "is " + hold.get()));
+    }
     Downtime.Observed observed =
         new Downtime.Observed(
             live.presence(node).orElse(NodePresence.OFFLINE),

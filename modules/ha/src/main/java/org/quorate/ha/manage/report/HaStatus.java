@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.fencing.ledger.Evidence;
 import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFileNotices;
@@ -426,7 +427,13 @@ public final class HaStatus {
                         Locale.ROOT, "%s %.1f s", entry.kind(), entry.sinceLossMs() / 1000.0))
             .toList();
     LedgerFile.Proven proven = file.proven();
-    String verdict = proven == null ? "not proven off" : "proven off by " + proven.proof();
+    boolean held =
+        file.open().stream()
+            .anyMatch(entry -> entry.kind().equals(Evidence.Kind.GUESTS_HELD.label()));
+    String verdict =
+        proven == null
+            ? "not proven off"
+            : held ? "its HA guests are proven held" : "proven off by " + proven.proof();
     return Optional.of(
         row(
             "ledger",
