@@ -19,6 +19,7 @@ import org.quorate.health.service.HealthModule;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.config.NotificationEditor;
@@ -45,6 +46,7 @@ final class HealthWiring {
                 node.lock(),
                 node.settings().state(),
                 HostReadings.ofThisHost(),
+                HoldRecords.below(node.settings().run()),
                 node.clock(),
                 System::nanoTime),
             sources);

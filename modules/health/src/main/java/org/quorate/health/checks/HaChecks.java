@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -14,12 +15,14 @@ import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.explain.FailoverLimits;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.report.HaStatus;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.health.AffectedGuests;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.Words;
@@ -111,9 +114,9 @@ public record HaChecks(
                         .causedBy(QuorumChecks.offlineOrSick(info, node));
                 default -> null;
               };
-          // The check of guests reports those that are paused.
+          // The check of guests reports those that are paused or held.
           case "down" ->
-              state.equals("paused")
+              state.equals("paused") || state.equals(Downtime.HELD)
                   ? null
                   : guest(row, String.valueOf(row.get("reason")), "")
                       .causedBy(QuorumChecks.offlineOrSick(info, node))
@@ -236,11 +239,15 @@ public record HaChecks(
   public CheckOutcome guests() {
     Set<NodeName> reporting = cluster.publishing(PublishedStatus.GUESTS);
     List<Finding> findings = new ArrayList<>();
+    Map<NodeName, List<AffectedGuests.Guest>> held = new TreeMap<>();
     int running = 0;
     for (Map<String, Object> row : cluster.resources().guestRows()) {
       NodeName node = new NodeName(String.valueOf(row.get("node")));
       if (reporting.contains(node) && "running".equals(row.get("status"))) {
         running++;
+        if (row.containsKey(GuestState.HELD)) {
+          held.computeIfAbsent(node, _ -> new ArrayList<>()).add(AffectedGuests.Guest.of(row));
+        }
         String problem = STUCK.get(String.valueOf(row.get(GuestState.QMP_STATUS)));
         if (problem != null) {
           String vmid = String.valueOf(row.get("vmid"));
@@ -268,8 +275,21 @@ public record HaChecks(
                 .notifiedAfter(Duration.ofMinutes(1))); // a large page cache takes a while
       }
     }
+    held.forEach((node, guests) -> findings.add(held(node, guests)));
     return CheckOutcome.of(
             Words.count(running, "running guest") + ", none paused by an error", findings)
         .without(cluster.except(reporting));
+  }
+
+  /** A shorter hold is notified by its incident. */
+  private Finding held(NodeName node, List<AffectedGuests.Guest> guests) {
+    return Finding.critical(
+            "guests/held:" + node,
+            "node %s holds its HA guests, because its lease has expired".formatted(node),
+            "They resume when it has a new lease. See 'journalctl -u quorate-ha' on that node.")
+        .about(Finding.NODE, node)
+        .affecting("HA guests that are held on this node", guests)
+        .causedBy(QuorumChecks.sick(cluster.info(), node.value()))
+        .notifiedAfter(Duration.ofMinutes(2));
   }
 }

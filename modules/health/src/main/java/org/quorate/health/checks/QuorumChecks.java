@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.corosync.conf.Votes;
@@ -121,25 +123,34 @@ public record QuorumChecks(ClusterFacts cluster) {
         missing.isEmpty()
             ? "node %s has no quorum".formatted(node)
             : "node %s has no quorum: it cannot reach %s".formatted(node, Words.list(missing));
-    List<AffectedGuests.Guest> stopped = stoppedHaGuests(node);
+    List<AffectedGuests.Guest> down =
+        haGuests(
+            node, row -> row.containsKey(GuestState.HELD) || "stopped".equals(row.get("status")));
+    boolean holds = !haGuests(node, row -> row.containsKey(GuestState.HELD)).isEmpty();
     String why =
-        stopped.isEmpty()
-            ? ""
-            : "A node without quorum stops its HA guests, because other nodes may take them over. ";
+        holds
+            ? "Held guests resume when quorum returns, unless other nodes have taken them over. "
+            : down.isEmpty()
+                ? ""
+                : "A node without quorum stops its HA guests, because other nodes may take them over. ";
     return Finding.critical(
             "quorum/lost",
             title,
             why
                 + "No guest can be started and no setting changed here. Bring the other nodes online, or repair the cluster links; see 'pvecm status'.")
         .about(Finding.NODE, node)
-        .affecting("HA guests that are stopped on this node", stopped)
+        .affecting(
+            holds
+                ? "HA guests that are held or stopped on this node"
+                : "HA guests that are stopped on this node",
+            down)
         .notifiedAfter(Duration.ofSeconds(10));
   }
 
-  private List<AffectedGuests.Guest> stoppedHaGuests(NodeName node) {
+  private List<AffectedGuests.Guest> haGuests(
+      NodeName node, Predicate<Map<String, Object>> matches) {
     try {
-      return cluster.guestsOn(
-          node, cluster.startedByHa().and(row -> "stopped".equals(row.get("status"))));
+      return cluster.guestsOn(node, cluster.startedByHa().and(matches));
     } catch (IOException | UncheckedIOException | InvalidInput unreadable) {
       return List.of(); // the loss of quorum must be reported all the same
     }

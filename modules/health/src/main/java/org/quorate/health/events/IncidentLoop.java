@@ -28,12 +28,15 @@ import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.operations.schedule.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records the incidents in {@code /etc/pve}, on the first reporting node. It only observes the
  * failover, in another process than the one that carries it out.
  */
 public final class IncidentLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(IncidentLoop.class);
   private static final Duration IDLE = Duration.ofSeconds(2);
 
   /** The resolution of the guests' downtimes. */
@@ -55,6 +58,7 @@ public final class IncidentLoop {
   private final Set<PastDecision> queued = new HashSet<>();
 
   private final OutageReports outages;
+  private final HoldReports holds;
 
   /** Advanced by each run, on every node; reset once an outage is reported. */
   private QuorumWatch quorum = new QuorumWatch.Joining();
@@ -62,11 +66,13 @@ public final class IncidentLoop {
   public IncidentLoop(
       NodeName node,
       ClusterFacts cluster,
+      HoldReports holds,
       NotificationQueue queue,
       BiConsumer<Severity, String> clusterLog) {
     this.node = node;
     this.cluster = cluster;
     this.queue = queue;
+    this.holds = holds;
     this.clusterLog = clusterLog;
     this.outages = new OutageReports(cluster.ha().tree());
     this.file =
@@ -96,6 +102,11 @@ public final class IncidentLoop {
   /** Observes once, and returns whether a failover is in progress. */
   public boolean run() throws IOException {
     watchQuorum();
+    try {
+      holds.publish(cluster);
+    } catch (IOException later) { // the other nodes' incidents are recorded all the same
+      LOG.debug("cannot publish the holds of this node's guests: {}", later.getMessage());
+    }
     if (!cluster.reporting().isFirst(node)) {
       return false;
     }
@@ -164,7 +175,13 @@ public final class IncidentLoop {
                           guest.dataLoss().isEmpty() ? Severity.WARNING : Severity.ERROR,
                           text.guest(guest)));
       case SETTLED ->
-          post(event, now, Severity.ERROR, EventType.FENCING, text.title(), text.text(_ -> true));
+          post(
+              event,
+              now,
+              incident.onlyHeld() ? Severity.WARNING : Severity.ERROR,
+              EventType.FENCING,
+              text.title(),
+              text.text(_ -> true));
       case RETURNED ->
           post(
               event,

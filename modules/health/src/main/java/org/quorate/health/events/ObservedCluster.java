@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.OpenEpoch;
+import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.guest.GuestStatus;
@@ -49,6 +50,9 @@ final class ObservedCluster implements IncidentFacts {
   /** Read on first use. */
   private @Nullable List<PastDecision> decisions;
 
+  /** Read on first use. */
+  private @Nullable Holds holds;
+
   ObservedCluster(ClusterFacts cluster, long nowMs) {
     this.cluster = cluster;
     this.nowMs = nowMs;
@@ -59,6 +63,14 @@ final class ObservedCluster implements IncidentFacts {
       reporting = cluster.reporting().reports().keySet();
     }
     return reporting;
+  }
+
+  @Override
+  public Holds holds() {
+    if (holds == null) {
+      holds = HoldReports.of(cluster);
+    }
+    return holds;
   }
 
   @Override
@@ -181,7 +193,9 @@ final class ObservedCluster implements IncidentFacts {
               NodeName home = new NodeName(node);
               boolean current = reporting().contains(home);
               boolean runs =
-                  "running".equals(row.get("status")) && (current || cluster.hasNoReports(home));
+                  "running".equals(row.get("status"))
+                      && !row.containsKey(GuestState.HELD)
+                      && (current || cluster.hasNoReports(home));
               return new GuestStatus(
                   node,
                   runs ? nowMs - uptime * 1000 : 0,

@@ -5,11 +5,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.quorate.model.GuestType;
 
 /**
- * The unplanned loss of one or more nodes or of quorum, and what became of the guests. Times are
- * milliseconds since 1970, or 0 for what has not happened.
+ * The unplanned loss of one or more nodes, of quorum or of an HA lease, and what became of the
+ * guests. Times are milliseconds since 1970, or 0 for what has not happened.
  *
  * @param number counts from 1; 0 while it may still be a short restart of Corosync
  * @param detectionMs how long Corosync's timeouts take to detect a failure, plus the wait for a
@@ -17,6 +18,7 @@ import org.quorate.model.GuestType;
  * @param notified whether its message was sent
  * @param closed whether nothing more is recorded
  * @param quorumLoss empty if the cluster kept its quorum
+ * @param holds those that have ended; release 0.3.0 ignores them
  */
 public record Incident(
     int number,
@@ -25,7 +27,24 @@ public record Incident(
     List<AffectedGuest> guests,
     boolean notified,
     boolean closed,
-    Optional<QuorumLoss> quorumLoss) {
+    Optional<QuorumLoss> quorumLoss,
+    List<Hold> holds) {
+  /**
+   * The time for which a node held a guest.
+   *
+   * @param reason why the guest was stopped; empty text if it resumed
+   */
+  public record Hold(
+      GuestType type, int vmid, String node, long sinceMs, long durationMs, String reason) {
+    long endMs() {
+      return sinceMs + durationMs;
+    }
+
+    boolean resumed() {
+      return reason.isEmpty();
+    }
+  }
+
   /**
    * @param witness the node that saw it
    */
@@ -119,10 +138,32 @@ public record Incident(
     guests = List.copyOf(guests);
     // Records of development builds before 0.3.0 lack it.
     quorumLoss = Objects.requireNonNullElse(quorumLoss, Optional.empty());
+    holds = List.copyOf(Objects.requireNonNullElse(holds, List.of()));
   }
 
   static Incident suspected(long detectionMs) {
-    return new Incident(0, detectionMs, List.of(), List.of(), false, false, Optional.empty());
+    return new Incident(
+        0, detectionMs, List.of(), List.of(), false, false, Optional.empty(), List.of());
+  }
+
+  Incident with(Hold hold) {
+    List<Hold> all = Stream.concat(holds.stream(), Stream.of(hold)).toList();
+    return new Incident(number, detectionMs, nodes, guests, notified, closed, quorumLoss, all);
+  }
+
+  /** Whether the outage only paused guests: all nodes are back, and no guest lost its memory. */
+  public boolean onlyHeld() {
+    return !holds.isEmpty()
+        && holds.stream().allMatch(Hold::resumed)
+        && nodes.stream()
+            .allMatch(node -> node.returnedMs() != 0 && (node.provenMs() == 0 || survived(node)))
+        && guests.stream().allMatch(guest -> guest.fate() == Fate.KEPT_RUNNING);
+  }
+
+  /** A node forgets its holds when it is reset or powered off. */
+  boolean survived(LostNode node) {
+    return holds.stream()
+        .anyMatch(hold -> hold.node().equals(node.name()) && hold.endMs() > node.provenMs());
   }
 
   /** When the cluster regained quorum; 0 if it never lost it. */
@@ -130,13 +171,13 @@ public record Incident(
     return quorumLoss.map(QuorumLoss::regainedMs).orElse(0L);
   }
 
-  /** When its first node left the membership, or quorum was lost. */
+  /** When its first node left the membership, or quorum was lost; else when a hold began. */
   public long lostMs() {
     return LongStream.concat(
             nodes.stream().mapToLong(LostNode::lostMs),
             quorumLoss.stream().mapToLong(QuorumLoss::lostMs))
         .min()
-        .orElse(0);
+        .orElseGet(() -> holds.stream().mapToLong(Hold::sinceMs).min().orElse(0));
   }
 
   /** When its last node was proven off; 0 if none was, or one is still offline without proof. */

@@ -38,6 +38,19 @@ public interface IncidentFacts {
     }
   }
 
+  /**
+   * @param ongoing whether a guest is still held
+   * @param ended the recent ones, which may be recorded already
+   */
+  record Holds(boolean ongoing, List<Incident.Hold> ended) {
+    public Holds {
+      ended = List.copyOf(ended);
+    }
+  }
+
+  /** What the members report about their held guests. */
+  Holds holds();
+
   /** By node name. */
   Map<String, Presence> nodes();
 

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.quorate.health.Words;
 
 /** An incident as people and the API read it. */
@@ -40,6 +41,14 @@ public record IncidentText(Incident incident, ZoneId zone) {
     if (fromReplica > 0) {
       parts.add(fromReplica + " from a replica, with data loss");
     }
+    if (resumed() > 0) {
+      parts.add(
+          "%s resumed after a hold of up to %s"
+              .formatted(Words.count(resumed(), "guest"), seconds(longestResumedMs())));
+    }
+    if (discarded() > 0) {
+      parts.add(Words.count(discarded(), "held guest") + " did not resume");
+    }
     if (down > 0) {
       parts.add(Words.count(down, "guest") + " not recovered");
     }
@@ -53,20 +62,68 @@ public record IncidentText(Incident incident, ZoneId zone) {
     return incident.guests().stream().filter(Incident.AffectedGuest::isUnknown).count();
   }
 
+  private long resumed() {
+    return incident.holds().stream()
+        .filter(Incident.Hold::resumed)
+        .map(Incident.Hold::vmid)
+        .distinct()
+        .count();
+  }
+
+  /** Stopping the old instance of a guest that has failed over is part of that failover. */
+  private long discarded() {
+    Set<Integer> restarted =
+        incident.guests().stream()
+            .filter(guest -> guest.fate() == Incident.Fate.RESTARTED)
+            .map(Incident.AffectedGuest::vmid)
+            .collect(Collectors.toSet());
+    return incident.holds().stream()
+        .filter(hold -> !hold.resumed() && !restarted.contains(hold.vmid()))
+        .count();
+  }
+
+  private long longestResumedMs() {
+    return incident.holds().stream()
+        .filter(Incident.Hold::resumed)
+        .mapToLong(Incident.Hold::durationMs)
+        .max()
+        .orElse(0);
+  }
+
+  private boolean hasResumed(Incident.AffectedGuest guest) {
+    return incident.holds().stream()
+        .anyMatch(hold -> hold.vmid() == guest.vmid() && hold.resumed());
+  }
+
+  /** Whether no loss of a node or of quorum was recorded, as after a short outage. */
+  private boolean onlyLeases() {
+    return incident.nodes().isEmpty() && incident.quorumLoss().isEmpty();
+  }
+
+  private List<String> holders() {
+    return incident.holds().stream().map(Incident.Hold::node).distinct().sorted().toList();
+  }
+
   private String cause() {
+    if (onlyLeases()) {
+      return "the HA lease expired" + (holders().isEmpty() ? "" : " on " + Words.list(holders()));
+    }
     return incident
         .quorumLoss()
         .map(
             loss ->
-                (incident.nodes().isEmpty() ? "" : nodes() + " failed, and ")
+                (incident.nodes().isEmpty() || incident.onlyHeld() ? "" : nodes() + " failed, and ")
                     + "the cluster had no quorum for "
                     + seconds(loss.regainedMs() - loss.lostMs()))
-        .orElse(nodes() + " failed");
+        .orElse(nodes() + (incident.onlyHeld() ? " lost contact with the cluster" : " failed"));
   }
 
   /** The milliseconds of each phase that has ended, in their order. */
   public Map<String, Long> phases() {
     Map<String, Long> phases = new LinkedHashMap<>();
+    if (onlyLeases()) {
+      return phases;
+    }
     phases.put("detection", incident.detectionMs());
     long quorateMs = Math.max(incident.lostMs(), incident.regainedMs());
     incident.quorumLoss().ifPresent(_ -> phases.put("quorum", quorateMs - incident.lostMs()));
@@ -108,7 +165,8 @@ public record IncidentText(Incident incident, ZoneId zone) {
                           : "was started again",
                       guest.to(),
                       seconds(incident.downtimeMs(guest).orElse(0)));
-          case KEPT_RUNNING -> "kept running on node " + guest.to();
+          case KEPT_RUNNING ->
+              (hasResumed(guest) ? "resumed" : "kept running") + " on node " + guest.to();
           case REMOVED -> "was removed";
           case ERROR -> "is in HA state 'error': see 'ha-manager why " + service(guest) + "'";
           case DOWN ->
@@ -134,8 +192,36 @@ public record IncidentText(Incident incident, ZoneId zone) {
   public String text(IntPredicate shown) {
     StringBuilder text =
         new StringBuilder(
-            "Incident %d, %s: %s\n\nTimeline, from the loss of membership:\n"
+            "Incident %d, %s: %s\n"
                 .formatted(incident.number(), Words.time(incident.lostMs(), zone), title()));
+    if (!onlyLeases()) {
+      appendLoss(text, shown);
+    }
+    List<Incident.Hold> holds = holds(shown);
+    if (!holds.isEmpty()) {
+      text.append("\nHeld guests:\n");
+      holds.forEach(hold -> text.append("  ").append(line(hold)).append('\n'));
+    }
+    return text.toString();
+  }
+
+  private List<Incident.Hold> holds(IntPredicate shown) {
+    return incident.holds().stream().filter(hold -> shown.test(hold.vmid())).toList();
+  }
+
+  private String line(Incident.Hold hold) {
+    return "%s %d was held on node %s for %s from %s, and %s"
+        .formatted(
+            hold.type().label(),
+            hold.vmid(),
+            hold.node(),
+            seconds(hold.durationMs()),
+            Words.time(hold.sinceMs(), zone),
+            hold.resumed() ? "resumed" : "was stopped there: " + hold.reason());
+  }
+
+  private void appendLoss(StringBuilder text, IntPredicate shown) {
+    text.append("\nTimeline, from the loss of membership:\n");
     timeline()
         .forEach(
             entry ->
@@ -168,7 +254,6 @@ public record IncidentText(Incident incident, ZoneId zone) {
           .append(Words.count(hidden, "guest"))
           .append(" not shown without VM.Audit\n");
     }
-    return text.toString();
   }
 
   private List<Map.Entry<Long, String>> timeline() {
@@ -269,6 +354,23 @@ public record IncidentText(Incident incident, ZoneId zone) {
             .filter(guest -> shown.test(guest.vmid()))
             .map(this::row)
             .toList());
+    if (!incident.holds().isEmpty()) {
+      data.put(
+          "holds",
+          Map.of(
+              "nodes",
+              holders(),
+              "resumed",
+              resumed(),
+              "stopped",
+              discarded(),
+              "seconds",
+              longestResumedMs() / 1000.0,
+              "only",
+              incident.onlyHeld() ? 1 : 0,
+              "guests",
+              holds(shown).stream().map(IncidentText::row).toList()));
+    }
     data.put("text", text(shown));
     return data;
   }
@@ -300,6 +402,22 @@ public record IncidentText(Incident incident, ZoneId zone) {
                         entry.detail()))
             .toList());
     return row;
+  }
+
+  private static Map<String, Object> row(Incident.Hold hold) {
+    return Map.of(
+        "vmid",
+        hold.vmid(),
+        "type",
+        hold.type().apiName(),
+        "node",
+        hold.node(),
+        "since",
+        hold.sinceMs() / 1000.0,
+        "seconds",
+        hold.durationMs() / 1000.0,
+        "reason",
+        hold.reason());
   }
 
   private static String service(Incident.AffectedGuest guest) {

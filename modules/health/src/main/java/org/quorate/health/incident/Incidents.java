@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * | none      | a node leaves as planned                   | none      |
  * | none      | a node is lost                             | suspected |
  * | none      | a node reports a past loss of quorum       | confirmed | QUORUM_LOST
+ * | none      | a node reports a hold that has ended       | confirmed |
  * | suspected | it returns                                 | none      |
  * | suspected | it is fenced, or stays away for 15 s       | confirmed | LOST
  * | confirmed | another node is lost                       | confirmed | LOST
@@ -37,6 +38,9 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
 
   /** Longer than a failover by watchdog alone. */
   private static final long SETTLED_MS = 180_000;
+
+  /** The nodes return from an outage at different times, and their holds share one message. */
+  private static final long HOLDS_QUIET_MS = 30_000;
 
   private static final long CLOSED_MS = 600_000;
 
@@ -86,7 +90,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     for (QuorumOutage outage : outages) {
       reported = OutageMerge.merged(reported, outage, facts.detectionMs());
     }
-    List<Incident> next = new ArrayList<>(reported);
+    List<Incident> next = new ArrayList<>(HoldMerge.merged(reported, facts));
     new TreeMap<>(nodes)
         .forEach(
             (node, presence) -> {
@@ -161,7 +165,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             List.copyOf(guests.values()),
             false,
             false,
-            incident.quorumLoss()));
+            incident.quorumLoss(),
+            incident.holds()));
   }
 
   /** Empty if it turns out to be no incident. */
@@ -171,7 +176,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
       Map<String, IncidentFacts.Presence> presence,
       IncidentFacts facts,
       long nowMs) {
-    boolean certain = before.number() > 0 || before.quorumLoss().isPresent();
+    boolean certain =
+        before.number() > 0 || before.quorumLoss().isPresent() || !before.holds().isEmpty();
     List<Incident.LostNode> nodes =
         before.nodes().stream()
             .map(
@@ -196,7 +202,9 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                 guest ->
                     before.quorumLoss().isPresent()
                         || nodes.stream().anyMatch(node -> node.name().equals(guest.from())))
-            .map(guest -> guest.isAwaited() ? follow(guest, nodes, lostMs, facts, nowMs) : guest)
+            .map(
+                guest ->
+                    guest.isAwaited() ? follow(guest, before, nodes, lostMs, facts, nowMs) : guest)
             .toList();
     boolean back =
         nodes.stream()
@@ -214,13 +222,14 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
       return back
           ? Optional.empty()
           : Optional.of(
-              new Incident(0, detectionMs, nodes, guests, false, false, Optional.empty()));
+              new Incident(
+                  0, detectionMs, nodes, guests, false, false, Optional.empty(), List.of()));
     }
-    boolean notified =
-        before.notified()
-            || nowMs - Math.max(lostMs, before.regainedMs()) >= SETTLED_MS
+    boolean settled =
+        nowMs - Math.max(lostMs, before.regainedMs()) >= SETTLED_MS
             || guests.stream()
                 .noneMatch(guest -> guest.managed() && guest.fate() == Incident.Fate.DOWN);
+    boolean notified = before.notified() || (settled && !awaitsHolds(before, facts, nowMs));
     long returnedMs = nodes.stream().mapToLong(Incident.LostNode::returnedMs).max().orElse(0);
     boolean closed =
         notified
@@ -235,7 +244,15 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             guests,
             notified,
             closed,
-            before.quorumLoss()));
+            before.quorumLoss(),
+            before.holds()));
+  }
+
+  private static boolean awaitsHolds(Incident incident, IncidentFacts facts, long nowMs) {
+    long endMs = incident.holds().stream().mapToLong(Incident.Hold::endMs).max().orElse(0);
+    long lastMs = Math.max(endMs, Math.max(incident.lostMs(), incident.regainedMs()));
+    return nowMs - endMs < HOLDS_QUIET_MS
+        || (facts.holds().ongoing() && nowMs - lastMs < SETTLED_MS);
   }
 
   private static Incident.LostNode follow(
@@ -263,6 +280,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
 
   private static Incident.AffectedGuest follow(
       Incident.AffectedGuest guest,
+      Incident incident,
       List<Incident.LostNode> nodes,
       long lostMs,
       IncidentFacts facts,
@@ -288,8 +306,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
                 node ->
                     node.returnedMs() == 0
                         || nowMs - node.returnedMs() < REPUBLISHED_MS
-                        // No guest outlives the fencing of its node.
-                        || status.startedMs() < node.provenMs());
+                        // No guest outlives the fencing of its node, except by a hold.
+                        || (status.startedMs() < node.provenMs() && !incident.survived(node)));
     boolean runs = status.startedMs() != 0 && !outdated;
     Incident.Fate fate =
         !runs
@@ -317,6 +335,9 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     stored.ifPresent(
         before ->
             happened(before).forEach(event -> known.add(List.of(event.kind(), event.subject()))));
+    if (now.onlyHeld() && stored.filter(Incident::notified).isEmpty()) {
+      known.add(List.of(Kind.RETURNED, "")); // the first message says it all
+    }
     happened(now).stream()
         .filter(event -> !known.contains(List.of(event.kind(), event.subject())))
         .forEach(events::add);
@@ -365,6 +386,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
 
   private static int entries(Incident incident) {
     return incident.guests().size()
+        + incident.holds().size()
         + incident.nodes().stream().mapToInt(node -> node.evidence().size()).sum();
   }
 }

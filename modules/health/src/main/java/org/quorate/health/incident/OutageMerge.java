@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** Adds a node's report of a loss of quorum to the incidents. */
 final class OutageMerge {
   /** The nodes notice a change of membership at different times, and by different clocks. */
-  private static final long SLACK_MS = 10_000;
+  static final long SLACK_MS = 10_000;
 
   private OutageMerge() {}
 
@@ -58,7 +58,8 @@ final class OutageMerge {
             false,
             false,
             Optional.of(
-                new Incident.QuorumLoss(outage.witness(), outage.lostMs(), outage.regainedMs()))));
+                new Incident.QuorumLoss(outage.witness(), outage.lostMs(), outage.regainedMs())),
+            incident.holds()));
     return next;
   }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
+import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.ha.status.ManagerStatus;
@@ -39,7 +40,7 @@ import org.quorate.model.config.GuestConfig;
 
 /**
  * The page {@code /metrics}. Every node describes the whole cluster; one without quorum describes
- * only that, because its other data may be outdated.
+ * only that and its held guests, because its other data may be outdated.
  *
  * @param version the row of {@code /version}
  */
@@ -86,11 +87,12 @@ public record ClusterMetrics(
           info.configVersion());
     }
     checks(out, report, shown);
+    List<Map<String, Object>> guests =
+        cluster.resources().guestRows().stream()
+            .filter(row -> shown.test(Map.of(Finding.VMID, label(row, "vmid"))))
+            .toList();
+    holds(out, guests);
     if (info.quorate() || !info.clustered()) {
-      List<Map<String, Object>> guests =
-          cluster.resources().guestRows().stream()
-              .filter(row -> shown.test(Map.of(Finding.VMID, label(row, "vmid"))))
-              .toList();
       resources(out, guests, shown);
       membership(out, info, report);
       backups(out, guests);
@@ -98,6 +100,19 @@ public record ClusterMetrics(
       incidents(out);
     }
     return out.text();
+  }
+
+  private static void holds(Exposition out, List<Map<String, Object>> guests) {
+    for (Map<String, Object> row : guests) {
+      if (row.get(GuestState.HELD) instanceof Number seconds) {
+        out.gauge(
+            "quorate_guest_held_seconds",
+            "For how long the guest has been held.",
+            seconds,
+            "id",
+            label(row, "id"));
+      }
+    }
   }
 
   private static String label(Map<String, Object> row, String key) {

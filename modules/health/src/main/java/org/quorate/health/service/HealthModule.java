@@ -37,6 +37,7 @@ import org.quorate.health.checks.LinkCheck;
 import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.checks.StorageChecks;
 import org.quorate.health.events.AlertLoop;
+import org.quorate.health.events.HoldReports;
 import org.quorate.health.events.IncidentLoop;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
@@ -50,6 +51,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.Severity;
@@ -77,6 +79,7 @@ public final class HealthModule {
       FileLock lock,
       Path state,
       HostReadings host,
+      HoldRecords holds,
       InstantSource clock,
       LongSupplier nanos) {}
 
@@ -141,7 +144,13 @@ public final class HealthModule {
         new BackupRecords(
             tree, node.name(), node.clock(), ZoneId.systemDefault(), sources.archives());
     monitor = new HealthMonitor(checks(), node.view(), node.nanos());
-    incidents = new IncidentLoop(node.name(), cluster, queue, node.log());
+    incidents =
+        new IncidentLoop(
+            node.name(),
+            cluster,
+            new HoldReports(node.name(), node.holds(), node.publisher()),
+            queue,
+            node.log());
     alerts = new AlertLoop(node.name(), cluster, monitor, queue);
     reporter =
         new NodeReporter(

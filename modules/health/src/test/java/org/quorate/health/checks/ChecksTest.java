@@ -45,6 +45,8 @@ import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.StartReportJson;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.report.HaInsights;
 import org.quorate.ha.shutdown.Phase;
 import org.quorate.ha.status.StartReport;
 import org.quorate.ha.watchdog.WatchdogState;
@@ -808,6 +810,52 @@ class ChecksTest {
               assertThat(incident.guests()).hasSize(1);
             });
     assertThat(cluster.tree.list("priv/health/quorum-loss")).isEmpty();
+  }
+
+  @Test
+  void aHeldGuestIsShownWithAndWithoutQuorum() throws Exception {
+    String held =
+        "{\"%d\":{\"status\":\"running\",\"qmpstatus\":\"paused\",\"status-reason\":\"held since noon\",\"held\":42}}";
+    cluster.publish(2, PublishedStatus.GUESTS, held.formatted(100));
+    assertThat(cluster.check("ha", "guests").findings())
+        .extracting(Finding::id)
+        .containsExactly("guests/held:node2");
+
+    cluster.quorate = false;
+    var evacuation = new Evacuation(cluster.files, cluster, (_, _, _) -> List.of());
+    assertThat(
+            new HaInsights(cluster.files, cluster, () -> cluster.now)
+                .why(ServiceId.parse("vm:100"), evacuation))
+        .containsEntry("state", "held")
+        .containsEntry("because", List.of("it is held since noon"));
+    assertThat(cluster.module.metrics(Map.of(), _ -> GuestConfig.parse("")).text(_ -> true))
+        .contains("quorate_guest_held_seconds{id=\"qemu/100\"} 42");
+
+    cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
+    cluster.write("ha/resources.cfg", "vm: 200\n\tstate started\n");
+    cluster.publish(1, PublishedStatus.GUESTS, held.formatted(200));
+    assertThat(only("quorum").affected().line())
+        .endsWith("held or stopped on this node: VM 200 (db).\n");
+  }
+
+  @Test
+  void holdsWithoutAFailedNodeAreNotifiedOnceTheLastHasEnded() throws Exception {
+    ServiceId vm = ServiceId.parse("vm:100");
+    ServiceId ct = ServiceId.parse("ct:200");
+    cluster.holds.begin(vm);
+    cluster.holds.begin(ct);
+    cluster.holds.end(vm, "");
+    assertThat(incidentsAfterAMinute()).extracting(Incident::notified).containsExactly(false);
+    cluster.holds.end(ct, "another host has used its disks");
+    assertThat(incidentsAfterAMinute()).extracting(Incident::closed).containsExactly(true);
+    assertThat(cluster.module.queue().pending())
+        .singleElement()
+        .satisfies(
+            delivery ->
+                assertThat(delivery.notification().title())
+                    .startsWith(
+                        "the HA lease expired on node1: 1 guest resumed after a hold of up to")
+                    .endsWith("1 held guest did not resume"));
   }
 
   private void fenceDevice(DeviceCheck.State state, int failures) throws IOException {

@@ -46,6 +46,7 @@ import org.quorate.health.run.HealthCheck;
 import org.quorate.health.service.HealthModule;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
@@ -83,6 +84,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
 
   final Tree tree;
   final HaFiles files;
+  final HoldRecords holds;
   final HealthModule module;
   final List<Host> hosts = new ArrayList<>();
   final List<FileNotice> notices = new ArrayList<>();
@@ -95,6 +97,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
   TestCluster(Path directory, int size) throws IOException {
     tree = new Tree(Files.createDirectories(directory.resolve("pve")), Duration.ofMinutes(1));
     files = new HaFiles(tree);
+    holds = HoldRecords.below(directory);
     for (int id = 1; id <= size; id++) {
       hosts.add(new Host());
       tree.directories("nodes/node" + id + "/qemu-server");
@@ -116,11 +119,12 @@ final class TestCluster implements ClusterView, AutoCloseable {
             new HealthModule.Node(
                 name(1),
                 this,
-                (_, _) -> {},
+                (key, value) -> values.put(name(1) + " " + key, value),
                 (_, _) -> {},
                 lock,
                 directory,
                 new HostReadings(directory, directory),
+                holds,
                 () -> now,
                 () -> now.toEpochMilli() * 1_000_000),
             new HealthModule.Sources(

@@ -28,6 +28,7 @@ class IncidentsTest implements IncidentFacts {
   private final Map<String, LedgerView> ledgers = new HashMap<>();
   private final List<String> events = new ArrayList<>();
   private final List<QuorumOutage> outages = new ArrayList<>();
+  private final List<Incident.Hold> holds = new ArrayList<>();
   private Incidents state = Incidents.NONE;
   private long nowMs = START_MS;
   private long voteWaitMs;
@@ -35,6 +36,11 @@ class IncidentsTest implements IncidentFacts {
   @Override
   public Map<String, Presence> nodes() {
     return nodes;
+  }
+
+  @Override
+  public Holds holds() {
+    return new Holds(false, holds);
   }
 
   @Override
@@ -222,6 +228,64 @@ class IncidentsTest implements IncidentFacts {
     assertThat(data.at("/quorum/by").asString()).isEqualTo("node1");
     assertThat(data.at("/counts/recovered").asInt()).isEqualTo(3);
     assertThat(data.at("/phases/0/estimated").asInt()).isEqualTo(1);
+  }
+
+  private void returnAndResume(String node, int vmid) {
+    nodes.put(node, Presence.MEMBER);
+    holds.add(new Incident.Hold(GuestType.VM, vmid, node, START_MS, nowMs - START_MS, ""));
+    guests.put(vmid, new GuestStatus(node, START_MS - 300_000, false, 0, ""));
+  }
+
+  @Test
+  void anOutageOfAllLinksIsOneMessageWithoutAFailedNode() {
+    lose("node2", 101);
+    lose("node3", 102);
+    outages.addAll(withoutQuorum(600));
+    returnAndResume("node2", 101);
+    pass(20);
+    returnAndResume("node3", 102);
+    pass(60);
+
+    assertThat(events).containsOnlyOnce("SETTLED").doesNotContain("RETURNED");
+    assertThat(text().title())
+        .isEqualTo(
+            "the cluster had no quorum for 600.0 s: 2 guests resumed after a hold of up to 620.0 s");
+    assertThat(text().text(vmid -> vmid == 101))
+        .contains("VM 101 was held on node node2 for 600.0 s from 2026-01-02 03:04:05, and resumed")
+        .doesNotContain("VM 102");
+  }
+
+  @Test
+  void aGuestThatResumesAfterItsNodesLeaseExpiredHasNotFailedOver() {
+    lose("node2", 100);
+    pass(25);
+    ledgers.put("node2", new LedgerView(List.of(), "lease", nowMs));
+    pass(5);
+    returnAndResume("node2", 100);
+    pass(60);
+
+    assertThat(events).containsExactly("LOST node2", "FENCED node2", "SETTLED");
+    assertThat(text().text(_ -> true))
+        .contains(
+            "node node2 lost contact with the cluster: 1 guest resumed", "(vm100) resumed on");
+  }
+
+  @Test
+  void theHoldOfAGuestThatFailedOverJoinsItsClosedIncident() {
+    lose("node2", 100);
+    pass(3);
+    fence("node2");
+    recover(100, "node1", "");
+    pass(60);
+    nodes.put("node2", Presence.MEMBER);
+    pass(2);
+    String title = text().title();
+    holds.add(new Incident.Hold(GuestType.VM, 100, "node2", START_MS, 65_000, "it has moved"));
+    pass(60);
+
+    assertThat(events).containsOnlyOnce("SETTLED", "RETURNED");
+    assertThat(text().title()).isEqualTo(title);
+    assertThat(text().text(_ -> true)).contains("was stopped there: it has moved");
   }
 
   @Test
