@@ -72,3 +72,7 @@ test('the rows in view follow from their heights', () => {
   assert.deepEqual(rowsBetween(offsets, 900, 999), { first: 3, end: 4 });
   assert.deepEqual(rowsBetween(offsetsOf([]), 0, 9), { first: 0, end: 0 });
 });
+
+test('a held guest shows the duration from its first second', () => {
+  assert.deepEqual([0, 130].map(held => sign({ status: 'running', template: 0, qmpstatus: 'paused', held }).word), ['held for 0\u00a0s', 'held for 2\u00a0minutes']);
+});

@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import { joinOptions, kindOf, outletsOf, placesOf, splitOptions } from '../src/fencing/devices';
 import { checkText, parseCheck } from '../src/ha/check';
 import { nodesText, parseNodes } from '../src/ha/rules';
-import { findIncident, type Incident } from '../src/incidents/incident';
+import { cause, findIncident, outcome, type Incident } from '../src/incidents/incident';
+import { timeline } from '../src/incidents/timeline';
 import { ticks } from '../src/whatif/forecast';
 
 test("a fence device's options without a field are kept as they are written", () => {
@@ -31,4 +32,11 @@ test("an incident is found by its number, or as a node's last one before a time"
 
 test('the time axis ends after the last start', () => {
   assert.deepEqual([ticks(8), ticks(50), ticks(130)], [[0, 2, 4, 6, 8, 10], [0, 10, 20, 30, 40, 50, 60], [0, 30, 60, 90, 120, 150]]);
+});
+
+test('an incident in which guests were only held names no failure', () => {
+  const holds = { nodes: ['node1'], resumed: 1, stopped: 0, seconds: 12, only: 1, guests: [{ vmid: 100, node: 'node1', since: 50, seconds: 12, reason: '' }] };
+  const held: Incident = { number: 1, lost: 50, open: 0, settled: 1, counts: { guests: 0, recovered: 0, down: 0 }, nodes: [], phases: [], guests: [], holds, text: '' };
+  assert.match(`${cause(held)} ${outcome(held)}`, /^The HA lease expired on node1\. 1 guest resumed after a hold of 12\S*\ss\.$/);
+  assert.deepEqual(timeline(held).map(event => event.time), [50, 62]);
 });

@@ -42,7 +42,7 @@
   <div class="banner is-bad" role="alert">
     <Icon shape="warn" tone="bad" />
     <div>
-      <p><b>{t('No quorum on {node}.', { node: node || location.hostname })}</b> {t('Nothing can be started or changed, and this node stops its HA guests.')}</p>
+      <p><b>{t('No quorum on {node}.', { node: node || location.hostname })}</b> {t('Nothing can be started or changed, and this node holds its HA guests.')}</p>
       <p>
         {#if offline.length}{n(offline.length, '{names} is unreachable: start it, or repair the cluster network.', '{names} are unreachable: start them, or repair the cluster network.', { names: list(offline) })}{/if}
         {#if checks.allowed}<a href="#/health">{t('See the health checks')}</a>{/if}

@@ -2,6 +2,7 @@
   import { haWord, sign, tagsOf } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
   import Tag from '../ui/Tag.svelte';
+  import { duration } from '../ui/units';
   import { t } from '../ui/words';
   import { cluster } from './clusterState.svelte';
   import type { Row } from './tree';
@@ -39,6 +40,7 @@
     {@const ha = haWord(guest)}
     {@const tags = tagsOf(guest).slice(0, TAGS_SHOWN)}
     <span class="tags" style:--count={tags.length}>{#each tags as name, at (at)}<Tag {name} />{/each}</span>
+    {#if guest.held !== undefined}<span class="end" aria-hidden="true">{duration(guest.held)}</span>{/if}
     {#if guest.type === 'lxc'}<Icon shape="container" tone="off" word={t('container')} />{/if}
     {#if ha}<Icon shape={ha.tone ? 'warn' : 'shield'} tone={ha.tone.replace('is-', '') || 'off'} word={ha.text} />{/if}
   {:else if node && cluster().maintenance.includes(node.node)}

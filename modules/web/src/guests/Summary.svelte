@@ -5,7 +5,7 @@
   import Icon from '../ui/Icon.svelte';
   import { capital, told } from '../ui/words';
   import Changes from './Changes.svelte';
-  import { isOffline, isPaused, pathOf } from './guests';
+  import { isHeld, isOffline, isPaused, pathOf } from './guests';
   import type { Config } from './hardware';
   import HardwareSummary from './HardwareSummary.svelte';
   import Notes from './Notes.svelte';
@@ -22,7 +22,7 @@
 {#if offline}
   <Placement {guest} />
 {:else}
-  {#if guest['status-reason'] && guest.qmpstatus !== 'paused'}<p role="status"><Icon shape={isPaused(guest) ? 'pause' : 'warn'} tone="warn" /> {capital(told(guest['status-reason']))}</p>{/if}
+  {#if guest['status-reason'] && (guest.qmpstatus !== 'paused' || isHeld(guest))}<p role="status"><Icon shape={isPaused(guest) ? 'pause' : 'warn'} tone="warn" /> {capital(told(guest['status-reason']))}</p>{/if}
   <div class="stack">
     {#if !guest.template}<Charts id={guest.id} path={pathOf(guest)} total={guest.maxmem} cores={guest.maxcpu} busy={guest.status === 'running'} />{/if}
     <div class="columns">

@@ -1,5 +1,6 @@
 // Guests and nodes from /cluster/resources.
 import type { Shape } from '../ui/shapes';
+import { duration } from '../ui/units';
 import { t } from '../ui/words';
 
 export interface NodeRow {
@@ -49,6 +50,8 @@ export interface Guest {
   /** Why a guest with the status running does not execute, as a word and as a sentence. */
   qmpstatus?: string;
   'status-reason'?: string;
+  /** The seconds for which its node has held it. */
+  held?: number;
   hastate?: string;
   lock?: string;
   tags?: string;
@@ -96,6 +99,9 @@ export const isOffline = (guest: Guest, rows: Resource[] | undefined) => nodesIn
 /** A paused guest's status stays running. */
 export const isPaused = ({ status, qmpstatus = status }: Pick<Guest, 'status' | 'qmpstatus'>) => /^(?:paused|suspended|io-error|prelaunch|watchdog|frozen)$/.test(qmpstatus);
 
+/** Its node has no HA lease. It resumes automatically, and can only be stopped meanwhile. */
+export const isHeld = ({ held }: Pick<Guest, 'held'>) => held !== undefined;
+
 /** The guest or QEMU has crashed; its process is still there. */
 export const isHalted = ({ qmpstatus = '' }: Pick<Guest, 'qmpstatus'>) => /^(?:guest-panicked|internal-error|shutdown)$/.test(qmpstatus);
 
@@ -107,9 +113,12 @@ export interface Sign {
   word: string;
 }
 
-export function sign(guest: Pick<Guest, 'status' | 'template' | 'qmpstatus' | 'lock'>): Sign {
+export function sign(guest: Pick<Guest, 'status' | 'template' | 'qmpstatus' | 'lock' | 'held'>): Sign {
   if (guest.template) {
     return { shape: 'template', tone: 'off', word: t('template') };
+  }
+  if (guest.held !== undefined) {
+    return { shape: 'pause', tone: 'bad', word: t('held for {time}', { time: duration(guest.held) }) };
   }
   if (isPaused(guest)) {
     return { shape: 'pause', tone: 'warn', word: t('paused') };

@@ -4,7 +4,7 @@ import { confirm } from '../frame/dialogs.svelte';
 import { attempt } from '../frame/messages.svelte';
 import type { Choice } from '../ui/choice';
 import { t } from '../ui/words';
-import { isHalted, isHibernated, isPaused, isUnknown, label, pathOf, type Guest } from './guests';
+import { isHalted, isHeld, isHibernated, isPaused, isUnknown, label, pathOf, type Guest } from './guests';
 import { begin, mayUse } from './operations';
 
 export type Command = 'start' | 'resume' | 'shutdown' | 'reboot' | 'suspend' | 'reset' | 'stop';
@@ -102,7 +102,7 @@ export function power(guest: Guest): Choice[] {
   if (guest.status === 'stopped') {
     return [isHibernated(guest) ? resume(guest) : start(guest)];
   }
-  if (isHalted(guest)) {
+  if (isHalted(guest) || isHeld(guest)) {
     return [stop(guest)];
   }
   const isVm = guest.type === 'qemu';

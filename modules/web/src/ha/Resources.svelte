@@ -4,7 +4,7 @@
   import { isOn } from '../api/edit';
   import type { Answer } from '../api/live.svelte';
   import { open } from '../frame/dialogs.svelte';
-  import { sidOf } from '../guests/guests';
+  import { isHeld, sign, sidOf } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
@@ -45,6 +45,10 @@
 
   function stateText(row: HaResource): string {
     const state = stateOf(row);
+    const guest = guests.get(row.sid);
+    if (guest && isHeld(guest)) {
+      return sign(guest).word;
+    }
     return state && state !== 'unknown' && unsure ? t('unknown (last known: {state})', { state: stateWord(state) }) : stateWord(state ?? 'unknown');
   }
 
@@ -76,7 +80,7 @@
 
 {#snippet current(row: HaResource)}
   {@const reason = statuses.get(`down:${row.sid}`)?.reason}
-  {#if unsure || !stateOf(row)}
+  {#if (unsure && stateOf(row) !== 'held') || !stateOf(row)}
     <span class="dim"><Icon shape="unknown" /> {stateText(row)}</span>
   {:else}
     <span class:bad={stateOf(row) === 'error'}>{#if stateOf(row) === 'error' || reason}<Icon shape="warn" tone={reason ? 'warn' : 'bad'} />{/if} {stateText(row)}</span>

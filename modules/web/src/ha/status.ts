@@ -24,7 +24,7 @@ export const rowOf = (rows: StatusRow[] | undefined, type: string, sid?: string)
 /** Why the resources' states are only the last known ones; empty if they are current. */
 export function doubt(rows: StatusRow[], stale: boolean, quorate?: boolean): string {
   if (quorate === false || rowOf(rows, 'quorum')?.quorate === 0) {
-    return t('This node has no quorum. Nodes without quorum stop their HA guests.');
+    return t('This node has no quorum. Nodes without quorum hold their HA guests.');
   }
   if (stale) {
     return t('The HA status cannot be refreshed.');
@@ -45,6 +45,7 @@ export function stateWord(state: string): string {
     error: t('error'),
     waiting: t('waiting'),
     paused: t('paused'),
+    held: t('held'),
     unknown: t('unknown'),
     queued: t('queued'),
     starting: t('starting'),

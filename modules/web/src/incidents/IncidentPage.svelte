@@ -12,6 +12,7 @@
   import { moment } from '../ui/units';
   import { language, n, t } from '../ui/words';
   import { cause, findIncident, guestOutcome, outcome, span, type AffectedGuest, type FailedNode, type Incident } from './incident';
+  import Holds from './Holds.svelte';
   import Phases from './Phases.svelte';
   import { beginning, timeline } from './timeline';
 
@@ -23,7 +24,7 @@
   const columns: Column<AffectedGuest>[] = [
     { id: 'guest', label: t('Guest'), text: row => `${row.name} (${row.vmid})` },
     { id: 'type', label: t('Type'), text: row => (row.type === 'lxc' ? t('Container') : t('VM')), optional: true },
-    { id: 'outcome', label: t('Result'), text: guestOutcome },
+    { id: 'outcome', label: t('Result'), text: row => guestOutcome(row, incident?.holds?.guests) },
     { id: 'running', label: t('Started'), text: row => (row.running ? moment(row.running) : ''), order: row => row.running ?? Infinity, right: true, optional: true },
     { id: 'downtime', label: t('Downtime'), text: row => (row.downtime === undefined ? '' : span(row.downtime)), order: row => row.downtime ?? Infinity, right: true },
   ];
@@ -44,7 +45,7 @@
 {#snippet guest(row: AffectedGuest)}<GuestLink sid={String(row.vmid)} name={row.name} />{/snippet}
 {#snippet result(row: AffectedGuest)}
   {#if row.outcome === 'down' || row.outcome === 'error'}<Icon shape="warn" tone="bad" />{/if}
-  {guestOutcome(row)}
+  {guestOutcome(row, incident?.holds?.guests)}
   <Problem text={row['data-loss']} />
 {/snippet}
 
@@ -64,7 +65,7 @@
   </div>
   <div class="stack">
     <Awaited of={incidents} />
-    <Phases {incident} />
+    {#if incident.phases.length && !incident.holds?.only}<Phases {incident} />{/if}
     <div class="columns c-2">
       <Section title={t('Evidence')}>
         {#snippet end()}{t('time since the failure')}{/snippet}
@@ -80,11 +81,12 @@
       </Section>
       <Section title={t('Guests')}>
         {#snippet end()}<button class="link" onclick={() => download(`incident-${number}.txt`, 'text/plain', text)}>{t('Save as report')}</button>{/snippet}
-        {#if !counts.guests}<p class="empty">{t('No guest was affected.')}</p>{/if}
+        {#if !counts.guests && !incident.holds}<p class="empty">{t('No guest was affected.')}</p>{/if}
         {#if guests.length}
           <Table name="incident-guests" label={t('Guests')} rows={guests} key={row => String(row.vmid)} {columns} cells={{ guest, outcome: result }} />
           <p class="dim note">{t('The downtime includes the estimated detection time, but not the boot of the operating system.')}</p>
         {/if}
+        {#if incident.holds?.guests.length}<Holds holds={incident.holds.guests} />{/if}
         {#if counts.guests > guests.length}<p class="dim note">{n(counts.guests - guests.length, '{n} guest is hidden: you need VM.Audit.', '{n} guests are hidden: you need VM.Audit.')}</p>{/if}
       </Section>
     </div>

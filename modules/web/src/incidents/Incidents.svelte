@@ -15,7 +15,7 @@
   const columns: Column<Incident>[] = [
     { id: 'incident', label: t('Incident'), text: cause, order: row => row.number },
     { id: 'time', label: t('Start time'), text: row => moment(row.lost), order: row => row.lost },
-    { id: 'nodes', label: t('Failed nodes'), text: row => list(row.nodes.map(({ node }) => node)) },
+    { id: 'nodes', label: t('Failed nodes'), text: row => (row.holds?.only ? '' : list(row.nodes.map(({ node }) => node))) },
     { id: 'outcome', label: t('Guests'), text: outcome },
     { id: 'state', label: t('State'), text: row => (row.open ? t('ongoing') : t('closed')) },
   ];

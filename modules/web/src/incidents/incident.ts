@@ -32,6 +32,15 @@ export interface AffectedGuest {
   'data-loss'?: string;
 }
 
+export interface Hold {
+  vmid: number;
+  node: string;
+  since: number;
+  seconds: number;
+  /** Why the guest was stopped; empty if it resumed. */
+  reason: string;
+}
+
 export interface Phase {
   name: string;
   seconds: number;
@@ -53,6 +62,8 @@ export interface Incident {
   nodes: FailedNode[];
   phases: Phase[];
   guests: AffectedGuest[];
+  /** `seconds` is the longest hold of a guest that resumed; `only` says that no node or guest failed. */
+  holds?: { nodes: string[]; resumed: number; stopped: number; seconds: number; only: number; guests: Hold[] };
   /** The report. */
   text: string;
 }
@@ -71,14 +82,19 @@ export function findIncident(all: Incident[], id: string, at = Infinity): Incide
   return all.find(incident => String(incident.number) === id) ?? own.find(incident => incident.lost <= at + DECISION_SLACK);
 }
 
-export function cause({ nodes, quorum }: Incident): string {
+export function cause({ nodes, quorum, holds }: Incident): string {
+  if (holds && !quorum && (holds.only || !nodes.length)) {
+    return t('The HA lease expired on {nodes}.', { nodes: list(holds.nodes) });
+  }
   return quorum ? t('The cluster had no quorum for {time}.', { time: span(quorum.regained - quorum.lost) }) : n(nodes.length, '{nodes} failed.', '{nodes} failed together.', { nodes: list(nodes.map(({ node }) => node)) });
 }
 
-export function outcome({ counts, settled, open, 'failover-seconds': seconds }: Incident): string {
+export function outcome({ counts, holds, settled, open, 'failover-seconds': seconds }: Incident): string {
   const parts = [
     seconds !== undefined && n(counts.recovered, 'HA restarted {n} guest within {time}.', 'HA restarted {n} guests within {time}.', { time: t('about {time}', { time: span(seconds) }) }),
-    !settled && t('The failover is in progress.'),
+    holds?.resumed && n(holds.resumed, '{n} guest resumed after a hold of {time}.', '{n} guests resumed after a hold of up to {time}.', { time: span(holds.seconds) }),
+    holds?.stopped && n(holds.stopped, '{n} held guest did not resume.', '{n} held guests did not resume.'),
+    !settled && !holds && t('The failover is in progress.'),
     settled && counts.down && (open ? n(counts.down, '{n} guest is down.', '{n} guests are down.') : n(counts.down, '{n} guest was not recovered.', '{n} guests were not recovered.')),
     settled && counts.unknown && n(counts.unknown, 'The state of {n} guest is unknown.', 'The state of {n} guests is unknown.'),
   ].filter(Boolean);
@@ -90,12 +106,12 @@ export function proofWord(proof = ''): string {
   return words[proof] ?? proof;
 }
 
-export function guestOutcome(guest: AffectedGuest): string {
+export function guestOutcome(guest: AffectedGuest, holds: Hold[] = []): string {
   switch (guest.outcome) {
     case 'restarted':
       return guest.to === guest.from ? t('restarted on {node}', { node: guest.from }) : t('from {from} to {to}', { from: guest.from, to: guest.to ?? '' });
     case 'kept-running':
-      return t('kept running');
+      return holds.some(hold => hold.vmid === guest.vmid && !hold.reason) ? t('resumed') : t('kept running');
     case 'removed':
       return t('removed');
     case 'unknown':

@@ -19,6 +19,7 @@ function observed(node: string, { time, kind, by, detail }: Evidence): Happening
     'storage-fence': t('Storage fencing of {node} requested', { node }),
     'fence-failed': t('A fencing attempt on {node} failed', { node }),
     'lease-expired': t('The lease of {node} expired', { node }),
+    'guests-held': t('{node} confirmed that its HA guests are held', { node }),
     'operator-confirmed': t('An administrator confirmed that {node} is off', { node }),
     'power-on': t('{node} was powered on', { node }),
   };
@@ -45,7 +46,7 @@ function ofNode({ node, lost, evidence, proof, fenced, returned }: FailedNode): 
 export const beginning = ({ lost, phases }: Incident) => lost - (phases.find(phase => phase.name === 'detection')?.seconds ?? 0);
 
 export function timeline(incident: Incident): Happening[] {
-  const { nodes, quorum, guests } = incident;
+  const { nodes, quorum, guests, holds } = incident;
   const first = nodes.filter(each => each.lost === incident.lost).map(each => each.node);
   const events = nodes.flatMap(ofNode);
   if (first.length) {
@@ -53,8 +54,14 @@ export function timeline(incident: Incident): Happening[] {
   }
   if (quorum) {
     events.push(
-      { time: quorum.lost, what: t('Quorum lost: the remaining nodes stop their HA guests'), detail: t('reported by {nodes}', { nodes: quorum.by }), shape: 'warn', tone: 'bad' },
+      { time: quorum.lost, what: t('Quorum lost: the remaining nodes hold their HA guests'), detail: t('reported by {nodes}', { nodes: quorum.by }), shape: 'warn', tone: 'bad' },
       { time: quorum.regained, what: t('Quorum regained'), shape: 'ok', tone: 'ok' },
+    );
+  }
+  for (const [node, own] of grouped(holds?.guests ?? [], hold => hold.node)) {
+    events.push(
+      { time: Math.min(...own.map(hold => hold.since)), what: t('{node} began to hold its HA guests', { node }), shape: 'pause', tone: 'warn' },
+      { time: Math.max(...own.map(hold => hold.since + hold.seconds)), what: t('The hold ended on {node}', { node }), shape: 'dot', tone: 'off' },
     );
   }
   const restarted = guests.filter(guest => guest.ha && guest.running);

@@ -69,7 +69,7 @@ export function verdict({ lost, quorate, restarts, stranded, seconds }: Forecast
 
 export function votes(forecast: Forecast): string {
   const count = n(forecast.votes, '{n} vote remains, and quorum needs {quorum}.', '{n} votes remain, and quorum needs {quorum}.', { quorum: forecast.quorum });
-  const effect = forecast.quorate ? t('The cluster stays quorate.') : t('No guest is started, and the remaining nodes stop their HA guests.');
+  const effect = forecast.quorate ? t('The cluster stays quorate.') : t('No guest is started, and the remaining nodes hold their HA guests.');
   return [effect, count, forecast['witness-away'] ? t('The QDevice is not voting.') : ''].filter(Boolean).join(' ');
 }
 

@@ -116,7 +116,7 @@ story('maintenance and a lost quorum are told on every page', '#/tasks', async (
   await refresh(page);
   for (const hash of ['#/guests', '#/guest/100', '#/nowhere']) {
     await go(page, hash);
-    await banner.getByText(/No quorum on node1\. Nothing can be started or changed, and this node stops its HA guests/).waitFor();
+    await banner.getByText(/No quorum on node1\. Nothing can be started or changed, and this node holds its HA guests/).waitFor();
   }
   await banner.getByText(/node2 and node3 are unreachable/).waitFor();
   await page.getByRole('button', { name: 'Create VM' }).click();

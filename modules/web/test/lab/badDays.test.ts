@@ -249,7 +249,7 @@ day('a node is lost', { guests: [web('node3'), cache('node3')] }, async visited 
 
 day('the quorum is lost', { guests: [web('node1'), cache('node1')] }, async visited => {
   const { go, main, head, heading, banner, notices, section, row } = visited;
-  const NO_QUORUM = /^No quorum on node1\. Nothing can be started or changed, and this node stops its HA guests\. node2 and node3 are unreachable/;
+  const NO_QUORUM = /^No quorum on node1\. Nothing can be started or changed, and this node holds its HA guests\. node2 and node3 are unreachable/;
   const STOPPED = /HA guests that are stopped on this node: web \(201\)(?!,)/;
   const incident = await nextIncident();
   const pages = await allPages(visited);
@@ -286,7 +286,7 @@ day('the quorum is lost', { guests: [web('node1'), cache('node1')] }, async visi
   // Minutes are rounded down.
   const [seconds, rounding] = unit === 's' ? [Number(figure), 0] : [Number(figure) * 60, 60];
   assertBetween('the time without quorum', seconds, poweredOn - noticed - rounding, regained - cut.from + ESTIMATE_SECONDS);
-  await says(section('Evidence'), /Quorum lost: the remaining nodes stop their HA guests .* Quorum regained .* 1 HA guest started/);
+  await says(section('Evidence'), /Quorum lost: the remaining nodes hold their HA guests .* Quorum regained .* 1 HA guest started/);
   await says(row('Guests', 'web'), /restarted on node1|from node1 to node[23]/);
   assert.equal(await row('Guests', 'cache').count(), 0);
   // The node that boots last may have been fenced meanwhile.
