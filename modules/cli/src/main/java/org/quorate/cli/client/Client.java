@@ -25,7 +25,10 @@ public final class Client {
 
   /** {@code quorate doctor} is a monitoring plugin, whose codes end at 3, unknown. */
   static int exitCode(List<String> argv, int code) {
-    boolean plugin = argv.size() > 1 && argv.subList(0, 2).equals(List.of("quorate", "doctor"));
+    boolean plugin =
+        argv.size() > 1
+            && List.of("quorate", "pvecm").contains(argv.getFirst())
+            && argv.get(1).equals("doctor");
     return plugin && code == CANNOT_RUN ? 3 : code;
   }
 

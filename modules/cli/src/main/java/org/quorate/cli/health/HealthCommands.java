@@ -31,14 +31,17 @@ public final class HealthCommands {
 
   private HealthCommands() {}
 
-  public static CommandSpec doctor(CommandSession session) {
+  /**
+   * @param program {@code quorate} or {@code pvecm}
+   */
+  public static CommandSpec doctor(String program, CommandSession session) {
     CommandSpec spec =
         Commands.command(
             "doctor",
             "Check the health of the whole cluster, and show a remedy for each problem. Exits as a monitoring plugin does: 0 OK, 1 warning, 2 critical, 3 unknown.",
             parsed -> doctor(session, parsed),
-            "quorate doctor",
-            "quorate doctor --output-format json");
+            program + " doctor",
+            program + " doctor --output-format json");
     spec.addOption(Options.outputFormat());
     return spec;
   }

@@ -39,6 +39,7 @@ public final class Pvecm implements Program {
             .example("pvecm join-token | ssh root@node4 pvecm add -"),
         ApiCommand.of("join-information", Verb.GET, "/cluster/quorate/join-information"));
     program.addSubcommand("add", AddCommand.spec(session, arguments));
+    program.addSubcommand("doctor", HealthCommands.doctor("pvecm", session));
     program.addSubcommand("link", LinkCommands.spec(session, arguments));
     KeyCommands.add(program, session, arguments);
     program.addSubcommand("qdevice", QDeviceCommands.spec(session, arguments));

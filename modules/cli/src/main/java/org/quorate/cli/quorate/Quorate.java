@@ -37,7 +37,7 @@ public final class Quorate implements Program {
             "quorate operations",
             "quorate fence list",
             "quorate api coverage");
-    program.addSubcommand("doctor", HealthCommands.doctor(session));
+    program.addSubcommand("doctor", HealthCommands.doctor("quorate", session));
     program.addSubcommand("incidents", HealthCommands.incidents(session));
     program.addSubcommand("update", UpdateCommands.spec(session, arguments));
     program.addSubcommand("history", HistoryCommand.spec(session));
