@@ -100,15 +100,19 @@ class FencedContainerTest {
             .directory(MOUNT.toFile())
             .start();
     assertThat(init.getInputStream().read()).isEqualTo('\n');
-    started.add(init);
+    join(init);
+    assertThat(host.runs(ID)).isTrue();
+  }
+
+  private void join(Process process) throws IOException {
+    started.add(process);
     Path hierarchy =
         ContainerCgroup.ROOT.resolve(
             ContainerCgroup.isUnified(ContainerCgroup.ROOT) ? "" : "unified");
     Path cgroup =
         Files.createDirectories(
             hierarchy.resolve(host.cgroup(ID).name()).resolve(ContainerCgroup.INNER));
-    Files.writeString(cgroup.resolve("cgroup.procs"), Long.toString(init.pid()));
-    assertThat(host.runs(ID)).isTrue();
+    Files.writeString(cgroup.resolve("cgroup.procs"), Long.toString(process.pid()));
   }
 
   @AfterEach
@@ -257,6 +261,26 @@ class FencedContainerTest {
 
     freeze.thaw(VolumeFreeze.Holder.SNAPSHOT);
     assertThat(volumeIsFrozen()).isFalse();
+  }
+
+  @Test
+  void aDeviceOfTheHostIsNeverFrozen() throws Exception {
+    host.records()
+        .write(
+            host.records().names(ID).getFirst(),
+            new VolumeRecord(
+                VolumeRecord.Kind.DEVICE,
+                device.path().toString(),
+                MOUNT,
+                MountNamespace.current(),
+                true,
+                "",
+                Optional.of(device)));
+
+    assertThatThrownBy(this::holdAndDrain).hasMessageContaining("is not an image file");
+
+    assertThat(volumeIsFrozen()).isFalse();
+    assertThat(proveAsTheDaemon(60)).isTrue();
   }
 
   @Test
