@@ -56,6 +56,7 @@ public record ContainerStop(
   @Override
   public void killHeld(VmId vmid) throws IOException {
     processes.cgroup(vmid).kill();
+    cleanup.mounts().discardIfHeld(vmid);
   }
 
   @Override
