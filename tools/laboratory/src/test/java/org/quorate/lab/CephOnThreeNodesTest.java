@@ -291,6 +291,11 @@ class CephOnThreeNodesTest {
     }
     awaitStartedOn(host);
     String boot = record().boot();
+    // A node that answers the others is not fenced.
+    LAB.run(
+        host,
+        "nft",
+        "table inet silent { chain in { type filter hook input priority 0; udp dport 5413 drop; }; }");
     LAB.cuts.add(List.of(new Cut(host, Network.LINK0, false), new Cut(host, Network.LINK1, false)));
     LAB.waitFor(
         "the guest elsewhere",
@@ -301,6 +306,7 @@ class CephOnThreeNodesTest {
     LAB.waitFor("its new boot's record", NODE1, () -> RECORD.anotherBoot(NODE1, boot));
     assertThat(ceph(NODE1, "osd", "stat")).as("its OSD still serves").contains("3 up");
     assertThat(isDeclaredDead(host)).isFalse();
+    LAB.run(host, "nft", "delete table inet silent");
     LAB.cuts.heal(Optional.empty());
     LAB.waitFor(
         "Ceph taking the node again",
