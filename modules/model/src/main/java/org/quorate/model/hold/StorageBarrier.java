@@ -16,7 +16,10 @@ public interface StorageBarrier {
    */
   void block(ServiceId guest, Set<WriteRoute> routes) throws IOException, InterruptedException;
 
-  /** Opens the guest's routes, except those that are blocked for another guest too. */
+  /**
+   * Opens the guest's routes, except those that are blocked for another guest too. While other
+   * guests are blocked, that takes effect at the next {@link #verify}.
+   */
   void unblock(ServiceId guest) throws IOException, InterruptedException;
 
   /**
