@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,7 +15,7 @@ import org.quorate.fencing.barrier.Traffic.Ports;
 import org.quorate.fencing.barrier.Traffic.Sender;
 import org.quorate.model.process.Program;
 
-/** What the host's TCP connections need after the rules have changed. */
+/** What the host's TCP connections need when the rules change. */
 final class Connections {
   /** A working interface empties its queue within milliseconds. */
   private static final Duration QUEUE_LIMIT = Duration.ofSeconds(1);
@@ -32,14 +33,22 @@ final class Connections {
   /** The socket's {@code wmem_alloc}; see ss(8). */
   private static final Pattern QUEUED = Pattern.compile("skmem:\\([^)]*,t[1-9]");
 
+  private static final Pattern CLOSED = Pattern.compile("^(FIN-WAIT-1|CLOSING|LAST-ACK) .* ino:0 ");
   private static final Pattern BACKED_OFF = Pattern.compile("timer:\\((on|persist),[^,]*,[1-9]");
 
   /**
    * @param ofRoot also true for the kernel's sockets, which ss does not tell apart
    * @param queued whether a packet of it is between TCP and the wire
    * @param backedOff whether its last retransmission or probe is unanswered
+   * @param closed whether its owner has closed it, and the kernel is still sending
    */
-  private record Connection(Flow flow, boolean ofRoot, boolean queued, boolean backedOff) {
+  private record Connection(
+      Flow flow, boolean ofRoot, boolean queued, boolean backedOff, boolean closed) {
+    boolean mayBeIn(Set<Traffic> traffic) {
+      return traffic.contains(flow)
+          || traffic.stream().anyMatch(one -> one instanceof Ports ports && mayBeIn(ports));
+    }
+
     boolean mayBeIn(Ports ports) {
       return ports.includes(flow) && (ofRoot || ports.sender() == Sender.ANY);
     }
@@ -71,12 +80,7 @@ final class Connections {
 
   private static Set<Flow> queued(Set<Traffic> blocked) throws IOException, InterruptedException {
     return list().stream()
-        .filter(Connection::queued)
-        .filter(
-            one ->
-                blocked.contains(one.flow())
-                    || blocked.stream()
-                        .anyMatch(traffic -> traffic instanceof Ports ports && one.mayBeIn(ports)))
+        .filter(one -> one.queued() && one.mayBeIn(blocked))
         .map(Connection::flow)
         .collect(Collectors.toCollection(HashSet::new));
   }
@@ -88,13 +92,25 @@ final class Connections {
   static void restart(Set<Traffic> opened) throws IOException, InterruptedException {
     List<Ports> ranges =
         opened.stream().filter(Ports.class::isInstance).map(Ports.class::cast).toList();
+    abort(
+        one ->
+            opened.contains(one.flow())
+                ? reconnects(one.flow())
+                : ranges.stream().anyMatch(ports -> isStalled(one, ports)));
+  }
+
+  /**
+   * Discards the unsent data of closed sockets. A client that has given up on a write leaves it
+   * there, and the kernel would still deliver it.
+   */
+  static void discardClosed(Set<Traffic> blocked) throws IOException, InterruptedException {
+    abort(one -> one.closed() && one.mayBeIn(blocked));
+  }
+
+  private static void abort(Predicate<Connection> which) throws IOException, InterruptedException {
     List<String> filters =
         list().stream()
-            .filter(
-                one ->
-                    opened.contains(one.flow())
-                        ? reconnects(one.flow())
-                        : ranges.stream().anyMatch(ports -> isStalled(one, ports)))
+            .filter(which)
             .map(Connection::flow)
             .map(
                 flow ->
@@ -142,7 +158,8 @@ final class Connections {
                 flow,
                 !line.contains(" uid:"),
                 QUEUED.matcher(line).find(),
-                BACKED_OFF.matcher(line).find()));
+                BACKED_OFF.matcher(line).find(),
+                CLOSED.matcher(line).find()));
       }
     }
     return connections;

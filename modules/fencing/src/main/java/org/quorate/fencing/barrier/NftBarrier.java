@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.quorate.model.ServiceId;
@@ -86,7 +87,12 @@ public final class NftBarrier implements StorageBarrier {
 
   @Override
   public void unblock(ServiceId guest) throws IOException, InterruptedException {
-    unblockLater(guest);
+    synchronized (this) {
+      Files.deleteIfExists(recordOf(guest));
+    }
+    if (!allRecords().isEmpty()) {
+      return; // one update serves all guests that are unblocked in a row
+    }
     lock.lockInterruptibly();
     try {
       update();
@@ -123,8 +129,8 @@ public final class NftBarrier implements StorageBarrier {
   /** Makes the rules equal to the records. */
   private void update() throws IOException, InterruptedException {
     Set<Traffic> wanted = new HashSet<>();
-    for (Path state : KernelFiles.entries(records.directory(), "*:*")) {
-      wanted.addAll(read(state.resolve(RECORD)));
+    for (Path record : allRecords()) {
+      wanted.addAll(read(record));
     }
     Set<Traffic> dropped = read(applied);
     if (wanted.equals(installed) && wanted.equals(dropped)) {
@@ -134,12 +140,16 @@ public final class NftBarrier implements StorageBarrier {
     proven.clear();
     dropped.addAll(wanted);
     write(applied, dropped);
+    Set<Traffic> opened = new HashSet<>(dropped);
+    opened.removeAll(wanted);
+    if (!opened.isEmpty()) {
+      Connections.discardClosed(opened);
+    }
     tables.replace(wanted);
     installed = wanted;
-    dropped.removeAll(wanted);
-    if (!dropped.isEmpty()) {
+    if (!opened.isEmpty()) {
       try {
-        Connections.restart(dropped);
+        Connections.restart(opened);
       } catch (IOException failed) {
         LOG.warn(
             "cannot restart the storage connections, so I/O may resume up to two minutes late: {}",
@@ -154,6 +164,13 @@ public final class NftBarrier implements StorageBarrier {
       Connections.awaitEmptyQueues(installed);
       proven.addAll(installed);
     }
+  }
+
+  private List<Path> allRecords() throws IOException {
+    return KernelFiles.entries(records.directory(), "*:*").stream()
+        .map(state -> state.resolve(RECORD))
+        .filter(file -> !Files.notExists(file))
+        .toList();
   }
 
   private Path recordOf(ServiceId guest) {

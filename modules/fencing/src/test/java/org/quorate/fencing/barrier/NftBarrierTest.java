@@ -156,6 +156,25 @@ class NftBarrierTest {
     link("::1", 2049).isOpen();
   }
 
+  /** The SMB client leaves such a socket behind when it fails a write. */
+  @Test
+  void theDataOfAClosedSocketNeverArrives() throws Exception {
+    Link link = link("127.0.0.1", 2049);
+    barrier.block(FIRST, Set.of(host.nfs("/a", "127.0.0.1", 2049)));
+    Link other = link("127.0.0.1", 10809);
+    barrier.block(FIRST, other.route());
+    for (Link one : List.of(link, other)) {
+      one.isBlocked();
+      one.client.setSoLinger(false, 0);
+      one.client.close();
+    }
+    barrier.unblock(FIRST);
+    for (Link one : List.of(link, other)) {
+      one.server.setSoTimeout(2000);
+      assertThatThrownBy(one.server.getInputStream()::read).isInstanceOf(IOException.class);
+    }
+  }
+
   @Test
   void cephsDaemonsKeepWorking() throws Exception {
     Link ofRoot = link("127.0.0.1", 6800);
@@ -233,7 +252,7 @@ class NftBarrierTest {
   }
 
   @Test
-  void manyGuestsAreBlockedAtOnce() throws Exception {
+  void manyGuestsAreBlockedAndUnblockedAtOnce() throws Exception {
     List<Link> links = new ArrayList<>();
     List<Callable<Boolean>> blocks = new ArrayList<>();
     for (int id = 200; id < 300; id++) {
@@ -255,10 +274,15 @@ class NftBarrierTest {
     }
     links.getFirst().isBlocked();
     links.getLast().isBlocked();
-    for (HoldRecords.Hold hold : records.all()) {
-      records.end(hold.guest(), "discarded");
+    String tables = sh("nft list tables");
+    for (HoldRecords.Hold hold : records.all().subList(0, 99)) {
+      barrier.unblock(hold.guest());
     }
+    assertThat(sh("nft list tables")).as("not replaced for each").isEqualTo(tables);
     barrier.verify();
+    links.getFirst().wasAborted();
+    links.getLast().isBlocked();
+    barrier.unblock(records.all().getLast().guest());
     links.forEach(Link::wasAborted);
   }
 }
