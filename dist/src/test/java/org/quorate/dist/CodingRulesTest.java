@@ -68,6 +68,7 @@ class CodingRulesTest {
           Map.entry("MonitorStandbyService", "an empty marker in /run"),
           Map.entry("MountIdMap", "the ID maps of a user namespace, in /proc"),
           Map.entry("NetworkFiles", "a synced temporary copy with the original's owner and mode"),
+          Map.entry("NfsLockRecovery", "a kernel setting in sysfs"),
           Map.entry("OomScore", "a kernel setting in /proc"),
           Map.entry("Osds", "a temporary file for ceph"),
           Map.entry("PauseTracker", "an empty marker in /run"),

@@ -102,11 +102,6 @@ public final class NftBarrier implements StorageBarrier {
   }
 
   @Override
-  public synchronized void unblockLater(ServiceId guest) throws IOException {
-    Files.deleteIfExists(recordOf(guest));
-  }
-
-  @Override
   public boolean blocks(ServiceId guest) {
     return Files.exists(recordOf(guest));
   }

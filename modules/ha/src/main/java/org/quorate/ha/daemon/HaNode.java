@@ -141,7 +141,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             remedies,
             this::nextLrmRound,
             this::wakeHolds);
-    HoldRounds holds = new HoldRounds(node, guard, lrm::leasesCount, this::wakeLrm);
+    HoldRounds holds = new HoldRounds(node, settings, guard, lrm::leasesCount, this::wakeLrm);
     this.ownership = new Rounds("ownership", settings.period(), holds);
     this.holdSteps = new Rounds("holds", settings.period(), holds::maintain);
     this.selfFencing = new SelfFencingRounds(node, this::wakeFencer);

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.client.EntryVersions;
+import org.quorate.fencing.barrier.NfsLockRecovery;
 import org.quorate.ha.LockName;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.guestcalls.GuestGuard;
@@ -25,6 +26,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
 import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.io.ReadFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,17 +47,28 @@ final class HoldRounds implements Rounds.Round {
   private final GuestHolds holds;
   private final BooleanSupplier leasesCount;
   private final Runnable holdEnded;
+  private final NfsLockRecovery nfsLocks;
   private final LogOnce once = new LogOnce(LOG);
 
   /**
    * @param leasesCount whether only one partition can change {@code /etc/pve}
    */
-  HoldRounds(Node node, GuestGuard guard, BooleanSupplier leasesCount, Runnable holdEnded) {
+  HoldRounds(
+      Node node,
+      HaSettings settings,
+      GuestGuard guard,
+      BooleanSupplier leasesCount,
+      Runnable holdEnded) {
     this.node = node;
     this.guard = guard;
     this.holds = guard.holds();
     this.leasesCount = leasesCount;
     this.holdEnded = holdEnded;
+    this.nfsLocks =
+        new NfsLockRecovery(
+            NfsLockRecovery.PARAMETER,
+            settings.run().resolve("ha-nfs-locks"),
+            node.monotonicMs().getAsLong());
   }
 
   @Override
@@ -68,7 +81,7 @@ final class HoldRounds implements Rounds.Round {
       once.warn("round", "cannot check which HA guests this node owns: " + failed.getMessage());
       return IDLE;
     }
-    return node.quorate() && !holds.undecided().isEmpty() ? BUSY : STAMP_EVERY;
+    return hasQuorum() && !holds.undecided().isEmpty() ? BUSY : STAMP_EVERY;
   }
 
   /** Where a stamp would prove nothing, none is stored, and guests are killed instead of held. */
@@ -94,7 +107,7 @@ final class HoldRounds implements Rounds.Round {
    */
   private void decide() throws IOException, InterruptedException {
     Set<ServiceId> guests = holds.undecided();
-    if (guests.isEmpty() || !node.quorate()) {
+    if (guests.isEmpty() || !hasQuorum()) {
       return;
     }
     OptionalLong lease = node.watchdog().lease();
@@ -122,6 +135,11 @@ final class HoldRounds implements Rounds.Round {
         once.warn(sid.toString(), "cannot resume " + sid + ", will retry: " + failed.getMessage());
       }
     }
+  }
+
+  /** A discard must not wait for {@link OwnLedger}, which may need the storage behind a barrier. */
+  private boolean hasQuorum() {
+    return node.cluster().info().filter(info -> info.clustered() && info.quorate()).isPresent();
   }
 
   private Optional<EntryVersions> read(Set<ServiceId> guests) throws IOException {
@@ -153,6 +171,11 @@ final class HoldRounds implements Rounds.Round {
 
   /** Keeps the holds going. It has its own thread, since {@code /etc/pve} may hang. */
   Duration maintain() throws InterruptedException {
+    try {
+      nfsLocks.follow(!holds.isEmpty(), node.monotonicMs().getAsLong());
+    } catch (IOException failed) {
+      once.warn("nfs", "cannot set nfs.recover_lost_locks: " + ReadFailure.message(failed));
+    }
     if (holds.isEmpty()) {
       return IDLE;
     }
@@ -170,7 +193,7 @@ final class HoldRounds implements Rounds.Round {
     } catch (IOException failed) {
       once.warn("holds", "cannot end the hold of a guest, will retry: " + failed.getMessage());
     }
-    return node.quorate() && !holds.guests().isEmpty() ? BUSY : IDLE;
+    return hasQuorum() && !holds.guests().isEmpty() ? BUSY : IDLE;
   }
 
   private void report(HoldRecords.Ended ended) {

@@ -40,6 +40,12 @@ final class OwnLedger {
   /** When to check the entry once more; a storage fencing request for this node may arrive late. */
   private long againMs = Long.MAX_VALUE;
 
+  /**
+   * The last closed loss, once the storages have confirmed that its fencing is over. Held guests
+   * then do not wait for those storages after a later outage.
+   */
+  private List<LedgerFile.Entry> settled = List.of();
+
   private final BooleanSupplier endGuests;
   private final Agents storages;
   private final LongSupplier monotonicMs;
@@ -84,9 +90,13 @@ final class OwnLedger {
     } else if (!storages.refusing().isEmpty()) {
       closed = false; // the next check stops the local guests
     } else if (monotonicMs.getAsLong() >= againMs) {
-      Set<String> asked = refusals(record());
+      LedgerFile file = record();
+      Set<String> asked = refusals(file);
       closed = asked.isEmpty() || !storages.refusesThisHost(asked);
       againMs = Long.MAX_VALUE;
+      if (closed && !file.history().isEmpty()) {
+        settled = file.history().getLast();
+      }
     }
   }
 
@@ -129,7 +139,7 @@ final class OwnLedger {
    */
   private Set<String> refusals(LedgerFile file) {
     List<LedgerFile.Entry> entries = new ArrayList<>(file.open());
-    if (!file.history().isEmpty()) {
+    if (!file.history().isEmpty() && !file.history().getLast().equals(settled)) {
       entries.addAll(file.history().getLast());
     }
     Set<String> names = new TreeSet<>(storages.refusing());

@@ -114,4 +114,18 @@ class OwnLedgerTest {
     }
     assertThat(closedAtWakeUp).containsExactly(true, true);
   }
+
+  @Test
+  void aLaterOutageDoesNotAskTheStorageAboutAnOldRefusal() throws IOException {
+    refusedByCeph();
+    ledger.look();
+    nowMs += 60_000;
+    ledger.look();
+    done.clear(); // a question would now be answered with a refusal
+    for (boolean now : List.of(false, true)) {
+      quorate = now;
+      ledger.look();
+    }
+    assertThat(done).isEmpty();
+  }
 }

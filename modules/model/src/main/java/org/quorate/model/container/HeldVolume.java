@@ -150,8 +150,8 @@ sealed interface HeldVolume {
     /** A mount or a check first writes the protection's block, if any, and then the superblock. */
     @Override
     public Optional<String> fingerprint() throws IOException {
-      if (record.kind() == VolumeRecord.Kind.LOOP && !record.source().isEmpty()) {
-        OpenFile.open(Path.of(record.source())).close(); // revalidates the cache of the image
+      if (record.kind() == VolumeRecord.Kind.LOOP && !record.source().isEmpty() && !isLocalFile()) {
+        return Optional.empty(); // the device would read this host's cache of the image
       }
       try (PathHandle disk = PathHandle.open(device.path(), PathHandle.DIRECT)) {
         byte[] superblock = disk.readDirect(BLOCK, BLOCK);

@@ -22,11 +22,6 @@ public interface StorageBarrier {
    */
   void unblock(ServiceId guest) throws IOException, InterruptedException;
 
-  /**
-   * As {@link #unblock}, but takes effect with the next {@link #verify}, for many guests at once.
-   */
-  void unblockLater(ServiceId guest) throws IOException;
-
   /** Whether routes were blocked for the guest, by this daemon or an earlier one. */
   boolean blocks(ServiceId guest);
 

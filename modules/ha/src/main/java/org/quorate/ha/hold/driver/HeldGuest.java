@@ -218,7 +218,7 @@ final class HeldGuest {
     Files.deleteIfExists(drainedMark);
     Files.deleteIfExists(blockedMark);
     phase = Phase.SUSPENDING; // if one of the next steps fails
-    barrier.unblockLater(sid);
+    barrier.unblock(sid);
     if (stopReason == null) {
       type.release(vmid);
     }

@@ -104,11 +104,6 @@ class GuestHoldsTest {
     }
 
     @Override
-    public void unblockLater(ServiceId guest) {
-      blocked = false;
-    }
-
-    @Override
     public boolean blocks(ServiceId guest) {
       return blocked;
     }
