@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.tree.LockRefresh;
 import org.quorate.simulator.cluster.invariant.FaultyNodes;
@@ -14,8 +15,10 @@ import org.quorate.simulator.cluster.world.RealCluster;
 import org.quorate.simulator.ha.Plan;
 import org.quorate.simulator.ha.Run;
 import org.quorate.simulator.ha.invariant.ExactlyOnceCommand;
+import org.quorate.simulator.ha.invariant.GuestsKeepMemory;
 import org.quorate.simulator.ha.invariant.Invariant;
 import org.quorate.simulator.ha.invariant.NoShotWithoutNeed;
+import org.quorate.simulator.ha.invariant.NoStaleResume;
 import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.invariant.OneManager;
 import org.quorate.simulator.ha.invariant.OneOwnerPerGuest;
@@ -62,7 +65,8 @@ public final class ClusterRun {
       Plan plan,
       Rules rules,
       @Nullable Consumer<String> tracer,
-      @Nullable Consumer<String> storyteller) {
+      @Nullable Consumer<String> storyteller,
+      Invariant... more) {
     FaultyNodes faulty = Plans.faultyNodes(plan);
     FileSystemHolds files = new FileSystemHolds();
     List<Invariant> invariants =
@@ -70,6 +74,8 @@ public final class ClusterRun {
             new OneManager(),
             new OneOwnerPerGuest(),
             new NoStartBeforeProof(),
+            new NoStaleResume(),
+            new GuestsKeepMemory(),
             new WatchdogArmedWhileActive(),
             new ExactlyOnceCommand(),
             new NoShotWithoutNeed(),
@@ -81,7 +87,11 @@ public final class ClusterRun {
     return Run.of(
         seed,
         plan,
-        new Run.Terms(rules.ha(), invariants, tracer, storyteller),
+        new Run.Terms(
+            rules.ha(),
+            Stream.concat(invariants.stream(), Stream.of(more)).toList(),
+            tracer,
+            storyteller),
         world -> new RealCluster(world, seed, real, tracer));
   }
 

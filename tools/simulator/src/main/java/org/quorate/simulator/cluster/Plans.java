@@ -26,14 +26,18 @@ import org.quorate.simulator.cluster.fault.ReplacedNode;
 import org.quorate.simulator.cluster.fault.SlowDisk;
 import org.quorate.simulator.cluster.fault.StoppedFileSystem;
 import org.quorate.simulator.cluster.invariant.FaultyNodes;
+import org.quorate.simulator.ha.DrawnHolds;
 import org.quorate.simulator.ha.Plan;
+import org.quorate.simulator.ha.fault.AnsweringNodes;
 import org.quorate.simulator.ha.fault.ApiCrash;
 import org.quorate.simulator.ha.fault.ClockStep;
 import org.quorate.simulator.ha.fault.DaemonCrash;
 import org.quorate.simulator.ha.fault.DropOneWay;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.LateChanges;
+import org.quorate.simulator.ha.fault.MovedBack;
 import org.quorate.simulator.ha.fault.MovedGuest;
+import org.quorate.simulator.ha.fault.NetworkOutage;
 import org.quorate.simulator.ha.fault.NodeFault;
 import org.quorate.simulator.ha.fault.Partition;
 import org.quorate.simulator.ha.fault.PausedApi;
@@ -134,6 +138,15 @@ final class Plans {
     World.Shape shape =
         World.Shape.of(nodes.size(), services, chance(40))
             .within(new Surroundings(Sites.NONE, witness));
+    DrawnHolds holds = new DrawnHolds(random, nodes);
+    troubles.addAll(holds.troubles(TROUBLE_FROM_MS, TROUBLE_UNTIL_MS));
+    if (chance(10)) {
+      NodeName home = any(victims);
+      troubles.add(trouble(new MovedBack(home, guests.get(nodes.indexOf(home)))));
+    }
+    holds
+        .secondNetwork(TROUBLE_FROM_MS, plan(shape, troubles).healedAtMs())
+        .ifPresent(troubles::add);
     return plan(shape, troubles);
   }
 
@@ -228,7 +241,8 @@ final class Plans {
   /** A clock step is no excuse even on its own node. */
   private static Set<NodeName> hit(Fault fault, World.Shape shape) {
     return switch (fault) {
-      case ClockStep _, MovedGuest _ -> Set.of();
+      case ClockStep _, MovedGuest _, AnsweringNodes _ -> Set.of();
+      case NetworkOutage _, MovedBack _ -> Set.copyOf(names(shape.nodes()));
       case DropOneWay(NodeName from, NodeName to) -> Set.of(from, to);
       case Partition _ when shape.nodes() == 2 -> Set.copyOf(names(2)); // either may get the vote
       case Partition(Set<NodeName> apart) -> apart;

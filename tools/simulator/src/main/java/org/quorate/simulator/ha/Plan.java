@@ -69,6 +69,9 @@ public record Plan(World.Shape shape, List<Trouble> troubles, long healedAtMs) {
 
   static final int TROUBLE_UNTIL_MS = 330_000;
 
+  /** A network outage that begins by then ends before all faults are healed. */
+  private static final int OUTAGE_UNTIL_MS = 220_000;
+
   private static final int TROUBLES_MAX = 8;
   private static final int STEPS_MAX = 60;
   private static final int PAUSE_MIN_MS = 1_000;
@@ -231,6 +234,11 @@ public record Plan(World.Shape shape, List<Trouble> troubles, long healedAtMs) {
         troubles.add(
             new Trouble(
                 at, at + random.nextInt(PAUSE_MIN_MS, PAUSE_MAX_MS), new LateChanges(node())));
+      }
+      if (!foreign && !around.proxmoxVe()) {
+        DrawnHolds holds = new DrawnHolds(random, allNodes());
+        troubles.addAll(holds.troubles(TROUBLE_FROM_MS, OUTAGE_UNTIL_MS));
+        holds.secondNetwork(TROUBLE_FROM_MS, Run.HEALED_AT_MS).ifPresent(troubles::add);
       }
       return new Plan(shape.with(demands).within(around), troubles);
     }

@@ -19,11 +19,13 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.invariant.ExactlyOnceCommand;
+import org.quorate.simulator.ha.invariant.GuestsKeepMemory;
 import org.quorate.simulator.ha.invariant.Invariant;
 import org.quorate.simulator.ha.invariant.NoFlapping;
 import org.quorate.simulator.ha.invariant.NoGuestLeftDown;
 import org.quorate.simulator.ha.invariant.NoRestartStorm;
 import org.quorate.simulator.ha.invariant.NoShotWithoutNeed;
+import org.quorate.simulator.ha.invariant.NoStaleResume;
 import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.invariant.OneManager;
 import org.quorate.simulator.ha.invariant.OneOwnerPerGuest;
@@ -119,6 +121,8 @@ public final class Run {
               new OneManager(),
               new OneOwnerPerGuest(),
               new NoStartBeforeProof(),
+              new NoStaleResume(),
+              new GuestsKeepMemory(),
               new WatchdogArmedWhileActive(),
               new RulesHold(),
               new StaysAtItsSite(),
@@ -241,6 +245,16 @@ public final class Run {
       @Override
       public void ending(World world, SimNode node, ServiceId guest) {
         invariants.forEach(invariant -> invariant.ending(world, node, guest));
+      }
+
+      @Override
+      public void givenUp(World world, SimNode node, ServiceId guest, boolean reset) {
+        invariants.forEach(invariant -> invariant.givenUp(world, node, guest, reset));
+      }
+
+      @Override
+      public void released(World world, SimNode node, ServiceId guest, long suspendedMs) {
+        invariants.forEach(invariant -> invariant.released(world, node, guest, suspendedMs));
       }
 
       @Override
@@ -397,6 +411,9 @@ public final class Run {
       }
     }
     for (ServiceId guest : world.services().keySet()) {
+      world.nodes().stream()
+          .filter(node -> node.held.isSuspended(guest))
+          .forEach(node -> wrong.add(guest + " is held on " + node.name));
       ServiceRecord record = status.services().get(guest);
       List<Storage.Writer> writers = world.storage.writers(guest);
       boolean well =

@@ -1,5 +1,7 @@
 package org.quorate.simulator.cluster;
 
+import org.quorate.simulator.ha.fault.FailingHolds;
+import org.quorate.simulator.ha.world.HeldGuests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -122,7 +124,7 @@ class MutantsTest {
 
     assertThat(
             assertNeeded(
-                threeGuests(50, new QueuedWrites(NODE3), new IsolatedNode(NODE3)),
+                threeGuests(50, new QueuedWrites(NODE3), new FailingHolds(NODE3, HeldGuests.Step.BLOCK), new IsolatedNode(NODE3)),
                 Rules.ALL,
                 blind,
                 "NoStartBeforeProof .*vm:102.*"))

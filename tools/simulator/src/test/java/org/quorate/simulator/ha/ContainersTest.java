@@ -1,5 +1,7 @@
 package org.quorate.simulator.ha;
 
+import org.quorate.simulator.ha.fault.FailingHolds;
+import org.quorate.simulator.ha.world.HeldGuests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -71,8 +73,7 @@ class ContainersTest {
   }
 
   @Test
-  void aNodeThatIsCutOffReleasesTheVolumesAndStaysUp() {
-    assertThat(run(Run.Terms.usual(), CUT_OFF)).isEmpty();
+  void aNodeThatCannotHoldItReleasesTheVolumesAndStaysUp() { assertThat(run(Run.Terms.usual(), new FailingHolds(HOME, HeldGuests.Step.SUSPEND), CUT_OFF)).isEmpty();
     assertThat(events())
         .containsSubsequence(
             "ct:200 has no processes on node3, but its page cache writes on",

@@ -16,14 +16,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.ClusterInfo;
+import org.quorate.clusterfs.EntryVersion;
 import org.quorate.clusterfs.FileChange;
 import org.quorate.clusterfs.Input;
 import org.quorate.clusterfs.LockHolder;
 import org.quorate.clusterfs.Operation;
 import org.quorate.clusterfs.View;
 import org.quorate.ha.LockName;
+import org.quorate.ha.hold.OwnerStamp;
 import org.quorate.ha.locks.ClusterLocks;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 import org.quorate.model.batch.Steps;
 import org.quorate.simulator.clusterfs.invariant.Invariant;
 import org.quorate.simulator.clusterfs.world.BrokenRules;
@@ -193,6 +196,33 @@ public final class RealCluster implements Cluster {
       return Access.FAILED;
     }
     return host.runsUnhindered() ? Access.ANSWERED : Access.BLOCKED;
+  }
+
+  @Override
+  public boolean isLinked(SimNode one, SimNode other) {
+    return hosts.totem.isLinked(one.id, other.id);
+  }
+
+  @Override
+  public Optional<OwnerStamp> stamp(SimNode node, ServiceId guest) {
+    long lockInode =
+        entry(node, ClusterLocks.path(LockName.agent(node.name)))
+            .filter(lock -> lock.writer() == node.id)
+            .map(EntryVersion::inode)
+            .orElse(0L);
+    return entry(node, TreeFiles.config(guest, node.name))
+        .map(
+            file ->
+                new OwnerStamp(file.inode(), file.version(), file.writer() == node.id, lockInode));
+  }
+
+  private Optional<EntryVersion> entry(SimNode node, String path) {
+    return view(node).flatMap(view -> view.entryVersion(path));
+  }
+
+  @Override
+  public boolean isComplete(SimNode node) {
+    return view(node).filter(view -> view.info().continuity().strong()).isPresent();
   }
 
   @Override

@@ -169,7 +169,8 @@ final class TreeFiles {
         changed.contains(Part.SERVICES) ? services(view) : before.services(),
         changed.contains(Part.COMMANDS) ? commands(view) : before.commands(),
         changed.contains(Part.LOCKS) ? locks(view) : before.locks(),
-        changed.contains(Part.PROOFS) ? proofs(view) : before.proofs());
+        changed.contains(Part.PROOFS) ? proofs(view) : before.proofs(),
+        Map.of());
   }
 
   private ManagerStatus managerStatus(View view) {

@@ -103,6 +103,11 @@ public final class Totem {
     }
   }
 
+  /** Whether both Corosyncs run, and reach each other. */
+  public boolean isLinked(int a, int b) {
+    return world.corosync(a).up && world.corosync(b).up && linked(a, b);
+  }
+
   private boolean linked(int a, int b) {
     return !cut.contains(new Way(a, b)) && !cut.contains(new Way(b, a));
   }

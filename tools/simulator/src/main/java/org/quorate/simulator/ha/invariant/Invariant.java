@@ -53,6 +53,12 @@ public abstract class Invariant {
   /** A guest's process ends; see {@link Witnesses#ending}. */
   public void ending(World world, SimNode node, ServiceId guest) {}
 
+  /** A node ends a guest on its own accord; see {@link Witnesses#givenUp}. */
+  public void givenUp(World world, SimNode node, ServiceId guest, boolean reset) {}
+
+  /** A hold is lifted; see {@link Witnesses#released}. */
+  public void released(World world, SimNode node, ServiceId guest, long suspendedMs) {}
+
   /** A master's round took effect. */
   public void managed(World world, Witnesses.Management round) {}
 

@@ -10,9 +10,9 @@ import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
 
 /**
- * An active LRM has the watchdog armed (or the guests were stopped instead), and so has a master
- * whose changes do not depend on its lock. Nothing starts without it, and it fires before others
- * may take the lock, regardless of clock drift.
+ * An active LRM has the watchdog armed (or the guests were held or stopped instead), and so has a
+ * master whose changes do not depend on its lock. Nothing starts or resumes without it, and it
+ * fires before others may take the lock, regardless of clock drift.
  */
 public final class WatchdogArmedWhileActive extends Invariant {
   @Override
@@ -52,5 +52,12 @@ public final class WatchdogArmedWhileActive extends Invariant {
     check(
         node.watchdog.armedBy(Watchdog.Client.LRM),
         () -> guest + " was started on " + node.name + " without a watchdog");
+  }
+
+  @Override
+  public void released(World world, SimNode node, ServiceId guest, long suspendedMs) {
+    check(
+        node.watchdog.armedBy(Watchdog.Client.LRM),
+        () -> guest + " was resumed on " + node.name + " without a watchdog");
   }
 }

@@ -3,9 +3,12 @@ package org.quorate.simulator.ha.world;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.quorate.fencing.lease.SelfFencing;
 import org.quorate.fencing.storage.Reservation;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.PresenceHistory;
+import org.quorate.ha.fencing.FencingDuty;
+import org.quorate.ha.hold.ResumeRule;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.rules.RulesFile;
@@ -224,6 +227,36 @@ public interface BrokenRules {
 
   /** The batch of commands a master is given. */
   default CommandBatch commands(CommandBatch really) {
+    return really;
+  }
+
+  /** Whether guests are held at the end of the lease, instead of killed. */
+  default boolean holdsGuests() {
+    return true;
+  }
+
+  /** Whether a held guest counts as unable to write. */
+  default boolean holdIsProven(boolean drainedOrBlocked, boolean suspended) {
+    return drainedOrBlocked;
+  }
+
+  /** Whether a node has a lease under which a held guest may resume. */
+  default boolean leasedForResume(boolean really) {
+    return really;
+  }
+
+  /** What a node has read about a held guest. */
+  default ResumeRule.Facts resumeFacts(ResumeRule.Facts really) {
+    return really;
+  }
+
+  /** What a node answers on the second network. */
+  default SelfFencing selfFencing(SelfFencing really) {
+    return really;
+  }
+
+  /** What a node remembers of its last decision about fencing. */
+  default FencingDuty.Memory fencingMemory(FencingDuty.Memory really) {
     return really;
   }
 }

@@ -1,9 +1,12 @@
 package org.quorate.simulator.ha.world;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.ha.LockName;
+import org.quorate.ha.hold.OwnerStamp;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 
 /**
  * Corosync and /etc/pve, as the HA daemons reach them. An implementation tells each node its {@link
@@ -35,7 +38,18 @@ public interface Cluster {
   /** The nodes that are quorate with the current links and votes, if they have formed a ring. */
   List<SimNode> majority();
 
+  /**
+   * Whether the Corosync link between the two is up, which is known before the membership changes.
+   */
+  boolean isLinked(SimNode one, SimNode other);
+
   Access access(SimNode node);
+
+  /** Empty unless the guest's configuration is this node's in its tree. */
+  Optional<OwnerStamp> stamp(SimNode node, ServiceId guest);
+
+  /** Whether the node's open epoch has every change that was acknowledged to any node. */
+  boolean isComplete(SimNode node);
 
   /** Writes; the result is also false when the outcome is unknown. */
   void write(SimNode sender, Tree.Write write, Consumer<Boolean> answer);

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.quorate.fencing.lease.SelfFencing;
 import org.quorate.fencing.ledger.Absence;
 import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.Evidence;
@@ -41,6 +42,7 @@ final class FencingLoop {
   private static final String STORAGE = "ceph";
   private static final int STORAGE_MAX_MS = 1_500;
 
+  final QuestionLoop questions;
   private final HaProcess process;
   private final World world;
   private final SimNode self;
@@ -49,6 +51,7 @@ final class FencingLoop {
   private final Map<NodeName, Ledger> ledgers = new TreeMap<>();
   private FencingDuty.Memory duty = FencingDuty.Memory.initial();
   private Set<NodeName> provenBefore = Set.of();
+  private Set<NodeName> needed = Set.of();
   private AbsentLocks absentLocks = AbsentLocks.NONE;
   private LeaseStart leaseStart = LeaseStart.NONE;
   private long wakeAtMs = Long.MAX_VALUE;
@@ -57,6 +60,7 @@ final class FencingLoop {
     this.process = process;
     this.world = process.world;
     this.self = process.node;
+    this.questions = new QuestionLoop(process);
     this.checks = new DeviceCheckLoop(process);
     this.machine = new LedgerMachine(self.name, FencePolicy.DEFAULT);
     for (SimNode node : world.nodes()) {
@@ -89,6 +93,10 @@ final class FencingLoop {
         || absentLocks.covers(held.holder(), lock, Long.toString(held.digest()));
   }
 
+  boolean needsProof(NodeName node) {
+    return needed.contains(node) || duty.outage().awaited().contains(node);
+  }
+
   void observe() {
     List<NodeReading> nodes = self.readNodes();
     boolean calm =
@@ -102,6 +110,7 @@ final class FencingLoop {
         step(node, new LedgerInput.View(false, false, false, false));
       }
     }
+    Map<NodeName, QuestionLoop.Answer> answers = questions.valid();
     FencingDuty.Decision decision =
         FencingDuty.decide(
             duty,
@@ -116,8 +125,9 @@ final class FencingLoop {
                 losses(nodes),
                 !self.seesForeigners(),
                 world.around.sites(),
-                Set.of()));
-    duty = decision.memory();
+                answers.keySet()));
+    duty = world.brokenRules.fencingMemory(decision.memory());
+    needed = decision.needed();
     Membership now = self.membership;
     leaseStart =
         now == null || !now.quorate()
@@ -149,6 +159,10 @@ final class FencingLoop {
                 reach()));
         if (!world.around.witness() && self.synced()) {
           promised(node.name(), promise);
+        }
+        QuestionLoop.Answer answer = answers.get(node.name());
+        if (answer != null && answer.state() == SelfFencing.DONE) {
+          step(node.name(), new LedgerInput.GuestsHeld(answer.askedMs()));
         }
         step(node.name(), new LedgerInput.Tick());
       }

@@ -42,7 +42,9 @@ final class GuestJobs {
 
   private void launch(ServiceId guest, Witnesses.Cause cause, Consumer<Boolean> over) {
     ServiceConfig config = node.tree.services().get(guest);
-    if (node.running.contains(guest)) {
+    if (isHeld(node, guest)) {
+      over.accept(false);
+    } else if (node.running.contains(guest)) {
       over.accept(true);
     } else if (config == null || !config.home().equals(node.name) || !node.isStartable(guest)) {
       world.tell(() -> guest + " cannot be started on " + node.name);
@@ -72,7 +74,7 @@ final class GuestJobs {
 
   /** Ends the guest's processes, and continues once it no longer writes. */
   private void afterEnd(ServiceId guest, Consumer<Boolean> over, Runnable then) {
-    if (!node.end(guest)) {
+    if (!node.end(guest) || node.held.hasQueuedWrites(guest)) {
       over.accept(false);
     } else if (world.brokenRules.stopsWithoutRelease()) {
       then.run();
@@ -113,11 +115,27 @@ final class GuestJobs {
                 guest, target, TARGET_PATIENCE_MS, () -> commit(guest, target, live, over)));
   }
 
+  /** Stops the guest and moves its configuration, whatever the state of the target. */
+  void moveManually(ServiceId guest, NodeName target) {
+    Tree.Write move = new Tree.Write.MoveConfig(guest, node.name, target, false);
+    exclusively(
+        guest,
+        0,
+        _ -> {},
+        over -> afterEnd(guest, over, () -> world.cluster.write(node, move, over)));
+  }
+
+  /** The API neither starts nor migrates a guest that has the record of a hold. */
+  private static boolean isHeld(SimNode host, ServiceId guest) {
+    return host.held.guests().contains(guest);
+  }
+
   /** The LRM itself moves a stopped guest on which a paused API has no operation. */
   private boolean leavesWithoutApi(ServiceId guest, SimNode there) {
     return node.api.isPaused()
         && !node.busy.contains(guest)
         && !node.runs(guest)
+        && !isHeld(node, guest)
         && !node.attached.guests().contains(guest)
         && there.hasDisksOf(guest);
   }
@@ -174,12 +192,15 @@ final class GuestJobs {
     return config != null
         && config.home().equals(there.name)
         && !there.runs(guest)
+        && !isHeld(there, guest)
         && isProtected(there.name);
   }
 
   /** A running guest needs its disks on the target immediately; local disks are not copied. */
   private boolean isMovable(ServiceId guest, SimNode there) {
     return !there.refusesMigrations()
+        && !isHeld(node, guest)
+        && !isHeld(there, guest)
         && there.hasDisksOf(guest)
         && !(node.running.contains(guest) && there.hasObstacle(guest));
   }

@@ -49,6 +49,7 @@ final class HaProcess {
   private final CrmLoop crm;
   private final LrmLoop lrm;
   final FencingLoop fencing;
+  final HoldLoop holds;
 
   private @Nullable ShutdownRequest shutdown;
   private boolean stopsCrm;
@@ -63,6 +64,7 @@ final class HaProcess {
     this.fencing = new FencingLoop(this);
     this.crm = new CrmLoop(this);
     this.lrm = new LrmLoop(this);
+    this.holds = new HoldLoop(this, lrm::wake);
   }
 
   void start() {
@@ -71,6 +73,7 @@ final class HaProcess {
     if (profile == Profile.FAST) {
       fencing.start();
     }
+    holds.start();
     crm.start();
     lrm.start();
   }
@@ -114,13 +117,18 @@ final class HaProcess {
    * This node's guests have failed over, so they must be stopped before the storage readmits it.
    */
   private void askForReadmission() {
-    if (world.brokenRules.endsGuestsBeforeReadmission() && !node.stopAllGuests()) {
+    if (world.brokenRules.endsGuestsBeforeReadmission() && !stopAllGuests()) {
       later(SHUTDOWN_LOOK_MS, this::closeOwnLoss);
       return;
     }
     world.schedule.after(
         world.between(1, READMISSION_MAX_MS), () -> world.storage.readmit(node.name));
     later(READMISSION_MAX_MS + 1, this::closeOwnLoss);
+  }
+
+  private boolean stopAllGuests() {
+    holds.discardAll("its node was fenced at the storage");
+    return node.stopGuestsExcept(Set.of());
   }
 
   /** A request to fence this node from the storage may arrive after it has returned. */
@@ -207,6 +215,9 @@ final class HaProcess {
 
   void shutDown(ShutdownRequest request) {
     shutdown = request;
+    if (node.isShuttingDown()) {
+      holds.shutDown();
+    }
     awaitEnd(request, world.schedule.nowMs());
   }
 
@@ -256,6 +267,9 @@ final class HaProcess {
   void treeChanged(Tree before, Tree now) {
     if (profile == Profile.FAST) {
       int seenWithinMs = world.around.proxmoxVe() ? LOOK_MAX_MS : WAKE_MAX_MS;
+      if (now.services() != before.services()) {
+        holds.wake();
+      }
       if (now.proofs() != before.proofs()) {
         later(world.between(1, seenWithinMs), fencing::observe);
       }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +15,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.LockName;
+import org.quorate.ha.hold.OwnerStamp;
 import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
 
 /**
  * Corosync and the replicated tree: links, memberships, and writes that are totally ordered within
@@ -113,6 +116,19 @@ final class IdealCluster implements Cluster {
     return Access.ANSWERED;
   }
 
+  /** Nothing but a move changes a configuration here. */
+  @Override
+  public Optional<OwnerStamp> stamp(SimNode node, ServiceId guest) {
+    return Optional.ofNullable(node.tree.services().get(guest))
+        .filter(config -> config.home().equals(node.name))
+        .map(_ -> new OwnerStamp(0, node.tree.moves().getOrDefault(guest, 0L), false, 0));
+  }
+
+  @Override
+  public boolean isComplete(SimNode node) {
+    return world.checksLocks();
+  }
+
   @Override
   public boolean hasExpired(SimNode asking, LockName lock) {
     return asking.expired(lock);
@@ -141,7 +157,8 @@ final class IdealCluster implements Cluster {
     return List.of();
   }
 
-  private boolean hear(SimNode a, SimNode b) {
+  @Override
+  public boolean isLinked(SimNode a, SimNode b) {
     return a.on()
         && b.on()
         && !cut.contains(new Link(a.name, b.name))
@@ -159,7 +176,7 @@ final class IdealCluster implements Cluster {
       if (node.on()) {
         Set<SimNode> found = null;
         for (Set<SimNode> group : groups) {
-          if (found == null && group.stream().allMatch(other -> hear(node, other))) {
+          if (found == null && group.stream().allMatch(other -> isLinked(node, other))) {
             found = group;
           }
         }
@@ -313,7 +330,9 @@ final class IdealCluster implements Cluster {
     boolean whole =
         members.stream()
             .allMatch(
-                a -> members.stream().allMatch(b -> a == b || hear(a, b) && rings.get(b) == ring));
+                a ->
+                    members.stream()
+                        .allMatch(b -> a == b || isLinked(a, b) && rings.get(b) == ring));
     if (!whole) {
       held.add(message); // the token is lost, so the write waits for the next membership
       return;

@@ -105,6 +105,7 @@ public final class Lives {
           life.endedMs == Life.OPEN
               && life.node.equals(node)
               && !life.hung
+              && !world.node(node).held.isSuspended(guest)
               && !mute.contains(node)
               && ranMs < sickAfterMs.getOrDefault(guest, Life.OPEN)
               && ranMs >= response.readyAfterMs()

@@ -39,6 +39,7 @@ final class LrmLoop {
 
   private static final int LATE_MAX_MS = 60_000;
   private static final int DEFERRED_MS = 50;
+  private static final int WHILE_HELD_MS = 500;
 
   private final HaProcess process;
   private final World world;
@@ -59,6 +60,10 @@ final class LrmLoop {
   private boolean again;
   private boolean failed;
   private boolean ended;
+
+  /** Whether the next round for held guests is scheduled. */
+  private boolean polling;
+
   private @Nullable Round last;
   private Witnesses.Cause cause;
   private ManagerStatus statusSeen = ManagerStatus.empty();
@@ -190,7 +195,7 @@ final class LrmLoop {
         memory.state() == LrmState.WAIT_FOR_AGENT_LOCK && self.busy.isEmpty() && holdsLock(),
         Set.of(),
         missing(),
-        Set.of());
+        process.holds.guests());
   }
 
   private Set<NodeName> missing() {
@@ -257,7 +262,8 @@ final class LrmLoop {
       rules.armed();
     } else if (held) {
       boolean inherited = self.watchdog.armedBy(Watchdog.Client.LRM);
-      if (rules.unarmed(memory.state(), inherited, self.clock.monotonicMs())) {
+      if (!self.watchdog.isOver()
+          && rules.unarmed(memory.state(), inherited, self.clock.monotonicMs())) {
         process.locks.release(lock, ignored -> next.accept(all));
         return;
       }
@@ -404,6 +410,16 @@ final class LrmLoop {
 
   private void over() {
     busy = false;
+    process.holds.wake();
+    if (!polling && process.quorate() && !process.holds.guests().isEmpty()) {
+      polling = true;
+      process.later(
+          WHILE_HELD_MS,
+          () -> {
+            polling = false;
+            wake();
+          });
+    }
     if (failed) {
       burst.inputChanged();
       process.later(REPEAT_MS, this::wake);

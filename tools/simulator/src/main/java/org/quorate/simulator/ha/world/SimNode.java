@@ -35,6 +35,7 @@ public final class SimNode {
   public final Bmc bmc;
   public final HostClock clock;
   public final Watchdog watchdog;
+  public final HeldGuests held;
   public final ApiProcess api = new ApiProcess();
   final StatusValues values;
 
@@ -137,6 +138,7 @@ public final class SimNode {
     this.storageValues = new StatusValues(world, this, node -> node.storageValues);
     this.startValues = new StatusValues(world, this, node -> node.startValues);
     this.attached = new AttachedVolumes(world, this);
+    this.held = new HeldGuests(world, this);
     this.profile = profile;
   }
 
@@ -211,6 +213,7 @@ public final class SimNode {
         closed(guest);
       }
       attached.powerLost();
+      held.powerLost();
       world.cluster.powerChanged(this);
     }
   }
@@ -440,15 +443,42 @@ public final class SimNode {
     return !unstartable.contains(guest) && !hasObstacle(guest);
   }
 
-  /** Kills the guests' processes; false while one may still write, or be about to run. */
-  boolean stopAllGuests() {
-    boolean ended = List.copyOf(running).stream().filter(guest -> !end(guest)).findAny().isEmpty();
-    boolean released = attached.known().isEmpty() || world.brokenRules.provesWithoutRelease();
-    return ended && released && busy.isEmpty() || world.brokenRules.forgetsStarts();
+  /** Kills the other guests' processes; false while one may still write, or be about to run. */
+  boolean stopGuestsExcept(Set<ServiceId> spared) {
+    List.copyOf(running).stream().filter(guest -> !spared.contains(guest)).forEach(this::giveUp);
+    boolean ended =
+        spared.containsAll(world.brokenRules.provesWithoutRelease() ? running : activeGuests());
+    return ended && spared.containsAll(busy) || world.brokenRules.forgetsStarts();
   }
 
+  /** The HA daemon kills a guest that nobody asked to stop. */
+  void giveUp(ServiceId guest) {
+    if (running.contains(guest) && !stuck.getOrDefault(guest, false)) {
+      world.witnesses.givenUp(world, this, guest, false);
+      end(guest);
+    }
+  }
+
+  /** The guests that have processes, attached volumes or queued writes here. */
+  Set<ServiceId> activeGuests() {
+    Set<ServiceId> active = new TreeSet<>(running);
+    active.addAll(attached.known());
+    held.guests().stream().filter(held::hasQueuedWrites).forEach(active::add);
+    return active;
+  }
+
+  /** Whether the guest has processes here that are not suspended. */
   public boolean runs(ServiceId guest) {
-    return running.contains(guest);
+    return running.contains(guest) && !held.isSuspended(guest);
+  }
+
+  /**
+   * Whether a guest without a hold has a job in progress, or one was killed and can still write.
+   */
+  public boolean hasUnfinishedWork() {
+    return !held.guests().containsAll(busy)
+        || !attached.guests().isEmpty()
+        || stuck.containsValue(true);
   }
 
   /** Whether the API is starting, stopping or migrating the guest. */
@@ -456,9 +486,9 @@ public final class SimNode {
     return busy.contains(guest);
   }
 
-  /** Whether any guest runs here, or has volumes attached. */
+  /** Whether any guest runs here without a proven hold, or has volumes attached. */
   public boolean runsGuests() {
-    return !running.isEmpty() || !attached.known().isEmpty();
+    return !running.stream().allMatch(held::isProven) || !attached.known().isEmpty();
   }
 
   /** Whether the guest's processes have ended here, and the release of its volumes hangs. */
@@ -476,6 +506,11 @@ public final class SimNode {
     attached.setQueuing(now);
   }
 
+  /** An administrator stops the guest here, and moves its configuration without HA. */
+  public void moveManually(ServiceId guest, NodeName target) {
+    new GuestJobs(this).moveManually(guest, target);
+  }
+
   /** Kills the guest's process. */
   public void killGuest(ServiceId guest) {
     end(guest);
@@ -486,12 +521,16 @@ public final class SimNode {
    * returns.
    */
   boolean end(ServiceId guest) {
-    if (running.contains(guest) && stuck.containsKey(guest)) {
+    if (running.contains(guest) && isStuck(guest) && !held.isProven(guest)) {
       stuck.put(guest, true);
       return false;
     }
     closed(guest);
     return true;
+  }
+
+  boolean isStuck(ServiceId guest) {
+    return stuck.containsKey(guest);
   }
 
   /** Makes the disks' storage unreachable from this node. */
@@ -543,6 +582,18 @@ public final class SimNode {
     return on && process == one;
   }
 
+  /** Whether its HA daemon runs and is not paused. */
+  public boolean isResponsive() {
+    return process != null && pausedForMs() == 0;
+  }
+
+  /** Whether it is about to reboot or power off. */
+  public boolean isShuttingDown() {
+    return process != null
+        && process.shutdown() instanceof ShutdownRequest request
+        && request.kind() != ShutdownRequest.Kind.RESTART_DAEMON;
+  }
+
   long pausedForMs() {
     return Math.max(0, pausedUntilMs - world.schedule.nowMs());
   }
@@ -583,12 +634,17 @@ public final class SimNode {
     return foreignManagers;
   }
 
-  boolean quorate() {
+  public boolean quorate() {
     return membership != null && membership.quorate();
   }
 
   boolean synced() {
     return membership != null && membership.synced();
+  }
+
+  /** Whether its tree is the cluster's, and open for changes. */
+  public boolean hasOpenEpoch() {
+    return membership != null && quorate() && synced() && membership.epoch() != 0;
   }
 
   Set<NodeName> members() {
@@ -713,7 +769,7 @@ public final class SimNode {
     stuck.remove(guest);
     if (running.remove(guest)) {
       world.witnesses.ending(world, this, guest);
-      if (GuestType.CONTAINER.matches(guest) || attached.isQueuing()) {
+      if (!held.isProven(guest) && (GuestType.CONTAINER.matches(guest) || attached.isQueuing())) {
         attached.processesEnded(guest);
       } else {
         world.storage.close(guest, name);

@@ -36,6 +36,11 @@ public final class Storage {
 
   void open(ServiceId guest, NodeName node) {
     world.tell(() -> guest + " runs on " + node);
+    grant(guest, node);
+  }
+
+  /** The instance on that node can write from now on, unless the node is fenced. */
+  void grant(ServiceId guest, NodeName node) {
     if (refuses(guest, node)) {
       return;
     }
@@ -45,6 +50,11 @@ public final class Storage {
 
   void close(ServiceId guest, NodeName node) {
     world.tell(() -> guest + " ended on " + node);
+    revoke(guest, node);
+  }
+
+  /** The instance on that node cannot write any more. */
+  void revoke(ServiceId guest, NodeName node) {
     List<Writer> writers = open.getOrDefault(guest, List.of());
     for (Writer writer : List.copyOf(writers)) {
       if (writer.node().equals(node)) {
@@ -78,7 +88,7 @@ public final class Storage {
         reserved ? Reservation.REGISTRANTS_ONLY : "");
   }
 
-  boolean refuses(NodeName node) {
+  public boolean refuses(NodeName node) {
     return reserved && refused.contains(node);
   }
 
@@ -100,6 +110,7 @@ public final class Storage {
       SimNode host = world.node(node);
       Stream.concat(host.running.stream(), host.attached.guests().stream())
           .filter(world.around.inStorage()::contains)
+          .filter(guest -> !host.held.isProven(guest))
           .forEach(guest -> open(guest, node));
     }
   }

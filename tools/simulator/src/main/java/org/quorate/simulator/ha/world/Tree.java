@@ -22,6 +22,8 @@ import org.quorate.model.ServiceId;
  * @param version counts the writes that led to it
  * @param proofs for nodes that the ledgers prove off and that have not returned, the digests of the
  *     locks that they held
+ * @param moves the version at which each guest last moved; empty for the real file system, whose
+ *     entries have versions
  */
 public record Tree(
     long version,
@@ -30,7 +32,8 @@ public record Tree(
     Map<ServiceId, ServiceConfig> services,
     Commands commands,
     Map<LockName, Lock> locks,
-    Map<NodeName, Set<String>> proofs) {
+    Map<NodeName, Set<String>> proofs,
+    Map<ServiceId, Long> moves) {
 
   /**
    * Administrators' commands.
@@ -99,14 +102,15 @@ public record Tree(
 
   static Tree initial(Map<ServiceId, ServiceConfig> services) {
     return new Tree(
-        0, ManagerStatus.empty(), Map.of(), services, Commands.NONE, Map.of(), Map.of());
+        0, ManagerStatus.empty(), Map.of(), services, Commands.NONE, Map.of(), Map.of(), Map.of());
   }
 
   /** The tree after the write; null when the write is refused. */
   @Nullable Tree after(Write write) {
     return switch (write) {
       case Write.SetManagerStatus round ->
-          new Tree(version + 1, round.status(), lrmStatuses, services, commands, locks, proofs);
+          new Tree(
+              version + 1, round.status(), lrmStatuses, services, commands, locks, proofs, moves);
       case Write.SetLrmStatus(NodeName node, LrmStatus status) ->
           new Tree(
               version + 1,
@@ -115,18 +119,19 @@ public record Tree(
               services,
               commands,
               locks,
-              proofs);
+              proofs,
+              moves);
       case Write.MoveConfig(ServiceId sid, NodeName from, NodeName to, boolean ignored) -> {
         ServiceConfig config = services.get(sid);
         yield config == null || !config.home().equals(from)
             ? null
-            : withServices(with(services, sid, config.withHome(to)));
+            : withServices(with(services, sid, config.withHome(to)), with(moves, sid, version + 1));
       }
       case Write.SetRequested(ServiceId sid, RequestedState state) -> {
         ServiceConfig config = services.get(sid);
         yield config == null
             ? null
-            : withServices(with(services, sid, config.withRequested(state)));
+            : withServices(with(services, sid, config.withRequested(state)), moves);
       }
       case Write.AppendCommand(Line line) -> {
         List<Line> lines = new ArrayList<>(commands.waiting());
@@ -178,19 +183,23 @@ public record Tree(
   }
 
   private Tree withCommands(Commands changed) {
-    return new Tree(version + 1, managerStatus, lrmStatuses, services, changed, locks, proofs);
+    return new Tree(
+        version + 1, managerStatus, lrmStatuses, services, changed, locks, proofs, moves);
   }
 
-  private Tree withServices(Map<ServiceId, ServiceConfig> changed) {
-    return new Tree(version + 1, managerStatus, lrmStatuses, changed, commands, locks, proofs);
+  private Tree withServices(Map<ServiceId, ServiceConfig> changed, Map<ServiceId, Long> moved) {
+    return new Tree(
+        version + 1, managerStatus, lrmStatuses, changed, commands, locks, proofs, moved);
   }
 
   private Tree withLocks(Map<LockName, Lock> changed) {
-    return new Tree(version + 1, managerStatus, lrmStatuses, services, commands, changed, proofs);
+    return new Tree(
+        version + 1, managerStatus, lrmStatuses, services, commands, changed, proofs, moves);
   }
 
   private Tree withProofs(Map<NodeName, Set<String>> changed) {
-    return new Tree(version + 1, managerStatus, lrmStatuses, services, commands, locks, changed);
+    return new Tree(
+        version + 1, managerStatus, lrmStatuses, services, commands, locks, changed, moves);
   }
 
   private Map<LockName, Lock> without(LockName lock) {

@@ -3,7 +3,10 @@ package org.quorate.simulator.ha.world;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.quorate.fencing.lease.SelfFencing;
+import org.quorate.ha.hold.HoldDeadlines;
 
 /**
  * A host's watchdog and its feeder: either the daemon's keeper, which is part of the daemon and
@@ -39,6 +42,24 @@ public final class Watchdog {
   /** Until then a daemon has the device open; it closes the device, or the kernel kills it. */
   private long heldUntilMs = Long.MAX_VALUE;
 
+  /** Those of the LRM's last keepalive. */
+  private Terms lrmTerms = Terms.COMPATIBLE;
+
+  /** Counts the LRM's leases; one that is renewed before the guests must stop remains the same. */
+  private long leaseNumber;
+
+  /**
+   * Whether the last lease ended with the proof that no guest writes; reset by the next lease or
+   * daemon.
+   */
+  private boolean guestsHeld;
+
+  /** When another node was last told of that proof; an earlier refresh gives no lease. */
+  private long confirmedMs = Long.MIN_VALUE;
+
+  /** Whether the device is left to fire; reset by the power loss. */
+  private boolean resetting;
+
   Watchdog(World world, SimNode node) {
     this.world = world;
     this.node = node;
@@ -68,6 +89,16 @@ public final class Watchdog {
       return world.brokenRules.ignoresTheWatchdog();
     }
     long now = world.schedule.nowMs();
+    if (isOver() || now - believedMs <= confirmedMs) {
+      return world.brokenRules.ignoresTheWatchdog();
+    }
+    if (client == Client.LRM) {
+      if (lease().isEmpty()) {
+        leaseNumber++;
+        guestsHeld = false;
+      }
+      lrmTerms = terms;
+    }
     boolean keeper = node.profile() == Profile.FAST;
     long sinceMs = keeper ? now - believedMs : now;
     long runsMs = keeper ? terms.lease().feedMs() + unfedMs() : terms.lease().grantMs();
@@ -137,26 +168,77 @@ public final class Watchdog {
     }
   }
 
-  /** The keeper stops the guests; when none is left, nothing has to be protected. */
+  /** The keeper holds or stops the guests; when none can write, nothing has to be protected. */
   private void stopGuests(long sinceMs) {
-    if (node.process() == null || node.pausedForMs() > 0) {
-      return; // no daemon is left to do it, so the device fires
-    }
-    world.tell(() -> node.name + " stops its guests before its host");
+    world.tell(() -> node.name + "'s lease has ended");
     node.running.forEach(guest -> world.witnesses.ending(world, node, guest));
-    long killed = world.schedule.nowMs() + world.between(1, KILL_MAX_MS);
-    at(killed, Client.LRM, sinceMs, () -> closeWhenNoneIsLeft(sinceMs));
+    long stepMs = world.schedule.nowMs() + world.between(1, KILL_MAX_MS);
+    at(stepMs, Client.LRM, sinceMs, () -> closeWhenNoneWrites(sinceMs));
   }
 
-  private void closeWhenNoneIsLeft(long sinceMs) {
-    if (!node.on() || node.process() == null || node.pausedForMs() > 0) {
-      return;
-    }
-    if (node.stopAllGuests()) {
+  /** A daemon that continues or restarts before the device fires carries on. */
+  private void closeWhenNoneWrites(long sinceMs) {
+    long overdueMs = world.schedule.nowMs() - sinceMs - lrmTerms.lease().stopGuestsMs();
+    if (node.process() instanceof HaProcess keeper
+        && node.isResponsive()
+        && keeper.holds.holdAll(HoldDeadlines.of(lrmTerms.lease()), overdueMs)) {
       close(Client.LRM);
+      guestsHeld = true;
     } else {
       long again = world.schedule.nowMs() + STOP_AGAIN_MS;
-      at(again, Client.LRM, sinceMs, () -> closeWhenNoneIsLeft(sinceMs));
+      at(again, Client.LRM, sinceMs, () -> closeWhenNoneWrites(sinceMs));
+    }
+  }
+
+  /** Whether the LRM has a lease below that age, by the host's clock. */
+  private boolean isYoungerThan(long ageMs) {
+    Long sinceMs = shownMs.get(Client.LRM);
+    return !resetting && sinceMs != null && node.nowMs() - sinceMs < node.clock.trueMs(ageMs);
+  }
+
+  /** The number of the LRM's lease; empty without one, and once its guests must stop. */
+  OptionalLong lease() {
+    return isYoungerThan(lrmTerms.lease().stopGuestsMs())
+        ? OptionalLong.of(leaseNumber)
+        : OptionalLong.empty();
+  }
+
+  boolean mayStart() {
+    return isYoungerThan(lrmTerms.lease().startMs());
+  }
+
+  /** Whether feeding has ended, so that no refresh counts until the guests are held or stopped. */
+  boolean isOver() {
+    return resetting
+        || lrmTerms.guestsFirst()
+            && armedBy(Client.LRM)
+            && !isYoungerThan(lrmTerms.lease().feedMs());
+  }
+
+  /** Answers a node that misses this one. */
+  SelfFencing answer() {
+    if (guestsHeld && shownMs.isEmpty() && !resetting) {
+      confirmedMs = node.nowMs();
+      return SelfFencing.DONE;
+    }
+    return lrmTerms.guestsFirst()
+            && isYoungerThan(lrmTerms.lease().feedMs() + lrmTerms.lease().grantMs())
+        ? SelfFencing.PENDING
+        : SelfFencing.NONE;
+  }
+
+  /** Arms the device, if there is one, and never feeds it again. */
+  void resetHost(String why) {
+    if (!resetting && !(broken && shownMs.isEmpty())) {
+      resetting = true;
+      long boot = node.boots();
+      world.schedule.after(
+          node.clock.trueMs(DEVICE_MS),
+          () -> {
+            if (node.boots() == boot) {
+              fire(why);
+            }
+          });
     }
   }
 
@@ -166,6 +248,7 @@ public final class Watchdog {
 
   void disarm() {
     shownMs.clear();
+    resetting = false;
   }
 
   /** The daemon is paused or dead, so the device is not fed; a multiplexer would still feed it. */
@@ -194,6 +277,7 @@ public final class Watchdog {
    * guests keep running.
    */
   void takenOver(@Nullable Profile by) {
+    guestsHeld = false;
     if (by == Profile.FAST) {
       shownMs.remove(Client.CRM);
     }
@@ -202,6 +286,7 @@ public final class Watchdog {
   private void fire(String why) {
     if (node.on()) {
       world.tell(() -> node.name + "'s watchdog resets it: " + why);
+      node.running.forEach(guest -> world.witnesses.givenUp(world, node, guest, true));
       node.reset();
     }
   }

@@ -40,8 +40,20 @@ public interface Witnesses {
    */
   void applied(NodeName by, Tree.Write write, Optional<NodeName> holder);
 
-  /** A guest's process is killed, shut down or migrated away, or its host loses power. */
+  /** A guest's process is held, killed, shut down or migrated away, or its host loses power. */
   void ending(World world, SimNode node, ServiceId guest);
+
+  /**
+   * A node is about to end a guest that nobody asked it to stop.
+   *
+   * @param reset by its watchdog; otherwise the HA daemon kills the guest
+   */
+  void givenUp(World world, SimNode node, ServiceId guest, boolean reset);
+
+  /**
+   * A guest that was suspended at that time is about to resume, or its blocked writes to be sent.
+   */
+  void released(World world, SimNode node, ServiceId guest, long suspendedMs);
 
   /** A master's round took effect. */
   void managed(World world, Management round);

@@ -94,6 +94,7 @@ public final class World {
   public final Storage storage = new Storage(this);
   public final Cluster cluster;
   public final Lives lives = new Lives(this);
+  public final SecondNetwork secondNetwork = new SecondNetwork(this);
   public final RulesFile rules;
   public final Demands demands;
   public final Surroundings around;
@@ -158,7 +159,7 @@ public final class World {
    * Whether daemons other than Quorate's fast ones take part, or the witness uses lms. Leases prove
    * nothing then.
    */
-  boolean mixed() {
+  public boolean mixed() {
     return (around.witness() && nodes.size() % 2 != 0)
         || around.proxmoxVe()
         || hasForeignManagers();
