@@ -174,7 +174,7 @@ final class HoldRounds implements Rounds.Round {
     try {
       nfsLocks.follow(!holds.isEmpty(), node.monotonicMs().getAsLong());
     } catch (IOException failed) {
-      once.warn("nfs", "cannot set nfs.recover_lost_locks: " + ReadFailure.message(failed));
+      once.warn("locks", "cannot set nfs.recover_lost_locks: " + ReadFailure.message(failed));
     }
     if (holds.isEmpty()) {
       return IDLE;

@@ -38,6 +38,9 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   /** While a member's addresses are unknown. */
   private static final Duration SOON = Duration.ofSeconds(2);
 
+  /** The time for a first answer; a dead host has been asked for longer when Corosync drops it. */
+  private static final long FIRST_ANSWER_MS = 200;
+
   /** A member that answers no ping for this long is reported. */
   private static final long SILENT_MS = 120_000;
 
@@ -62,6 +65,9 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   /** Since when each member is pinged; only {@link #exchange} uses it. */
   private final Map<NodeName, Long> pingedSinceMs = new HashMap<>();
 
+  /** Since when each node is asked; removed when it is a member without doubt. */
+  private final Map<NodeName, Long> askedSinceMs = new ConcurrentHashMap<>();
+
   /** Null in a daemon that neither asks nor answers. */
   private volatile @Nullable Endpoint endpoint;
 
@@ -71,8 +77,8 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   /** The members whose links are down; replaced by {@link #suspect}. */
   private volatile Set<NodeName> suspected = Set.of();
 
-  /** The nodes that had a valid answer in the last round. */
-  private Set<NodeName> answering = Set.of();
+  /** The nodes that were spared in the last round. */
+  private Set<NodeName> spared = Set.of();
 
   SelfFencingRounds(Node node, Runnable wakeFencer) {
     this.node = node;
@@ -97,16 +103,22 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     return !suspected.equals(before);
   }
 
-  /** The valid answers. May be called at any time. */
+  /**
+   * The valid answers. A node that has had no time for one counts as pending, as when its Corosync
+   * has left before its links failed. May be called at any time.
+   */
   Map<NodeName, QuerySocket.Answer> answers() {
     QuerySocket open = socket;
     Map<NodeName, QuerySocket.Answer> answers = new HashMap<>();
-    if (open != null) {
-      others()
-          .forEach(
-              other ->
-                  open.answerOf(other.nodeid())
-                      .ifPresent(answer -> answers.put(other.name(), answer)));
+    long nowMs = node.monotonicMs().getAsLong();
+    for (ClusterNode other : others()) {
+      NodeName name = other.name();
+      if (open != null && !other.member() && addresses.containsKey(name)) {
+        if (nowMs - askedSinceMs.getOrDefault(name, nowMs) < FIRST_ANSWER_MS) {
+          answers.put(name, new QuerySocket.Answer(SelfFencing.PENDING, nowMs));
+        }
+        open.answerOf(other.nodeid()).ifPresent(answer -> answers.put(name, answer));
+      }
     }
     return answers;
   }
@@ -130,19 +142,28 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
       boolean doubtful = suspected.contains(other.name());
       any |= doubtful || !other.member();
       if (doubtful || (!other.member() && node.fencer().needsProof(other.name()))) {
-        open.ask(other.nodeid(), addresses.getOrDefault(other.name(), List.of()));
+        ask(open, other);
+      } else if (other.member()) {
+        askedSinceMs.remove(other.name());
+        once.over("alive " + other.name());
       }
     }
-    Set<NodeName> before = answering;
-    answering = answers().keySet();
-    if (!answering.containsAll(before)) {
+    Set<NodeName> before = spared;
+    spared = answers().keySet();
+    if (!spared.containsAll(before)) {
       wakeFencer.run();
     }
-    answering.stream()
-        .filter(other -> !before.contains(other))
-        .forEach(
-            other -> LOG.info("{} answers outside Corosync, so it will not be powered off", other));
     return any ? Duration.ofMillis(SelfFencing.ASK_EVERY_MS) : IDLE;
+  }
+
+  private void ask(QuerySocket open, ClusterNode other) {
+    NodeName name = other.name();
+    askedSinceMs.putIfAbsent(name, node.monotonicMs().getAsLong());
+    open.ask(other.nodeid(), addresses.getOrDefault(name, List.of()));
+    if (!other.member() && open.answerOf(other.nodeid()).isPresent()) {
+      once.warn(
+          "alive " + name, name + " still answers outside Corosync, so it is not powered off");
+    }
   }
 
   /** Publishes this node's addresses, and reads and tests those of the others; this may be slow. */

@@ -359,9 +359,9 @@ class BlockedStorageTest {
   @Test
   void aVmResumesAfterItsNfsLeaseHasExpiredIfLostLocksAreRecovered() throws Exception {
     Path image = imageOnNfs(4);
-    Path recovery =
-        Files.writeString(Path.of("/sys/module/nfs/parameters/recover_lost_locks"), "Y");
-    undo.push(() -> Files.writeString(recovery, "N"));
+    var recovery = new NfsLockRecovery(NfsLockRecovery.PARAMETER, dir.resolve("nfs-locks"), 0);
+    recovery.follow(true, 0);
+    undo.push(() -> recovery.follow(false, Long.MAX_VALUE));
     survivesAnOutage(new Vm(image), image, SERVER::expireLease);
   }
 

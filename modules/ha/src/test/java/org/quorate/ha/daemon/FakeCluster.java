@@ -1,6 +1,8 @@
 package org.quorate.ha.daemon;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,8 +110,24 @@ final class FakeCluster implements AutoCloseable {
             guard,
             (guest, probe) -> answering.contains(guest),
             Optional::empty);
+    if (Files.exists(corosyncKey())) {
+      daemon.answerAt(
+          new SelfFencingRounds.Endpoint(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), corosyncKey()));
+    }
     daemons.put(id, daemon);
     daemon.start();
+  }
+
+  /** Daemons that start while this file exists ask and answer each other on loopback. */
+  Path corosyncKey() {
+    return etcPve.resolveSibling("authkey");
+  }
+
+  /** The node loses quorum and the membership, while its daemon runs on. */
+  void stopCorosync(int id) {
+    alive.remove(id);
+    daemons.values().forEach(HaNode::membership);
   }
 
   private boolean answersProbe(ServiceId guest) {
@@ -230,6 +248,9 @@ final class FakeCluster implements AutoCloseable {
   /** The cluster log. */
   final ConcurrentLinkedQueue<String> log = new ConcurrentLinkedQueue<>();
 
+  /** The status values that were read, as reader, node and key. */
+  final Set<String> statusReads = ConcurrentHashMap.newKeySet();
+
   /** The status values, by node and key. */
   private final Map<String, String> published = new ConcurrentHashMap<>();
 
@@ -253,6 +274,9 @@ final class FakeCluster implements AutoCloseable {
 
       @Override
       public Optional<byte[]> published(NodeName node, String key) {
+        if (published.containsKey(node + "/" + key)) {
+          statusReads.add(name(id) + " " + node + " " + key);
+        }
         return Optional.ofNullable(published.get(node + "/" + key))
             .map(text -> text.getBytes(StandardCharsets.UTF_8));
       }
@@ -266,7 +290,17 @@ final class FakeCluster implements AutoCloseable {
             .toList();
     return Optional.of(
         new ClusterInfo(
-            name(id), id, true, alive.size() > NODES / 2, true, false, "test", 1, 1, nodes, epoch));
+            name(id),
+            id,
+            true,
+            alive.contains(id) && alive.size() > NODES / 2,
+            true,
+            false,
+            "test",
+            1,
+            1,
+            nodes,
+            epoch));
   }
 
   private final Map<Integer, Integer> feeds = new ConcurrentHashMap<>();

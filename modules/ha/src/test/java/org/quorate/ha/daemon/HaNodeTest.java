@@ -19,6 +19,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.clusterfs.client.OpenEpoch;
+import org.quorate.ha.fencing.query.NodeAddresses;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HeldStates;
@@ -367,5 +368,28 @@ class HaNodeTest {
 
   private static void until(String what, java.util.concurrent.Callable<Boolean> condition) {
     await(what).pollInterval(Duration.ofMillis(20)).ignoreExceptions().until(condition);
+  }
+
+  @ParameterizedTest(name = "alive: {0}")
+  @Execution(CONCURRENT)
+  @CsvSource({"true, guests-held", "false, fence-agent-off"})
+  void aLostNodeIsPoweredOffOnlyIfItDoesNotAnswer(boolean alive, String evidence) throws Exception {
+    Files.writeString(cluster.corosyncKey(), "key");
+    write(
+        "corosync.conf", "totem {\n token: 1000\n}\nquorum {\n provider: corosync_votequorum\n}\n");
+    startWithTheGuestOnNode1AndTheMasterOnNode2();
+    until(
+        "node1's addresses are known",
+        () ->
+            cluster.statusReads.containsAll(
+                List.of("node2 node1 " + NodeAddresses.KEY, "node3 node1 " + NodeAddresses.KEY)));
+    if (alive) {
+      cluster.stopCorosync(1);
+    } else {
+      cluster.cutPower(1);
+    }
+    until("the ledger shows the proof", () -> files.ledger(NODE1).proven() != null);
+    assertThat(files.ledger(NODE1).open()).extracting(LedgerFile.Entry::kind).contains(evidence);
+    assertThat(cluster.agentRuns.contains("bmc1 OFF")).isNotEqualTo(alive);
   }
 }

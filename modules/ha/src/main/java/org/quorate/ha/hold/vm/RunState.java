@@ -72,8 +72,8 @@ record RunState(Path run, VmId vmid, Path state) {
   }
 
   /**
-   * Whether each block node lies on another one, or is a file or device. The other queries of the
-   * nodes would wait for the storage.
+   * Whether each block node is stored on another one, or is a file or device. The other queries of
+   * the nodes would wait for the storage.
    */
   private static boolean hasOnlyHostDisks(Monitor monitor) throws IOException {
     return monitor
