@@ -37,7 +37,7 @@ final class VolumeWriters implements AutoCloseable {
 
   VolumeWriters(TestLab lab, HeartbeatContainer container) {
     this.lab = lab;
-    this.image = String.valueOf(container.image().getFileName());
+    this.image = "/mnt/shared/" + lab.paths.shared().relativize(container.image());
     this.observer = Thread.ofPlatform().daemon().start(this::observe);
   }
 
@@ -99,7 +99,9 @@ final class VolumeWriters implements AutoCloseable {
   /** A device that a power cut has limited to one sector can no longer write. */
   private void add(Path device, Map<Long, Long> written) {
     try {
-      if (Files.readString(device.resolve("loop/backing_file")).strip().endsWith(image)) {
+      // Other tests have images of the same name. A dead node's path has lost its mount point.
+      String file = Files.readString(device.resolve("loop/backing_file")).strip();
+      if (!file.isEmpty() && image.endsWith(file)) {
         long sequence = number(device, "diskseq", 0);
         long sectors = number(device, "stat", WRITTEN_FIELD);
         if (number(device, "size", 0) > 1) {
