@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.kernel.OpenFile;
 import org.quorate.model.kernel.PathHandle;
 import org.quorate.model.process.Program;
 
@@ -76,12 +77,22 @@ record DeviceDisconnection(VolumeRecord record, Path saved) {
   void reconnect() throws IOException, InterruptedException {
     BlockDevice device = record.device().orElseThrow();
     if (Files.exists(saved) && !device.isGone()) {
+      clearWriteError(device);
       String before = ReadLimit.DEFAULT.readString(saved);
       if (isLoop(device)) {
         limitSize(device, number(before));
       } else {
         replaceTable(device, before);
       }
+    }
+  }
+
+  /** The kernel would report the failed writes to the device's next user. */
+  private static void clearWriteError(BlockDevice device) {
+    try (OpenFile file = OpenFile.open(device.path())) {
+      file.sync();
+    } catch (IOException expected) {
+      // It is reported only once.
     }
   }
 

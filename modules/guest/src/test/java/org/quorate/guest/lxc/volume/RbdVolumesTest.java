@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.quorate.model.NodeName;
 import org.quorate.model.process.Program;
+import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.VolumeSignatures;
 import org.quorate.testing.Suite;
 
@@ -62,6 +63,25 @@ class RbdVolumesTest extends VolumeContract {
   private static boolean write(String device) throws Exception {
     List<String> argv = List.of("dd", "if=/dev/zero", "of=" + device, "count=1", "oflag=direct");
     return Program.run(argv, Duration.ofMinutes(2)).exitCode() == 0;
+  }
+
+  @Override
+  String checksum(Type type, VolumeId volume) throws Exception {
+    return run("bash", "-o", "pipefail", "-c", "rbd export containers/$0 - | cksum", volume.name());
+  }
+
+  @Test
+  void aHeldVolumeIsReleasedAfterItsClientWasBlocklisted() throws Exception {
+    VolumeId volume = create(RBD);
+    node.mount(CT);
+    hold();
+    run("sh", "-c", "ceph osd blocklist add $(cat /sys/bus/rbd/devices/*/client_addr)");
+    String drained = checksum(RBD, volume);
+
+    node.mounts.release(CT);
+
+    endHold();
+    assertThat(checksum(RBD, volume)).isEqualTo(drained);
   }
 
   @Test

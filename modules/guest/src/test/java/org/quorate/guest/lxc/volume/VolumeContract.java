@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.quorate.guest.blocks.FailingTargets.run;
 import static org.quorate.guest.lxc.volume.VolumeNode.CT;
 import static org.quorate.guest.lxc.volume.VolumeNode.OTHER;
 
@@ -10,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -18,8 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorate.guest.disk.Reassignment.DriveSlot;
+import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerHold;
+import org.quorate.model.hold.DiskEvidence;
+import org.quorate.model.hold.HoldRecords;
+import org.quorate.storage.MountSource;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
@@ -28,6 +35,9 @@ import org.quorate.storage.VolumeSnapshots;
 abstract class VolumeContract {
   private static final StorageId TESTED = new StorageId("tested");
   private static final Optional<String> ANY = Optional.empty();
+
+  /** Within this time, the multi-mount protection writes its block. */
+  private static final Duration MMP_UPDATE = Duration.ofSeconds(6);
 
   VolumeNode node;
 
@@ -81,6 +91,61 @@ abstract class VolumeContract {
 
     assertThat(node.mountTable()).isEmpty();
     assertThat(node.read(CT, "file")).isEqualTo("late");
+  }
+
+  /** Holds the container, whose volumes are mounted, and drains them. */
+  ContainerHold hold() throws Exception {
+    ContainerHold hold = new ContainerHold(node.path("cgroup"), node.records, holds());
+    holds().begin(GuestType.CONTAINER.service(CT));
+    hold.suspend(CT, Duration.ZERO);
+    hold.drain(CT);
+    return hold;
+  }
+
+  private HoldRecords holds() {
+    return new HoldRecords(node.wiring.paths.run().resolveSibling(HoldRecords.NAME));
+  }
+
+  void endHold() throws IOException {
+    var unused = holds().end(GuestType.CONTAINER.service(CT), "");
+  }
+
+  /** Of the volume as other hosts would read it; empty if they cannot. */
+  String checksum(Type type, VolumeId volume) throws Exception {
+    if (volume.isSubvolume() || type.type().equals("lvmthin")) {
+      return "";
+    }
+    Path path =
+        switch (node.storages.mountSource(volume, ANY)) {
+          case MountSource.Device device -> device.path();
+          default -> node.storages.path(volume);
+        };
+    return run("cksum", path.toString());
+  }
+
+  @ParameterizedTest
+  @MethodSource("types")
+  void aHeldVolumeResumesOrIsReleasedWithoutAWrite(Type type) throws Exception {
+    VolumeId volume = create(type);
+    Path file = Files.writeString(node.mount(CT).resolve("file"), "first");
+    ContainerHold hold = hold();
+    assertThat(hold.disks(CT)).isEqualTo(DiskEvidence.UNCHANGED);
+    assertThat(hold.routes(CT)).hasSize(type.type().matches("lvm|nfs|rbd") ? 1 : 0);
+    hold.release(CT);
+    hold.finish(CT);
+    Files.writeString(file, "second");
+    hold();
+    String drained = checksum(type, volume);
+
+    node.mounts.thaw(CT);
+    Thread.sleep(drained.isEmpty() ? Duration.ZERO : MMP_UPDATE);
+    node.mounts.release(CT);
+
+    assertThatThrownBy(() -> node.mount(CT)).hasMessageContaining("is held");
+    endHold();
+    assertThat(checksum(type, volume)).isEqualTo(drained);
+    node.volumes.clearCopiedMark(volume);
+    assertThat(node.read(CT, "file")).isEqualTo("second");
   }
 
   @ParameterizedTest
