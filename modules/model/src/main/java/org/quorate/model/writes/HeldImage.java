@@ -21,7 +21,8 @@ import org.quorate.model.process.HostProcess;
  * An image file of a suspended process, as it was when its writes had drained. All access to it may
  * block for as long as its storage does.
  *
- * @param version see {@link PathHandle#version}; empty if a change would prove nothing
+ * @param version see {@link PathHandle#version}; empty if it is unknown, or a change would prove
+ *     nothing
  * @param locks the bytes on which QEMU had its image locks
  */
 public record HeldImage(
@@ -33,7 +34,8 @@ public record HeldImage(
   private static final long WRITES = 101;
   private static final long DENIES_WRITES = 201;
 
-  static HeldImage read(Writer process, int descriptor, FileTarget file) throws IOException {
+  /** Without the version, and without waiting for the storage. */
+  static HeldImage read(Writer process, int descriptor) throws IOException {
     List<Long> locks = new ArrayList<>();
     Path info = process.directory().resolve("fdinfo/" + descriptor);
     Matcher lock = LOCK.matcher(ReadLimit.DEFAULT.readString(info));
@@ -41,14 +43,22 @@ public record HeldImage(
       LongStream.rangeClosed(Long.parseLong(lock.group(1)), Long.parseLong(lock.group(2)))
           .forEach(locks::add);
     }
-    Path link = process.directory().resolve("fd/" + descriptor);
-    String version = PathHandle.version(link);
+    long inode = PathHandle.status(process.directory().resolve("fd/" + descriptor)).inode();
+    return new HeldImage(process.pid(), process.startTicks(), descriptor, inode, "", locks);
+  }
+
+  /** Asks the server, if a change would prove anything. */
+  HeldImage withVersion(FileTarget file) throws IOException {
     boolean otherWriters = !locks.isEmpty() && !locks.contains(DENIES_WRITES);
     // An SMB server may set the time of a write seconds later, or when the file is closed.
     boolean telling = !otherWriters && file.kind() != FileSystemKind.SMB;
-    long inode = PathHandle.status(link).inode();
-    return new HeldImage(
-        process.pid(), process.startTicks(), descriptor, inode, telling ? version : "", locks);
+    return telling
+        ? new HeldImage(pid, startTicks, descriptor, inode, PathHandle.version(link()), locks)
+        : this;
+  }
+
+  public HeldImage withoutVersion() {
+    return new HeldImage(pid, startTicks, descriptor, inode, "", locks);
   }
 
   /** The form that {@link #parse} reads. */

@@ -178,6 +178,15 @@ public final class HeldWrites {
 
   /** Reads the state of the image files from their servers; call after {@link #drain}. */
   public Images images() throws IOException {
+    return listImages(true);
+  }
+
+  /** As {@link #images}, without waiting for a storage. */
+  public List<HeldImage> imagesWithoutVersions() throws IOException {
+    return listImages(false).files();
+  }
+
+  private Images listImages(boolean withVersions) throws IOException {
     List<HeldImage> files = new ArrayList<>();
     boolean complete = true;
     for (Map.Entry<Writer, List<Open>> process : open.entrySet()) {
@@ -187,7 +196,8 @@ public final class HeldWrites {
         if (!stopped || !(one.target() instanceof FileTarget file)) {
           complete = false;
         } else if (!isMemory(file)) {
-          files.add(HeldImage.read(process.getKey(), one.descriptor(), file));
+          HeldImage image = HeldImage.read(process.getKey(), one.descriptor());
+          files.add(withVersions ? image.withVersion(file) : image);
         }
       }
     }

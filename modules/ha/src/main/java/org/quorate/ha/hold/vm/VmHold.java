@@ -65,6 +65,7 @@ public final class VmHold implements GuestHold {
       }
     }
     processes.suspend();
+    watch(vmid).locks().keepDropped();
   }
 
   @Override
@@ -100,7 +101,7 @@ public final class VmHold implements GuestHold {
       throw new IOException("VM " + vmid + " is suspended");
     }
     if (processes.hasQemu()) {
-      watch(vmid).relock();
+      watch(vmid).locks().restore();
       runState(vmid).restore(processes);
     }
   }

@@ -167,7 +167,11 @@ final class TestVm {
 
   /** Whether QEMU's image locks keep another writer out. */
   boolean isLocked() throws Exception {
-    return sh("qemu-io -f raw -c quit disk 2>&1 || true").contains("lock");
+    return isLocked("disk");
+  }
+
+  boolean isLocked(String image) throws Exception {
+    return sh("qemu-io -f raw -c quit " + image + " 2>&1 || true").contains("lock");
   }
 
   void close() throws Exception {

@@ -33,6 +33,7 @@ import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.local.LocalSocket;
 import org.quorate.model.process.HostProcess;
+import org.quorate.model.writes.HeldWrites;
 import org.quorate.model.writes.PendingWrites;
 import org.quorate.model.writes.VmProcesses;
 import org.quorate.testing.Suite;
@@ -108,6 +109,38 @@ class VmHoldTest {
     assertThatThrownBy(() -> hold().finish(ID)).hasMessage("VM 100 is suspended");
     assertThat(resume()).isEqualTo("running");
     assertThat(vm.isLocked()).isTrue();
+  }
+
+  @Test
+  void imageLocksAreDroppedAgainIfNoReleaseFollowsTheCheck() throws Exception {
+    vm.start("file=@/disk");
+    suspendAndDrain(LIMIT);
+    VmHold daemon = hold();
+    assertThat(daemon.disks(ID)).isEqualTo(DiskEvidence.UNCHANGED);
+    repeat(
+        () -> {
+          daemon.suspend(ID, Duration.ZERO);
+          assertThat(vm.isLocked()).isFalse();
+        });
+    daemon.release(ID);
+    repeat(() -> daemon.finish(ID));
+    assertThat(vm.isLocked()).isTrue();
+  }
+
+  @Test
+  void imageLocksAreDroppedWhenASlowServerAnswersButItsAnswerIsNoEvidence() throws Exception {
+    vm.fuse("server", "disk");
+    vm.start("file=@/server");
+    hold().suspend(ID, LIMIT);
+    repeat(() -> new HeldWrites(dir, ID, HeldWrites.Known.NOTHING).drain());
+    vm.signal("STOP", "server");
+    var watch = new ImageWatch(ID, HoldRecords.below(dir).stateOf(SERVICE));
+    watch.begin(new HeldWrites(dir, ID, HeldWrites.Known.NOTHING), watch.generation());
+    vm.signal("CONT", "server");
+    repeat(() -> assertThat(vm.isLocked("server")).isFalse());
+    assertThat(watch.compare()).isEqualTo(DiskEvidence.NONE);
+    assertThat(resume()).isEqualTo("running");
+    assertThat(vm.isLocked("server")).isTrue();
   }
 
   @Test
