@@ -174,6 +174,9 @@ final class HeldGuest {
       try {
         type.suspend(vmid, Duration.ZERO);
       } catch (IOException failed) {
+        if (!type.runs(vmid)) {
+          return; // a kill also wakes its threads; the next step finds that it has ended
+        }
         escaped = isProven();
         stop("it did not stay suspended (" + failed.getMessage() + ")");
       }

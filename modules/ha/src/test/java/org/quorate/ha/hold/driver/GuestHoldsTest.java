@@ -282,6 +282,15 @@ class GuestHoldsTest {
   }
 
   @Test
+  void aGuestThatIsKilledDuringItsVerificationKeepsItsProof() throws Exception {
+    holdDrained();
+    host.continued = true;
+    host.runs = false;
+    assertThat(holds.verify()).isEmpty();
+    assertThat(holds.hasQueuedWrites()).isFalse();
+  }
+
+  @Test
   void aGuestThatNeitherDrainsNorCanBeBlockedIsKilledInTime() {
     host.storage = new CountDownLatch(1);
     host.networked = false;
