@@ -106,13 +106,15 @@ class FencedContainerTest {
 
   private void join(Process process) throws IOException {
     started.add(process);
+    Files.writeString(innerCgroup().resolve("cgroup.procs"), Long.toString(process.pid()));
+  }
+
+  private Path innerCgroup() throws IOException {
     Path hierarchy =
         ContainerCgroup.ROOT.resolve(
             ContainerCgroup.isUnified(ContainerCgroup.ROOT) ? "" : "unified");
-    Path cgroup =
-        Files.createDirectories(
-            hierarchy.resolve(host.cgroup(ID).name()).resolve(ContainerCgroup.INNER));
-    Files.writeString(cgroup.resolve("cgroup.procs"), Long.toString(process.pid()));
+    return Files.createDirectories(
+        hierarchy.resolve(host.cgroup(ID).name()).resolve(ContainerCgroup.INNER));
   }
 
   @AfterEach
@@ -195,6 +197,7 @@ class FencedContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void aHeldContainerWritesNothingUntilItResumes() throws Exception {
     Files.writeString(MOUNT.resolve("early"), "drained");
     holdAndDrain();
@@ -212,6 +215,7 @@ class FencedContainerTest {
 
     Set<String> marks = new HashSet<>();
     await()
+        .atMost(LIMIT)
         .until(
             () ->
                 marks.add(run("debugfs", "-c", "-R", "dump_mmp", image().toString()))
@@ -220,6 +224,7 @@ class FencedContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void aHeldContainerIsDiscardedWithoutAWriteAfterAnotherHostHasUsedItsVolume() throws Exception {
     holdAndDrain();
     Path other = MOUNTS.resolve("other");
@@ -245,6 +250,7 @@ class FencedContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void aHoldAndASnapshotDoNotThawEachOther() throws Exception {
     var freeze = new VolumeFreeze(host.records(), host.records().names(ID).getFirst());
     host.cgroup(ID).freeze(LIMIT);
@@ -261,6 +267,15 @@ class FencedContainerTest {
 
     freeze.thaw(VolumeFreeze.Holder.SNAPSHOT);
     assertThat(volumeIsFrozen()).isFalse();
+  }
+
+  @Test
+  void aForeignThawIsUndoneAndReported() throws Exception {
+    holdAndDrain();
+    Path freeze = Files.writeString(innerCgroup().resolve("cgroup.freeze"), "0");
+
+    assertThatThrownBy(() -> hold().suspend(ID, LIMIT)).hasMessageContaining("another program");
+    assertThat(freeze).hasContent("1");
   }
 
   @Test

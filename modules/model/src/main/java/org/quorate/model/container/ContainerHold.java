@@ -83,7 +83,11 @@ public final class ContainerHold implements GuestHold {
         requireHoldable(vmid);
         DurableFile.writeUnsynced(state(vmid, SUSPENSION), UUID.randomUUID().toString());
       }
+      boolean escaped = freezer(vmid).isThawed() && drained(vmid).isPresent();
       freezer(vmid).freeze(limit.compareTo(FREEZE_LIMIT) < 0 ? limit : FREEZE_LIMIT);
+      if (escaped) {
+        throw new IOException("another program has thawed CT " + vmid);
+      }
       ports(vmid).disable();
     }
   }

@@ -25,10 +25,14 @@ record HoldFreezer(ContainerCgroup cgroup) {
     long end = System.nanoTime() + limit.toNanos();
     freeze(monitor(), end); // first, since it replaces the other cgroup at a reboot
     freeze(inner(), end);
-    if (!cgroup.freezer(cgroup.name()).processes().isEmpty()
-        || (inner().populated() && !inner().isFreezeRequested())) {
+    if (!cgroup.freezer(cgroup.name()).processes().isEmpty() || isThawed()) {
       throw new IOException("some of its processes cannot be frozen");
     }
+  }
+
+  /** Whether the container has processes that are free to run. */
+  boolean isThawed() throws IOException {
+    return !inner().isFreezeRequested() && inner().populated();
   }
 
   private static void freeze(CgroupTree tree, long endNanos)

@@ -1,6 +1,7 @@
 package org.quorate.guest.lxc.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.quorate.guest.lxc.lifecycle.ContainerHost.CT;
 import static org.quorate.guest.lxc.lifecycle.ContainerHost.LIMIT;
@@ -12,6 +13,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +62,7 @@ class HeldContainerTest {
         NET + ",rate=10,host-managed=1,gw=198.51.100.1,ip=" + ADDRESS + "/24");
     host.inside(
         "exec 3>/data/deleted; rm /data/deleted; : >/beats; setsid sh -c 'while sleep 0.05; do echo >&3; echo >>/beats; done' </dev/null >/dev/null 2>&1 &");
-    await().until(() -> beats() > 0 && answers());
+    await().atMost(LIMIT).until(() -> beats() > 0 && answers());
   }
 
   @AfterEach
@@ -95,8 +98,9 @@ class HeldContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
   void itIsSilentUntilItResumesAndThenAnnouncesItself() throws Exception {
-    await().until(() -> !host.inside("ip address").contains("tentative"));
+    await().atMost(LIMIT).until(() -> !host.inside("ip address").contains("tentative"));
     String settings = host.inside(SETTINGS);
     String linkLocal = "fe80::ff:fe00:100";
     String carrierChanges = Files.readString(PORT.resolve("carrier_changes"));
@@ -124,13 +128,14 @@ class HeldContainerTest {
     resume();
 
     await()
+        .atMost(LIMIT)
         .untilAsserted(
             () ->
                 assertThat(run("ip", "neigh", "show", "dev", "ctbr0"))
                     .contains(
                         ADDRESS + " lladdr 02:00:00:00:01:00",
                         linkLocal + " lladdr 02:00:00:00:01:00"));
-    await().until(() -> beats() > beats + 1 && answers());
+    await().atMost(LIMIT).until(() -> beats() > beats + 1 && answers());
     assertThat(host.inside(SETTINGS)).isEqualTo(settings);
     assertThat(PORT.resolve("carrier_changes")).hasContent(carrierChanges);
   }
@@ -162,6 +167,36 @@ class HeldContainerTest {
   }
 
   @Test
+  @Tag(Suite.KERNEL_CONTAINERS)
+  void aStopEndsAnOperationThatWaitsForAFrozenVolume() throws Exception {
+    Path volume = host.wiring.mounts.mounted(CT, "mp0").orElseThrow().mount();
+    CountDownLatch locked = new CountDownLatch(1);
+    CountDownLatch held = new CountDownLatch(1);
+    var operation =
+        new FutureTask<>(
+            () -> {
+              try (var _ = host.wiring.run.locker.lock(CT)) {
+                locked.countDown();
+                held.await();
+                return Files.writeString(volume.resolve("late"), "never written");
+              }
+            });
+    Thread.ofPlatform().daemon().start(operation);
+    await().atMost(LIMIT).until(() -> locked.getCount() == 0);
+    holdAndDrain();
+    String drained = run("cksum", image.toString());
+    held.countDown();
+
+    host.driver.stop(CT, false, host);
+
+    host.assertStopped();
+    assertThatThrownBy(operation::get).hasCauseInstanceOf(IOException.class);
+    assertThat(run("cksum", image.toString())).isEqualTo(drained);
+    assertThatThrownBy(() -> host.driver.start(CT, StartOptions.DEFAULT, host))
+        .hasMessageContaining("is held");
+  }
+
+  @Test
   void itStartsAgainAfterItWasDiscarded() throws Exception {
     holdAndDrain();
     ContainerCgroup cgroup = ContainerCgroup.of(CT);
@@ -174,6 +209,6 @@ class HeldContainerTest {
 
     host.driver.start(CT, StartOptions.DEFAULT, host);
 
-    await().until(HeldContainerTest::answers);
+    await().atMost(LIMIT).until(HeldContainerTest::answers);
   }
 }
