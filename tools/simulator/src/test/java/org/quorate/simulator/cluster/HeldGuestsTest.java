@@ -1,16 +1,12 @@
 package org.quorate.simulator.cluster;
 
-import org.quorate.simulator.ha.fault.SlowFiles;
-import org.quorate.simulator.ha.fault.Maintenance;
-import java.util.stream.IntStream;
-import java.util.Optional;
-import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -18,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,13 +38,16 @@ import org.quorate.simulator.ha.fault.AnsweringNodes;
 import org.quorate.simulator.ha.fault.DaemonCrash;
 import org.quorate.simulator.ha.fault.FailingHolds;
 import org.quorate.simulator.ha.fault.Fault;
+import org.quorate.simulator.ha.fault.Maintenance;
 import org.quorate.simulator.ha.fault.MovedBack;
 import org.quorate.simulator.ha.fault.NetworkOutage;
 import org.quorate.simulator.ha.fault.NetworkOutage.Part;
 import org.quorate.simulator.ha.fault.OrderlyEnd;
 import org.quorate.simulator.ha.fault.PausedProcess;
 import org.quorate.simulator.ha.fault.QueuedWrites;
+import org.quorate.simulator.ha.fault.SlowFiles;
 import org.quorate.simulator.ha.invariant.Invariant;
+import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.world.BrokenRules;
 import org.quorate.simulator.ha.world.HeldGuests;
 import org.quorate.simulator.ha.world.SimNode;
@@ -89,7 +89,7 @@ class HeldGuestsTest {
     @Override
     public void released(World world, SimNode node, ServiceId guest, long suspendedMs) {
       long waitedMs = node.nowMs() - Math.max(suspendedMs, inquorateMs.get(node));
-      
+
       check(waitedMs <= 5_000, () -> guest + " resumes " + waitedMs + " ms after quorum");
     }
 
@@ -146,9 +146,7 @@ class HeldGuestsTest {
     List<String> lines = new ArrayList<>();
     Run.Report report = ClusterRun.of(seed, plan, Rules.ALL, null, lines::add, more);
     String story = String.join("\n", lines);
-    assertThat(report.violation())
-        .as("seed %d: %s%n%s", seed, report.violation(), story)
-        .isEmpty();
+    assertThat(report.violation()).as("seed %d: %s%n%s", seed, report.violation(), story).isEmpty();
     return story;
   }
 
@@ -163,7 +161,7 @@ class HeldGuestsTest {
         LongStream.rangeClosed(1, SEEDS_MAX)
             .filter(seed -> violation(seed, plan, broken).matches(expected))
             .findFirst();
-    
+
     assertThat(found).as("a seed in which the broken rule causes %s", expected).isPresent();
     return story(found.getAsLong(), plan);
   }
@@ -389,18 +387,37 @@ class HeldGuestsTest {
     story(1, plan, new OnlyPauses());
   }
 
-/** The guest waits in recovery until node1 leaves maintenance, and the master is slow. */
-private static Optional<String> returnDuringRecovery(int seconds, BrokenRules rules) {
-Plan plan = Plans.plan(World.Shape.of(3, Map.of(VM, ServiceConfig.of(RequestedState.STARTED, NODE2)), false), List.of(
-during(-20, 50, new Maintenance(node(1), node(1))), during(-20, 50, new Maintenance(node(3), node(3))),
-during(0, 50 + seconds, ISOLATED), during(45, 80, new SlowFiles(node(1), 1_000)), during(45, 80, new SlowFiles(node(3), 1_000))));
-return Run.of(1, plan, Run.Terms.usual().breaking(rules).checkingOnly(new NoStartBeforeProof())).violation();
-}
+  /** The guest waits in recovery until node1 leaves maintenance, and the master is slow. */
+  private static Optional<String> returnDuringRecovery(int seconds, BrokenRules rules) {
+    Plan plan =
+        Plans.plan(
+            World.Shape.of(3, Map.of(VM, ServiceConfig.of(RequestedState.STARTED, NODE2)), false),
+            List.of(
+                during(-20, 50, new Maintenance(node(1), node(1))),
+                during(-20, 50, new Maintenance(node(3), node(3))),
+                during(0, 50 + seconds, ISOLATED),
+                during(45, 80, new SlowFiles(node(1), 1_000)),
+                during(45, 80, new SlowFiles(node(3), 1_000))));
+    return Run.of(1, plan, Run.Terms.usual().breaking(rules).checkingOnly(new NoStartBeforeProof()))
+        .violation();
+  }
 
-@Test
-void aResumeWhileTheServiceIsInRecoveryIsNoticed() {
-BrokenRules blind = misreading(facts -> new ResumeRule.Facts(facts.leased(), facts.complete(), facts.before(), facts.now(), Optional.empty()));
-int seconds = IntStream.range(0, 20).filter(late -> returnDuringRecovery(late, blind).isPresent()).findFirst().orElseThrow();
-assertThat(returnDuringRecovery(seconds, BrokenRules.NONE)).isEmpty();
-}
+  @Test
+  void aResumeWhileTheServiceIsInRecoveryIsNoticed() {
+    BrokenRules blind =
+        misreading(
+            facts ->
+                new ResumeRule.Facts(
+                    facts.leased(),
+                    facts.complete(),
+                    facts.before(),
+                    facts.now(),
+                    Optional.empty()));
+    int seconds =
+        IntStream.range(0, 20)
+            .filter(late -> returnDuringRecovery(late, blind).isPresent())
+            .findFirst()
+            .orElseThrow();
+    assertThat(returnDuringRecovery(seconds, BrokenRules.NONE)).isEmpty();
+  }
 }

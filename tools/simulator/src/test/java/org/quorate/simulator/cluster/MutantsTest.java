@@ -1,7 +1,5 @@
 package org.quorate.simulator.cluster;
 
-import org.quorate.simulator.ha.fault.FailingHolds;
-import org.quorate.simulator.ha.world.HeldGuests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -31,12 +29,14 @@ import org.quorate.simulator.cluster.fault.StoppedFileSystem;
 import org.quorate.simulator.ha.Plan;
 import org.quorate.simulator.ha.Plan.Trouble;
 import org.quorate.simulator.ha.fault.ClockStep;
+import org.quorate.simulator.ha.fault.FailingHolds;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.LateChanges;
 import org.quorate.simulator.ha.fault.PausedApi;
 import org.quorate.simulator.ha.fault.PowerCut;
 import org.quorate.simulator.ha.fault.QueuedWrites;
 import org.quorate.simulator.ha.world.BrokenRules;
+import org.quorate.simulator.ha.world.HeldGuests;
 import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.World;
 
@@ -124,7 +124,11 @@ class MutantsTest {
 
     assertThat(
             assertNeeded(
-                threeGuests(50, new QueuedWrites(NODE3), new FailingHolds(NODE3, HeldGuests.Step.BLOCK), new IsolatedNode(NODE3)),
+                threeGuests(
+                    50,
+                    new QueuedWrites(NODE3),
+                    new FailingHolds(NODE3, HeldGuests.Step.BLOCK),
+                    new IsolatedNode(NODE3)),
                 Rules.ALL,
                 blind,
                 "NoStartBeforeProof .*vm:102.*"))

@@ -1,7 +1,5 @@
 package org.quorate.simulator.ha;
 
-import org.quorate.simulator.ha.fault.FailingHolds;
-import org.quorate.simulator.ha.world.HeldGuests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -16,12 +14,14 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.simulator.ha.fault.FailingHolds;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.HangingRelease;
 import org.quorate.simulator.ha.fault.MovedGuest;
 import org.quorate.simulator.ha.fault.Partition;
 import org.quorate.simulator.ha.invariant.OneOwnerPerGuest;
 import org.quorate.simulator.ha.world.BrokenRules;
+import org.quorate.simulator.ha.world.HeldGuests;
 import org.quorate.simulator.ha.world.World;
 import org.quorate.testing.Seeds;
 
@@ -73,7 +73,9 @@ class ContainersTest {
   }
 
   @Test
-  void aNodeThatCannotHoldItReleasesTheVolumesAndStaysUp() { assertThat(run(Run.Terms.usual(), new FailingHolds(HOME, HeldGuests.Step.SUSPEND), CUT_OFF)).isEmpty();
+  void aNodeThatCannotHoldItReleasesTheVolumesAndStaysUp() {
+    assertThat(run(Run.Terms.usual(), new FailingHolds(HOME, HeldGuests.Step.SUSPEND), CUT_OFF))
+        .isEmpty();
     assertThat(events())
         .containsSubsequence(
             "ct:200 has no processes on node3, but its page cache writes on",

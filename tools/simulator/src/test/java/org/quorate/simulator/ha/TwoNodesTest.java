@@ -19,6 +19,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 import org.quorate.simulator.ha.fault.DropOneWay;
+import org.quorate.simulator.ha.fault.FailingHolds;
 import org.quorate.simulator.ha.fault.Fault;
 import org.quorate.simulator.ha.fault.Partition;
 import org.quorate.simulator.ha.fault.PausedProcess;
@@ -27,6 +28,7 @@ import org.quorate.simulator.ha.fault.WitnessLoss;
 import org.quorate.simulator.ha.invariant.Invariant;
 import org.quorate.simulator.ha.invariant.NoStartBeforeProof;
 import org.quorate.simulator.ha.world.BrokenRules;
+import org.quorate.simulator.ha.world.HeldGuests;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Surroundings;
 import org.quorate.simulator.ha.world.Witnesses;
@@ -66,8 +68,14 @@ class TwoNodesTest {
     return new Plan.Trouble(FAULT_MS, HEALED_MS, fault);
   }
 
-  private static Stream<List<Long>> startsAfterPowerCut(NodeName node, BrokenRules rules) {
-    Plan plan = new Plan(SHAPE, List.of(lasting(new PowerCut(node))));
+  private static Stream<List<Long>> startsAfterPowerCut(
+      NodeName node, BrokenRules rules, Fault... more) {
+    Plan plan =
+        new Plan(
+            SHAPE,
+            Stream.concat(Stream.of(new PowerCut(node)), Stream.of(more))
+                .map(TwoNodesTest::lasting)
+                .toList());
     return LongStream.rangeClosed(1, SEEDS)
         .mapToObj(
             seed -> {
@@ -98,7 +106,11 @@ class TwoNodesTest {
             return false;
           }
         };
-    assertThat(startsAfterPowerCut(TWO, impatient)).anyMatch(afterMs -> afterMs.size() > 1);
+    Fault killing = new FailingHolds(ONE, HeldGuests.Step.SUSPEND); // a hold would need no start
+    assertThat(startsAfterPowerCut(TWO, BrokenRules.NONE, killing))
+        .allMatch(afterMs -> afterMs.size() == 1);
+    assertThat(startsAfterPowerCut(TWO, impatient, killing))
+        .anyMatch(afterMs -> afterMs.size() > 1);
   }
 
   private static Stream<Arguments> attacks() {

@@ -1,6 +1,5 @@
 package org.quorate.ha.hold.vm;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -18,7 +18,7 @@ import org.quorate.simulator.ha.world.World;
  *   <li>The node shuts down, or is fenced at the storage.
  *   <li>Its HA daemon was paused or dead, or a fault keeps the hold from being proven.
  *   <li>The guest has just arrived, and has no stamp yet.
- * <li>For a reset: another guest is starting or cannot be ended, or one with blocked writes was
+ *   <li>For a reset: another guest is starting or cannot be ended, or one with blocked writes was
  *       taken over.
  * </ul>
  */
@@ -74,7 +74,8 @@ public final class GuestsKeepMemory extends Invariant {
       check(
           taken.contains(Map.entry(node.name, guest))
               || excusedMs.get(node) instanceof Long atMs && lookedMs - atMs <= EFFECT_MAX_MS
-              || isNew(world, node, guest) || reset && (node.hasUnfinishedWork() || hasStaleWrites(node)),
+              || isNew(world, node, guest)
+              || reset && (node.hasUnfinishedWork() || hasStaleWrites(node)),
           () ->
               "%s loses its memory without need: %s %s"
                   .formatted(guest, node.name, reset ? "is reset" : "kills it"));
@@ -82,10 +83,11 @@ public final class GuestsKeepMemory extends Invariant {
   }
 
   private boolean isNew(World world, SimNode node, ServiceId guest) {
-return !node.held.hasStamp(guest) && lookedMs - world.lives.of(guest).getLast().hereSinceMs() <= EFFECT_MAX_MS;
-}
+    return !node.held.hasStamp(guest)
+        && lookedMs - world.lives.of(guest).getLast().hereSinceMs() <= EFFECT_MAX_MS;
+  }
 
-private boolean hasStaleWrites(SimNode node) {
+  private boolean hasStaleWrites(SimNode node) {
     return taken.stream()
         .anyMatch(
             guest ->

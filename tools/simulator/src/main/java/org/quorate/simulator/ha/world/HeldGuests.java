@@ -69,9 +69,11 @@ public final class HeldGuests {
     return Collections.unmodifiableSet(records.keySet());
   }
 
-  public boolean hasStamp(ServiceId guest) { return stamps.containsKey(guest); }
+  public boolean hasStamp(ServiceId guest) {
+    return stamps.containsKey(guest);
+  }
 
-private State state(ServiceId guest) {
+  private State state(ServiceId guest) {
     return records.getOrDefault(guest, State.RUNNING);
   }
 
