@@ -250,27 +250,27 @@ day('a node is lost', { guests: [web('node3'), cache('node3')] }, async visited 
 day('the quorum is lost', { guests: [web('node1'), cache('node1')] }, async visited => {
   const { go, main, head, heading, banner, notices, section, row } = visited;
   const NO_QUORUM = /^No quorum on node1\. Nothing can be started or changed, and this node holds its HA guests\. node2 and node3 are unreachable/;
-  const STOPPED = /HA guests that are stopped on this node: web \(201\)(?!,)/;
+  const HELD = /HA guests that are held or stopped on this node: web \(201\)(?!,)/;
   const incident = await nextIncident();
   const pages = await allPages(visited);
   const cut = await cutPower('node2', 'node3');
   await says(banner, NO_QUORUM);
   const noticed = now();
   await says(heading, /^No quorum: nothing can be started or changed\.$/);
-  await says(notices, /^Node node1 has no quorum: it cannot reach node2, node3/, STOPPED);
+  await says(notices, /^Node node1 has no quorum: it cannot reach node2, node3/, HELD);
   assert.equal(await notices.count(), 1);
   assert.equal(await section('Checks').getByRole('img', { name: 'OK', exact: true }).count(), 0);
   assert.doesNotMatch(await textOf(section('Nodes')), /fails? over/);
 
   for (const hash of pages) {
     await go(hash);
-    await says(banner, NO_QUORUM, STOPPED);
+    await says(banner, NO_QUORUM, HELD);
   }
   await go('#/ha');
   await says(main, /The state of the HA resources is unknown This node has no quorum\./);
-  assert.match(await haState(visited, 'web'), /^unknown/);
+  await eventually(async () => assert.match(await haState(visited, 'web'), /^held for/));
   await go('#/guest/201');
-  await says(head, /stopped on node1/);
+  await says(head, /held for .* on node1/);
   await go('#/guest/202');
   await says(head, /running on node1/);
   await go('#/incidents');
@@ -282,13 +282,16 @@ day('the quorum is lost', { guests: [web('node1'), cache('node1')] }, async visi
   await banner.waitFor({ state: 'detached' });
   const regained = now();
   await go(incident);
-  const [, figure, unit] = await says(heading, /^The cluster had no quorum for ([\d.]+) (s|minutes)\. HA restarted 1 guest within/);
+  const [, figure, unit] = await says(heading, /^The cluster had no quorum for ([\d.]+) (s|minutes)\. 1 guest resumed after a hold of/);
   // Minutes are rounded down.
   const [seconds, rounding] = unit === 's' ? [Number(figure), 0] : [Number(figure) * 60, 60];
   assertBetween('the time without quorum', seconds, poweredOn - noticed - rounding, regained - cut.from + ESTIMATE_SECONDS);
-  await says(section('Evidence'), /Quorum lost: the remaining nodes hold their HA guests .* Quorum regained .* 1 HA guest started/);
-  await says(row('Guests', 'web'), /restarted on node1|from node1 to node[23]/);
+  await says(section('Evidence'), /Quorum lost: the remaining nodes hold their HA guests .* Quorum regained/, /node1 began to hold its HA guests .* The hold ended on node1/);
+  await says(row('Held guests', '201'), /node1 resumed/);
+  assert.equal(await row('Held guests', '202').count(), 0);
   assert.equal(await row('Guests', 'cache').count(), 0);
+  await go('#/guest/201');
+  await says(head, /running on node1/);
   // The node that boots last may have been fenced meanwhile.
   await lab('up');
 });
