@@ -26,6 +26,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.io.TooLargeException;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Mount;
@@ -202,22 +203,9 @@ public class ConfigStore<C extends GuestConfig> {
   }
 
   private void awaitHoldEnd(VmId vmid) throws IOException {
-    Optional<HeldGuests> held = holds.filter(all -> all.contains(vmid));
-    if (held.isPresent()) {
-      Optional<String> before = read(vmid).map(GuestConfig::text);
-      Uninterruptible.run(() -> held.get().awaitEnd(vmid));
-      if (before.isEmpty() || !before.equals(read(vmid).map(GuestConfig::text))) {
-        throw new Superseded(type.label(vmid));
-      }
-    }
-  }
-
-  /** A deferred write would undo what another node has done meanwhile. */
-  private static final class Superseded extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    Superseded(String guest) {
-      super("the configuration of " + guest + " was moved or changed while it was held");
+    Optional<HeldGuests> held = holds; // for a writer that has no guard of its own
+    try (OperationGuard guard = held.isPresent() ? held.get().guard(vmid) : null) {
+      OperationGuard.await();
     }
   }
 
@@ -246,7 +234,7 @@ public class ConfigStore<C extends GuestConfig> {
               write(vmid, config);
               return;
             } catch (IOException refused) {
-              if (refused instanceof Superseded || System.nanoTime() > end) {
+              if (refused instanceof OperationGuard.Revoked || System.nanoTime() > end) {
                 throw refused;
               }
             }
@@ -257,6 +245,9 @@ public class ConfigStore<C extends GuestConfig> {
 
   /** Moves the configuration to another node atomically: the guest always has exactly one owner. */
   public void handOver(VmId vmid, NodeName target) throws IOException {
+    if (OperationGuard.mustWait()) { // the resume would outdate the target's copy
+      throw new IOException(type.label(vmid) + " is held");
+    }
     Path there = root().relativize(file(target, vmid));
     Batch move =
         new Batch()
@@ -270,6 +261,7 @@ public class ConfigStore<C extends GuestConfig> {
   }
 
   public void delete(VmId vmid) throws IOException {
+    OperationGuard.await();
     try {
       catalogs.exclusively(
           () -> {

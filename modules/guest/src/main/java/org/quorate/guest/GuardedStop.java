@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.kernel.SystemCalls;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 
 /** The sequence of a requested stop or shutdown. Neither needs quorum. */
@@ -76,6 +77,14 @@ public record GuardedStop(
   public boolean shutdown(VmId vmid, ShutdownOptions options, Progress progress)
       throws IOException, InterruptedException {
     locker.holds().requireNotHeld(vmid);
+    // A discard is no shutdown, so no restart may follow it.
+    try (OperationGuard guard = options.forRestart() ? locker.holds().guard(vmid) : null) {
+      return requestAndComplete(vmid, options, progress);
+    }
+  }
+
+  private boolean requestAndComplete(VmId vmid, ShutdownOptions options, Progress progress)
+      throws IOException, InterruptedException {
     Optional<Shutdown> shutdown;
     try (GuestLocks.Held held = locker.lockToStop(vmid)) {
       locker.holds().requireNotHeld(vmid);
@@ -102,6 +111,7 @@ public record GuardedStop(
       throws IOException, InterruptedException {
     String guest = store.type().label(vmid);
     Optional<Failure> failure = awaitExit(vmid, shutdown, options.timeout());
+    OperationGuard.await();
     if (failure.isPresent() && !options.force()) {
       throw new IOException(guest + " " + failure.get().what() + ": " + failure.get().remedy());
     }

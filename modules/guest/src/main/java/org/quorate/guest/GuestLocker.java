@@ -10,6 +10,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,7 @@ public final class GuestLocker {
   /** As {@link #lock(VmId)}, for a later step of an operation: it waits for the end of a hold. */
   public GuestLocks.Held lockToContinue(VmId vmid) throws IOException, InterruptedException {
     while (true) {
+      OperationGuard.await();
       holds.awaitEnd(vmid);
       try {
         return lock(vmid);
@@ -99,6 +101,7 @@ public final class GuestLocker {
   public GuestLocks.Held lockToStop(VmId vmid) throws IOException, InterruptedException {
     return acquire(
         vmid,
+        /* toStop= */ true,
         guest -> {
           try {
             if (!holds.contains(guest)) {
@@ -129,21 +132,23 @@ public final class GuestLocker {
   }
 
   private GuestLocks.Held lock(VmId vmid, Takeover first) throws IOException, InterruptedException {
+    OperationGuard.await(); // for a later step of an operation
     holds.requireNotHeld(vmid);
     return acquire(
         vmid,
+        /* toStop= */ false,
         guest -> {
           holds.requireNotHeld(guest);
           first.takeOver(guest);
         });
   }
 
-  private GuestLocks.Held acquire(VmId vmid, Takeover first)
+  private GuestLocks.Held acquire(VmId vmid, boolean toStop, Takeover first)
       throws IOException, InterruptedException {
     GuestLocks.Held held;
     waiters.ask(vmid);
     try {
-      held = locks.takeToStop(vmid, lockWait);
+      held = toStop ? locks.takeToStop(vmid, lockWait) : locks.takeGuarded(vmid, lockWait);
     } finally {
       waiters.got(vmid);
     }

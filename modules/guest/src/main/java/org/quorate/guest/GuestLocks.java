@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.VmId;
 import org.quorate.model.process.GuestLockFiles;
+import org.quorate.model.process.OperationGuard;
 
 /**
  * Serializes the operations on a guest on this node. A lock file also excludes other processes,
@@ -33,7 +33,7 @@ public final class GuestLocks {
   private static final Map<Path, String> HOLDERS = new ConcurrentHashMap<>();
 
   private final Path directory;
-  private final Predicate<VmId> withheld;
+  private final Optional<HeldGuests> holds;
 
   /** A held lock. */
   public interface Held extends AutoCloseable {
@@ -42,14 +42,14 @@ public final class GuestLocks {
   }
 
   public GuestLocks(Path directory) {
-    this(directory, _ -> false);
+    this(directory, Optional.empty());
   }
 
   /**
-   * @param withheld the guests whose lock only a stop gets: see {@link HeldGuests}
+   * @param holds the guests whose lock only a stop gets: see {@link HeldGuests}
    */
-  public GuestLocks(Path directory, Predicate<VmId> withheld) {
-    this.withheld = withheld;
+  public GuestLocks(Path directory, Optional<HeldGuests> holds) {
+    this.holds = holds;
     this.directory = directory.toAbsolutePath();
   }
 
@@ -68,12 +68,34 @@ public final class GuestLocks {
    * @return null if another operation is still running at the timeout, or HA holds the guest
    */
   public @Nullable Held take(VmId vmid, Duration limit) throws IOException, InterruptedException {
-    Held lock = withheld.test(vmid) ? null : takeToStop(vmid, limit);
-    if (lock != null && withheld.test(vmid)) {
+    Held lock = isWithheld(vmid) ? null : takeGuarded(vmid, limit);
+    if (lock != null && isWithheld(vmid)) {
       lock.close();
       return null;
     }
     return lock;
+  }
+
+  private boolean isWithheld(VmId vmid) {
+    return holds.filter(all -> all.contains(vmid)).isPresent();
+  }
+
+  /** As {@link #takeToStop}, under {@link HeldGuests#guard} until the lock is released. */
+  @Nullable Held takeGuarded(VmId vmid, Duration limit) throws IOException, InterruptedException {
+    Held lock = takeToStop(vmid, limit);
+    if (lock == null || holds.isEmpty()) {
+      return lock;
+    }
+    try {
+      OperationGuard guard = holds.get().guard(vmid);
+      return () -> {
+        guard.close();
+        lock.close();
+      };
+    } catch (IOException | RuntimeException failed) {
+      lock.close();
+      throw failed;
+    }
   }
 
   /** As {@link #take}, also for a guest that HA holds. */

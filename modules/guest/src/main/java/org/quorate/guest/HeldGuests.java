@@ -1,20 +1,27 @@
 package org.quorate.guest;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.quorate.model.GuestType;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.model.hold.HoldText;
+import org.quorate.model.process.OperationGuard;
+import org.quorate.model.writes.VmProcesses;
 
 /**
  * The guests of any type that quorate-ha holds on this node. New operations on them are refused,
  * those in progress wait, and only a hard stop acts on them.
+ *
+ * @param run the directory of the VMs' pid files
  */
-public record HeldGuests(HoldRecords records) {
+public record HeldGuests(HoldRecords records, Path run) {
   private static final Duration POLL = Duration.ofMillis(100);
 
   public boolean contains(VmId vmid) {
@@ -49,6 +56,35 @@ public record HeldGuests(HoldRecords records) {
     while (contains(vmid)) {
       Thread.sleep(POLL);
     }
+  }
+
+  /**
+   * Guards an operation that begins now. It waits while the guest is held, and is revoked if the
+   * guest does not resume: another node may have run it since, even if it is back on this one.
+   */
+  public OperationGuard guard(VmId vmid) throws IOException {
+    List<Optional<Hold>> before = discards(vmid);
+    return OperationGuard.open(
+        () -> {
+          boolean held = contains(vmid); // first: a discard is recorded before its hold ends
+          // A killed guest keeps its record for a while, but its stop needs the operation's lock.
+          if ((held && !hasProcesses(vmid)) || !discards(vmid).equals(before)) {
+            throw new OperationGuard.Revoked(
+                "the operation was aborted, because guest %s was stopped while it was held and may have run on another node: see 'ha-manager status'"
+                    .formatted(vmid));
+          }
+          return held;
+        });
+  }
+
+  private List<Optional<Hold>> discards(VmId vmid) throws IOException {
+    return List.of(
+        records.lastDiscarded(GuestType.VM.service(vmid)),
+        records.lastDiscarded(GuestType.CONTAINER.service(vmid)));
+  }
+
+  private boolean hasProcesses(VmId vmid) throws IOException {
+    return VmProcesses.of(run, vmid).hasQemu() || ContainerCgroup.of(vmid).isRunning();
   }
 
   static void refuse(Optional<Hold> hold) {

@@ -47,6 +47,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
@@ -117,6 +118,14 @@ public final class Backups {
    * @param now on this node's clock; names the backup
    */
   public VolumeId take(VmId vmid, BackupOptions request, LocalDateTime now, Progress progress)
+      throws IOException, InterruptedException {
+    locker.holds().requireNotHeld(vmid);
+    try (OperationGuard guard = locker.holds().guard(vmid)) { // most of it runs without the lock
+      return archive(vmid, request, now, progress);
+    }
+  }
+
+  private VolumeId archive(VmId vmid, BackupOptions request, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
     DirectoryFiles files = request.target(storages);
     Running backup = lock(vmid);

@@ -59,7 +59,7 @@ public final class BlockLayer {
    * @param socket the QMP socket
    */
   public BlockLayer(Path socket) {
-    this(socket, () -> {}, () -> false);
+    this(socket, () -> {}, QmpClient.NEVER_HELD);
   }
 
   /**
@@ -79,7 +79,7 @@ public final class BlockLayer {
 
   /** A storage daemon sends no greeting while it flushes a disk, so its commands wait longer. */
   static BlockLayer ofStorageDaemon(Path socket) {
-    return new BlockLayer(socket, () -> {}, () -> false, SLOW);
+    return new BlockLayer(socket, () -> {}, QmpClient.NEVER_HELD, SLOW);
   }
 
   /** The process's other files have the name of its QMP socket, with another suffix. */

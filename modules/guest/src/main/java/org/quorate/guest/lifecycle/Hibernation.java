@@ -49,6 +49,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.local.LocalSocket;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
@@ -188,18 +189,31 @@ public final class Hibernation {
         mayBeValid = false;
         throw notWritten;
       } finally {
-        if (!saved && mayBeValid) {
-          revoke(vmid, config, fresh);
-        } else if (!saved) {
-          try {
-            restoreRunState(vmid);
-          } finally {
-            forget(vmid, config, fresh);
-          }
+        if (!saved) {
+          abort(vmid, config, fresh, mayBeValid);
         }
       }
       // The memory is saved: it is too late to cancel, and no QEMU may remain.
       Uninterruptible.run(() -> stop.stop(vmid, progress));
+    }
+  }
+
+  private void abort(VmId vmid, VmConfig awake, NewDisks memory, boolean mayBeValid)
+      throws IOException {
+    try {
+      if (mayBeValid) {
+        revoke(vmid, awake, memory);
+      } else {
+        try {
+          restoreRunState(vmid);
+        } finally {
+          forget(vmid, awake, memory);
+        }
+      }
+    } finally {
+      if (OperationGuard.isRevoked()) {
+        journal.detected(KIND.of(vmid.toString()));
+      }
     }
   }
 

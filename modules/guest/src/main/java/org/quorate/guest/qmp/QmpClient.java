@@ -1,31 +1,17 @@
 package org.quorate.guest.qmp;
 
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.quorate.model.local.LocalSocket;
+import org.quorate.model.process.OperationGuard;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -34,30 +20,37 @@ import tools.jackson.databind.JsonNode;
  * outcome of the command is unknown. Thread-safe.
  */
 public final class QmpClient implements AutoCloseable {
-  /** The longest line accepted; query-qmp-schema, the longest answer known, has 0.2 MiB. */
-  private static final int MAX_LINE_BYTES = 8 << 20;
+  /** For a process that is no guest, or a caller that cannot wait. */
+  public static final BooleanSupplier NEVER_HELD = () -> false;
 
-  /** Events kept for {@link #await}; older ones are dropped. */
-  private static final int MAX_EVENTS = 1000;
+  /** A hold pauses the VM and its end continues it, which voids the results of these commands. */
+  private static final Set<String> REPEATED_AFTER_HOLD = Set.of("stop", "query-status");
 
-  // Warms up the JSON library: its first use takes seconds on a slow host, which must not count as
-  // a QEMU timeout.
-  static {
-    var unused = QmpMessage.JSON.readTree(QmpMessage.JSON.writeValueAsString(Map.of("id", 1)));
-  }
-
-  private static final Duration HOLD_POLL = Duration.ofMillis(100);
-
-  private final SocketChannel channel;
+  private final Path socket;
+  private final Duration connectLimit;
   private final BooleanSupplier held;
-  private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
-  private final CompletableFuture<Boolean> greeting = new CompletableFuture<>();
-  private final BlockingQueue<QmpEvent> events = new LinkedBlockingQueue<>(MAX_EVENTS);
-  private final AtomicLong nextId = new AtomicLong(1);
 
-  private QmpClient(SocketChannel channel, BooleanSupplier held) {
+  /** Shared by commands; exclusive to give the connection up. */
+  private final ReadWriteLock use = new ReentrantReadWriteLock();
+
+  /** Counts the checks that have found the VM held. */
+  private final AtomicLong seenHeld = new AtomicLong();
+
+  /** Replaced after a hold. */
+  private volatile QmpConnection connection;
+
+  /** Set while the connection is closed only because of a hold. */
+  private volatile boolean yielded;
+
+  /** Set once, by {@link #close}. */
+  private volatile boolean closed;
+
+  private QmpClient(Path socket, Duration connectLimit, BooleanSupplier held)
+      throws IOException, InterruptedException {
+    this.socket = socket;
+    this.connectLimit = connectLimit;
     this.held = held;
-    this.channel = channel;
+    this.connection = connectAfterHold();
   }
 
   /**
@@ -68,65 +61,90 @@ public final class QmpClient implements AutoCloseable {
    */
   public static QmpClient connect(Path socket, Duration limit)
       throws IOException, InterruptedException {
-    return connect(socket, limit, () -> false);
+    return connect(socket, limit, NEVER_HELD);
   }
 
   /**
-   * As {@link #connect(Path, Duration)}, for an operation that outlasts a hold: it connects only
-   * after the hold, and a timeout that a hold interrupts begins again.
+   * As {@link #connect(Path, Duration)}, for an operation that outlasts a hold: it connects and
+   * sends only after the hold, and a timeout that a hold interrupts begins again. Events during a
+   * hold are lost.
    *
    * @param held whether HA has suspended the process
    */
   public static QmpClient connect(Path socket, Duration limit, BooleanSupplier held)
       throws IOException, InterruptedException {
+    QmpClient client = new QmpClient(socket, limit, held);
+    if (!held.equals(NEVER_HELD)) {
+      Thread.ofVirtual().name("qmp-hold").start(client::yieldDuringHolds);
+    }
+    return client;
+  }
+
+  private boolean isHeld() {
+    boolean now = held.getAsBoolean();
+    if (now) {
+      seenHeld.incrementAndGet();
+    }
+    return now;
+  }
+
+  private void awaitHoldEnd() throws InterruptedException {
+    while (isHeld()) {
+      Thread.sleep(QmpConnection.HOLD_POLL);
+    }
+  }
+
+  private QmpConnection connectAfterHold() throws IOException, InterruptedException {
     while (true) {
-      while (held.getAsBoolean()) {
-        Thread.sleep(HOLD_POLL);
+      awaitHoldEnd();
+      if (!held.equals(NEVER_HELD)) {
+        OperationGuard.await(); // after a discard, the socket may be that of a new QEMU
       }
       try {
-        QmpClient client = negotiate(socket, limit, held);
-        if (!held.getAsBoolean()) {
-          return client;
+        QmpConnection made = QmpConnection.negotiate(socket, connectLimit, this::isHeld);
+        if (!isHeld()) {
+          return made;
         }
-        client.close(); // the run state is still that of the hold, and HA may need the monitor
+        made.close();
       } catch (IOException failed) {
-        if (!held.getAsBoolean()) {
+        if (!isHeld()) {
           throw failed;
         }
       }
     }
   }
 
-  private static QmpClient negotiate(Path socket, Duration limit, BooleanSupplier held)
-      throws IOException, InterruptedException {
-    QmpClient client = new QmpClient(open(socket, limit), held);
-    boolean connected = false;
+  /** A QEMU that 0.3.0 started has only this monitor, and HA needs it to end the hold. */
+  private void yieldDuringHolds() {
     try {
-      Thread.ofVirtual().name("qmp-reader").start(client::read);
-      client.get(client.greeting, "greeting", limit);
-      client.execute("qmp_capabilities", Map.of(), limit);
-      connected = true;
-      return client;
-    } finally {
-      if (!connected) {
-        client.close();
+      while (!closed && (yielded || connection.isOpen())) {
+        Thread.sleep(QmpConnection.HOLD_POLL);
+        if (connection.isOpen() && isHeld() && use.writeLock().tryLock()) {
+          try {
+            yielded = connection.isOpen();
+            connection.close();
+          } finally {
+            use.writeLock().unlock();
+          }
+        }
+      }
+    } catch (IOException | InterruptedException ended) {
+      // The next command reports a broken connection.
+    }
+  }
+
+  private synchronized QmpConnection connected() throws IOException, InterruptedException {
+    if (yielded && !closed) {
+      try {
+        connection = connectAfterHold();
+      } finally {
+        yielded = false;
+      }
+      if (closed) {
+        connection.close();
       }
     }
-  }
-
-  private static SocketChannel open(Path socket, Duration limit)
-      throws IOException, InterruptedException {
-    try {
-      return LocalSocket.connect(socket, limit);
-    } catch (ClosedByInterruptException stopped) {
-      throw interrupted();
-    }
-  }
-
-  /** The exception for an interrupt, whether it occurs during a write or a wait. */
-  private static InterruptedException interrupted() {
-    var unused = Thread.interrupted();
-    return new InterruptedException();
+    return connection;
   }
 
   /** Runs a command without arguments; see {@link #execute(String, Map, Duration)}. */
@@ -142,132 +160,35 @@ public final class QmpClient implements AutoCloseable {
    */
   public JsonNode execute(String command, Map<String, ?> arguments, Duration limit)
       throws IOException, InterruptedException {
-    long id = nextId.getAndIncrement();
-    Map<String, Object> message = new LinkedHashMap<>();
-    message.put("execute", command);
-    if (!arguments.isEmpty()) {
-      message.put("arguments", arguments);
-    }
-    message.put("id", id);
-    CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-    waiting.put(id, answer);
-    try {
-      send(QmpMessage.JSON.writeValueAsString(message) + "\n");
-      return get(answer, command, limit);
-    } finally {
-      waiting.remove(id);
+    while (true) {
+      awaitHoldEnd();
+      long seenBefore = seenHeld.get();
+      use.readLock().lock();
+      try {
+        JsonNode answer = connected().execute(command, arguments, limit);
+        if (!REPEATED_AFTER_HOLD.contains(command) || (!isHeld() && seenHeld.get() == seenBefore)) {
+          return answer;
+        }
+      } finally {
+        use.readLock().unlock();
+      }
     }
   }
 
   /** The next matching event; earlier ones are dropped. Empty on timeout. */
   public Optional<QmpEvent> await(Predicate<QmpEvent> wanted, Duration limit)
       throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    QmpEvent event = events.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
-    while (event != null && !wanted.test(event)) {
-      event = events.poll(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-    }
-    return Optional.ofNullable(event);
+    return connection.await(wanted, limit);
   }
 
   /** False after a timeout, and once QEMU has closed the connection. */
   public boolean isOpen() {
-    return channel.isOpen();
+    return !closed && (connection.isOpen() || yielded);
   }
 
   @Override
   public void close() throws IOException {
-    channel.close();
-  }
-
-  private synchronized void send(String text) throws IOException, InterruptedException {
-    ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-    try {
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-    } catch (ClosedByInterruptException stopped) {
-      throw interrupted();
-    }
-  }
-
-  private <T> T get(CompletableFuture<T> future, String what, Duration limit)
-      throws IOException, InterruptedException {
-    try {
-      return outlastHold(future, limit.toMillis());
-    } catch (TimeoutException late) {
-      close();
-      throw new IOException(
-          "QEMU did not answer '" + what + "' within " + limit.toMillis() + " ms", late);
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof QmpException refused) {
-        throw new QmpException(String.valueOf(refused.getMessage()));
-      }
-      throw new IOException("QEMU closed the connection during '" + what + "'", failed.getCause());
-    }
-  }
-
-  private <T> T outlastHold(CompletableFuture<T> future, long limitMs)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    long leftMs = limitMs;
-    while (true) {
-      long stepMs = Math.min(leftMs, HOLD_POLL.toMillis());
-      try {
-        return future.get(stepMs, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException late) {
-        leftMs = held.getAsBoolean() ? limitMs : leftMs - stepMs;
-        if (leftMs <= 0) {
-          throw late;
-        }
-      }
-    }
-  }
-
-  private void read() {
-    IOException end = new IOException("QEMU closed the connection");
-    try (InputStream in = new BufferedInputStream(Channels.newInputStream(channel))) {
-      for (String line = line(in); line != null; line = line(in)) {
-        receive(QmpMessage.parse(line));
-      }
-    } catch (IOException broken) {
-      end = broken;
-    }
-    greeting.completeExceptionally(end);
-    for (CompletableFuture<JsonNode> answer : waiting.values()) {
-      answer.completeExceptionally(end);
-    }
-  }
-
-  private void receive(QmpMessage message) {
-    switch (message) {
-      case QmpMessage.Greeting() -> greeting.complete(true);
-      case QmpMessage.Answer(long id, JsonNode value) -> answer(id).complete(value);
-      case QmpMessage.Failure(long id, String description) ->
-          answer(id).completeExceptionally(new QmpException(description));
-      case QmpMessage.Event(QmpEvent event) -> {
-        while (!events.offer(event)) {
-          events.poll();
-        }
-      }
-    }
-  }
-
-  private CompletableFuture<JsonNode> answer(long id) {
-    return waiting.getOrDefault(id, new CompletableFuture<>());
-  }
-
-  private static @Nullable String line(InputStream in) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    for (int b = in.read(); b != '\n'; b = in.read()) {
-      if (b < 0) {
-        return null;
-      }
-      if (line.size() >= MAX_LINE_BYTES) {
-        throw new IOException(
-            "QEMU sent a QMP line that exceeds the limit of " + MAX_LINE_BYTES + " bytes");
-      }
-      line.write(b);
-    }
-    return line.toString(StandardCharsets.UTF_8);
+    closed = true;
+    connection.close();
   }
 }

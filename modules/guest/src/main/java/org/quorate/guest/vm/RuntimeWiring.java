@@ -1,6 +1,7 @@
 package org.quorate.guest.vm;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.quorate.guest.BootQueue;
 import org.quorate.guest.GuestLocker;
@@ -78,7 +79,7 @@ public final class RuntimeWiring {
     runFiles = new RunFiles(settings.run().toString());
     HeldGuests holds = settings.heldGuests();
     store.deferWritesOf(holds);
-    locks = new GuestLocks(settings.locks(), holds::contains);
+    locks = new GuestLocks(settings.locks(), Optional.of(holds));
     taps = new Taps(settings.nodes().resolveSibling(""));
     probe = HostProbe.of(settings.qemu());
     replicas = new LocalReplicas(settings, store, storages);

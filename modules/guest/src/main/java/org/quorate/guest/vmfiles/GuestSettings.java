@@ -68,7 +68,7 @@ public record GuestSettings(
   }
 
   public HeldGuests heldGuests() {
-    return new HeldGuests(HoldRecords.below(run.resolveSibling("")));
+    return new HeldGuests(HoldRecords.below(run.resolveSibling("")), run);
   }
 
   /** QEMU's start timeout for this much memory. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import org.quorate.model.config.StorageTrait;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -43,15 +44,16 @@ public final class DetachedVolumeRemoval {
       throws IOException, InterruptedException {
     FutureTask<Boolean> task =
         new FutureTask<>(
-            () -> {
-              try {
-                removal.run();
-                return true;
-              } catch (IOException failed) { // nobody may be waiting any more
-                log.warn("{}", failed.getMessage());
-                throw failed;
-              }
-            });
+            OperationGuard.inherited(
+                () -> {
+                  try {
+                    removal.run();
+                    return true;
+                  } catch (IOException failed) { // nobody may be waiting any more
+                    log.warn("{}", failed.getMessage());
+                    throw failed;
+                  }
+                }));
     Thread worker = Thread.ofPlatform().daemon().name("saferemove").start(task);
     while (!worker.join(patience)) {
       if (nameIsGone.run()) {

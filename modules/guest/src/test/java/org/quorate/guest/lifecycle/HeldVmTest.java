@@ -34,12 +34,16 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.watch.HoldWatch;
 import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Program;
+import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.VolumeId;
 
 /** What quorate-api does with a real QEMU that is recorded as held and stopped by a signal. */
 @Timeout(120)
@@ -134,13 +138,20 @@ class HeldVmTest {
   @Test
   void anOperationInProgressOutlastsTheHoldAndEndsItsPause() throws Exception {
     try (QmpClient qmp = processes.qmp(VM)) {
-      hold();
-      var command = begin(() -> qmp.execute("query-status", Duration.ofMillis(10)));
-      assertWaits(command);
+      signal("STOP");
+      var pause = begin(() -> qmp.execute("stop", Duration.ofSeconds(5)));
+      assertWaits(pause);
+      records.begin(SID);
       signal("CONT");
-      assertThat(command.get().has("status")).isTrue();
+      try (QmpClient ha = QmpClient.connect(Path.of(node.runtime().runFiles.qmp(VM)), LIMIT)) {
+        ha.execute("cont", LIMIT);
+      }
+      resume();
+      pause.get();
+      assertThat(qmp.execute("query-status", LIMIT).path("running").asBoolean()).isFalse();
+      qmp.execute("cont", LIMIT);
     }
-    resume();
+
     var operation =
         begin(
             () -> {
@@ -174,6 +185,50 @@ class HeldVmTest {
     assertThat(crashes).isEmpty();
     assertThatThrownBy(() -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageEndingWith("'qm stop 100'");
+  }
+
+  @Test
+  void aDiscardRevokesTheOperationButNotTheNextOne() throws Exception {
+    var runtime = node.runtime();
+    var config = runtime.store.require(VM);
+    try (var lock = runtime.locker.lock(VM)) {
+      for (String reason : List.of("discarded", "")) {
+        records.begin(SID);
+        records.end(SID, reason);
+      }
+      for (Uninterruptible.Action step :
+          List.<Uninterruptible.Action>of(
+              () -> runtime.store.writeWithRetry(VM, config),
+              () -> runtime.store.delete(VM),
+              () -> runtime.store.handOver(VM, new NodeName("node2")),
+              () -> runtime.storages.free(VolumeId.parse("store:100/vm-100-disk-0.raw")),
+              () -> processes.blocks(VM).jobs(),
+              () -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))) {
+        assertThatThrownBy(() -> Uninterruptible.run(step))
+            .isInstanceOf(OperationGuard.Revoked.class);
+      }
+    }
+    node.guests.changes().set(VM, ConfigChange.delete("agent"), Progress.SILENT);
+  }
+
+  @Test
+  void aRebootDoesNotStartADiscardedGuest() throws Exception {
+    try (var agent = new ScriptedAgent(Path.of(node.runtime().runFiles.agent(VM)))) {
+      AtomicInteger requests = new AtomicInteger();
+      agent.onShutdown = requests::incrementAndGet;
+      var reboot =
+          begin(
+              () -> {
+                driver.reboot(VM, LIMIT, Progress.SILENT);
+                return true;
+              });
+      await().atMost(LIMIT).until(() -> requests.get() > 0);
+      hold();
+      qemu.kill();
+      records.end(SID, "discarded");
+      assertThatThrownBy(reboot::get).hasCauseInstanceOf(OperationGuard.Revoked.class);
+      assertThat(processes.find(VM)).isEmpty();
+    }
   }
 
   @Test

@@ -29,6 +29,7 @@ public record HoldRecords(Path directory) {
 
   private static final String BEGAN = "began";
   private static final String ENDED = "ended";
+  private static final String DISCARDED = "discarded";
 
   /**
    * A hold.
@@ -92,6 +93,9 @@ public record HoldRecords(Path directory) {
       lines.add(Long.toString(ended.get().duration().toMillis()));
       lines.add(ended.get().reason());
       DurableFile.writeUnsynced(stateOf(guest).resolve(ENDED), lines);
+      if (!ended.get().resumed()) {
+        DurableFile.writeUnsynced(stateOf(guest).resolve(DISCARDED), lines);
+      }
       Files.delete(stateOf(guest).resolve(BEGAN));
       removeState(guest);
     }
@@ -101,6 +105,11 @@ public record HoldRecords(Path directory) {
   /** Empty unless the guest is held. */
   public Optional<Hold> of(ServiceId guest) throws IOException {
     return read(guest, BEGAN, lines -> hold(guest, lines));
+  }
+
+  /** The guest's last hold since the boot from which it did not resume. */
+  public Optional<Hold> lastDiscarded(ServiceId guest) throws IOException {
+    return read(guest, DISCARDED, lines -> hold(guest, lines));
   }
 
   /** The guests that are held now. */
@@ -160,7 +169,7 @@ public record HoldRecords(Path directory) {
 
   private void removeState(ServiceId guest) throws IOException {
     for (String name : names(stateOf(guest))) {
-      if (!name.equals(ENDED)) {
+      if (!name.equals(ENDED) && !name.equals(DISCARDED)) {
         Files.deleteIfExists(stateOf(guest).resolve(name));
       }
     }

@@ -42,7 +42,7 @@ public final class Uninterruptible {
 
   /** The same on a thread of that kind. */
   public static <T> T get(Thread.Builder kind, Work<T> work) throws IOException {
-    FutureTask<T> task = new FutureTask<>(work::run);
+    FutureTask<T> task = new FutureTask<>(OperationGuard.inherited(work::run));
     kind.name(Thread.currentThread().getName()).start(task);
     boolean interrupted = false;
     try {

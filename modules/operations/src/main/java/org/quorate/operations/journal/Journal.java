@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.operations.journal.PendingOperation.State;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
@@ -191,7 +192,8 @@ public final class Journal implements AutoCloseable {
   /**
    * Records, until the result is closed, an operation whose state is kept elsewhere. The record
    * only names the task and keeps the recovery away, so the operation also runs without one: it may
-   * be what frees space on a full disk. An earlier record that awaits recovery stays.
+   * be what frees space on a full disk. An earlier record that awaits recovery stays, and so does
+   * that of a revoked operation, which could not clean up.
    */
   public TrackedOperation track(Operation operation) {
     String id = operation.id();
@@ -205,7 +207,7 @@ public final class Journal implements AutoCloseable {
     boolean written = tryWriteFirst(operation);
     return () -> {
       try {
-        if (written) {
+        if (written && !OperationGuard.isRevoked()) {
           remove(operation.kind(), operation.subject());
         }
       } catch (IOException failure) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.tree.LockRefresh;
 import org.quorate.model.tree.LockRelease;
 import org.quorate.storage.block.BlockStorage;
@@ -105,6 +106,10 @@ final class ClusterLock implements BlockStorage.Exclusion {
           askToFree(directory);
           Thread.sleep(PAUSE);
         }
+      }
+      if (OperationGuard.mustWait()) { // waiting with the lock would block the other nodes
+        throw new IOException(
+            "the guest was held while the task waited for a storage lock: try again");
       }
       return run(lease, work);
     }

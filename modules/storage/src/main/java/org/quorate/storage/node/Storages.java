@@ -17,6 +17,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.tree.Mount;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.Content;
@@ -54,7 +55,8 @@ import org.quorate.storage.usage.VolumeUsage;
  * any node takes effect immediately. Throws {@link InvalidInput} when a storage is unknown,
  * disabled, restricted to other nodes or of an unsupported type.
  *
- * <p>Every method that frees or renames a volume passes {@link VolumeGuard}.
+ * <p>Every method that frees or renames a volume passes {@link VolumeGuard}, and every access to
+ * one, except its deactivation, the {@link OperationGuard}.
  */
 public final class Storages {
   private final Path storageCfg;
@@ -779,7 +781,7 @@ public final class Storages {
   public void deactivate(VolumeId volume) throws IOException {
     StorageDefinition definition = definition(volume.storage());
     if (!definition.isDirectory()) { // files need nothing, and their server may be unreachable
-      storage(definition).deactivate(volume);
+      driver(definition).deactivate(volume);
     }
   }
 
@@ -798,6 +800,11 @@ public final class Storages {
   }
 
   ImageStorage storage(StorageDefinition definition) throws IOException {
+    OperationGuard.await();
+    return driver(definition);
+  }
+
+  private ImageStorage driver(StorageDefinition definition) throws IOException {
     if (NfsStorage.isNeeded(definition)) {
       return new NfsStorage(definition);
     }

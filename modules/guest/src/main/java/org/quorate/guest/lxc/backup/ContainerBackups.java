@@ -32,6 +32,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.RunningOperation;
@@ -72,6 +73,14 @@ public record ContainerBackups(
    */
   @Override
   public VolumeId take(VmId vmid, BackupOptions options, LocalDateTime now, Progress progress)
+      throws IOException, InterruptedException {
+    locker.holds().requireNotHeld(vmid);
+    try (OperationGuard guard = locker.holds().guard(vmid)) { // most of it runs without the lock
+      return archive(vmid, options, now, progress);
+    }
+  }
+
+  private VolumeId archive(VmId vmid, BackupOptions options, LocalDateTime now, Progress progress)
       throws IOException, InterruptedException {
     DirectoryFiles files = options.target(storages);
     try (PartialFile file = files.receive(Content.BACKUP, freeName(files, options, vmid, now))) {

@@ -32,6 +32,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.kernel.SystemCalls;
+import org.quorate.model.process.OperationGuard;
 
 /**
  * The source side of one live migration: executes the decisions of {@link OutgoingState}, with the
@@ -283,6 +284,8 @@ public final class MigrationSource {
         StageOutcome whose = owner.equals(there) ? StageOutcome.THERE : StageOutcome.ELSEWHERE;
         return new StageResult(whose, "the VM now belongs to node '" + owner + "'");
       }
+    } catch (OperationGuard.Revoked discarded) {
+      return new StageResult(StageOutcome.ENDED, String.valueOf(discarded.getMessage()));
     } catch (IOException again) {
       progress.line("cannot determine which node owns the VM: " + again.getMessage());
       Thread.sleep(RETRY);

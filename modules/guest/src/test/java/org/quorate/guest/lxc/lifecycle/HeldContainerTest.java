@@ -27,6 +27,7 @@ import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.container.ContainerHold;
 import org.quorate.model.container.VolumeRecords;
 import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.testing.Suite;
 
 /** A real container that is held, with a new daemon for each step. */
@@ -95,6 +96,18 @@ class HeldContainerTest {
 
   private static boolean answers() throws IOException {
     return InetAddress.ofLiteral(ADDRESS).isReachable(1200);
+  }
+
+  @Test
+  void anOperationWaitsUntilItIsKilledAndIsThenRevoked() throws Exception {
+    var config = host.wiring.store.require(CT);
+    try (var lock = host.wiring.run.locker.lock(CT)) {
+      holdAndDrain();
+      assertThat(OperationGuard.mustWait()).isTrue();
+      host.wiring.run.stop.killHeld(CT);
+      assertThatThrownBy(() -> host.wiring.store.write(CT, config))
+          .isInstanceOf(OperationGuard.Revoked.class);
+    }
   }
 
   @Test

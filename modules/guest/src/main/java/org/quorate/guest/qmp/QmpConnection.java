@@ -1,0 +1,219 @@
+package org.quorate.guest.qmp;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.local.LocalSocket;
+import tools.jackson.databind.JsonNode;
+
+/** One socket connection of a {@link QmpClient}, whose methods describe these. Thread-safe. */
+final class QmpConnection implements AutoCloseable {
+  /** The longest line accepted; query-qmp-schema, the longest answer known, has 0.2 MiB. */
+  private static final int MAX_LINE_BYTES = 8 << 20;
+
+  /** Events kept for {@link #await}; older ones are dropped. */
+  private static final int MAX_EVENTS = 1000;
+
+  // Warms up the JSON library: its first use takes seconds on a slow host, which must not count as
+  // a QEMU timeout.
+  static {
+    var unused = QmpMessage.JSON.readTree(QmpMessage.JSON.writeValueAsString(Map.of("id", 1)));
+  }
+
+  static final Duration HOLD_POLL = Duration.ofMillis(100);
+
+  private final SocketChannel channel;
+  private final BooleanSupplier held;
+  private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
+  private final CompletableFuture<Boolean> greeting = new CompletableFuture<>();
+  private final BlockingQueue<QmpEvent> events = new LinkedBlockingQueue<>(MAX_EVENTS);
+  private final AtomicLong nextId = new AtomicLong(1);
+
+  private QmpConnection(SocketChannel channel, BooleanSupplier held) {
+    this.held = held;
+    this.channel = channel;
+  }
+
+  /** A timeout begins again while {@code held} is true. */
+  static QmpConnection negotiate(Path socket, Duration limit, BooleanSupplier held)
+      throws IOException, InterruptedException {
+    QmpConnection client = new QmpConnection(open(socket, limit), held);
+    boolean connected = false;
+    try {
+      Thread.ofVirtual().name("qmp-reader").start(client::read);
+      client.get(client.greeting, "greeting", limit);
+      client.execute("qmp_capabilities", Map.of(), limit);
+      connected = true;
+      return client;
+    } finally {
+      if (!connected) {
+        client.close();
+      }
+    }
+  }
+
+  private static SocketChannel open(Path socket, Duration limit)
+      throws IOException, InterruptedException {
+    try {
+      return LocalSocket.connect(socket, limit);
+    } catch (ClosedByInterruptException stopped) {
+      throw interrupted();
+    }
+  }
+
+  /** The exception for an interrupt, whether it occurs during a write or a wait. */
+  private static InterruptedException interrupted() {
+    var unused = Thread.interrupted();
+    return new InterruptedException();
+  }
+
+  JsonNode execute(String command, Map<String, ?> arguments, Duration limit)
+      throws IOException, InterruptedException {
+    long id = nextId.getAndIncrement();
+    Map<String, Object> message = new LinkedHashMap<>();
+    message.put("execute", command);
+    if (!arguments.isEmpty()) {
+      message.put("arguments", arguments);
+    }
+    message.put("id", id);
+    CompletableFuture<JsonNode> answer = new CompletableFuture<>();
+    waiting.put(id, answer);
+    try {
+      send(QmpMessage.JSON.writeValueAsString(message) + "\n");
+      return get(answer, command, limit);
+    } finally {
+      waiting.remove(id);
+    }
+  }
+
+  Optional<QmpEvent> await(Predicate<QmpEvent> wanted, Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    QmpEvent event = events.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
+    while (event != null && !wanted.test(event)) {
+      event = events.poll(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+    }
+    return Optional.ofNullable(event);
+  }
+
+  boolean isOpen() {
+    return channel.isOpen();
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+
+  private synchronized void send(String text) throws IOException, InterruptedException {
+    ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    try {
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+    } catch (ClosedByInterruptException stopped) {
+      throw interrupted();
+    }
+  }
+
+  private <T> T get(CompletableFuture<T> future, String what, Duration limit)
+      throws IOException, InterruptedException {
+    try {
+      return outlastHold(future, limit.toMillis());
+    } catch (TimeoutException late) {
+      close();
+      throw new IOException(
+          "QEMU did not answer '" + what + "' within " + limit.toMillis() + " ms", late);
+    } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof QmpException refused) {
+        throw new QmpException(String.valueOf(refused.getMessage()));
+      }
+      throw new IOException("QEMU closed the connection during '" + what + "'", failed.getCause());
+    }
+  }
+
+  private <T> T outlastHold(CompletableFuture<T> future, long limitMs)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long leftMs = limitMs;
+    while (true) {
+      long stepMs = Math.min(leftMs, HOLD_POLL.toMillis());
+      try {
+        return future.get(stepMs, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException late) {
+        leftMs = held.getAsBoolean() ? limitMs : leftMs - stepMs;
+        if (leftMs <= 0) {
+          throw late;
+        }
+      }
+    }
+  }
+
+  private void read() {
+    IOException end = new IOException("QEMU closed the connection");
+    try (InputStream in = new BufferedInputStream(Channels.newInputStream(channel))) {
+      for (String line = line(in); line != null; line = line(in)) {
+        receive(QmpMessage.parse(line));
+      }
+    } catch (IOException broken) {
+      end = broken;
+    }
+    greeting.completeExceptionally(end);
+    for (CompletableFuture<JsonNode> answer : waiting.values()) {
+      answer.completeExceptionally(end);
+    }
+  }
+
+  private void receive(QmpMessage message) {
+    switch (message) {
+      case QmpMessage.Greeting() -> greeting.complete(true);
+      case QmpMessage.Answer(long id, JsonNode value) -> answer(id).complete(value);
+      case QmpMessage.Failure(long id, String description) ->
+          answer(id).completeExceptionally(new QmpException(description));
+      case QmpMessage.Event(QmpEvent event) -> {
+        while (!events.offer(event)) {
+          events.poll();
+        }
+      }
+    }
+  }
+
+  private CompletableFuture<JsonNode> answer(long id) {
+    return waiting.getOrDefault(id, new CompletableFuture<>());
+  }
+
+  private static @Nullable String line(InputStream in) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (int b = in.read(); b != '\n'; b = in.read()) {
+      if (b < 0) {
+        return null;
+      }
+      if (line.size() >= MAX_LINE_BYTES) {
+        throw new IOException(
+            "QEMU sent a QMP line that exceeds the limit of " + MAX_LINE_BYTES + " bytes");
+      }
+      line.write(b);
+    }
+    return line.toString(StandardCharsets.UTF_8);
+  }
+}
