@@ -34,6 +34,7 @@ import org.quorate.guest.migration.files.MigrationRecords.Entry;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.process.HostProbe;
+import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
@@ -197,6 +198,27 @@ class LiveMigrationTest extends TwoNodes {
                 .doesNotThrowAnyException();
     way.set(new Disturbed(new Direct(destination), hold, () -> {}));
     stays("was held during the migration");
+  }
+
+  @Test
+  void theLockOfADiscardedGuestIsLeftToTheRecovery() throws Exception {
+    HoldRecords records = HoldRecords.below(dir.resolve("run1"));
+    QemuProcess qemu = QemuProcess.find(new RunFiles(dir + "/run1/qemu-server"), VM).orElseThrow();
+    Runnable discard =
+        () ->
+            assertThatCode(
+                    () -> {
+                      records.begin(GuestType.VM.service(VM));
+                      qemu.kill();
+                      assertThat(qemu.awaitExit(LIMIT)).isTrue();
+                      records.end(GuestType.VM.service(VM), "discarded");
+                    })
+                .doesNotThrowAnyException();
+    way.set(new Disturbed(new Direct(destination), discard, () -> {}));
+    assertThatThrownBy(() -> source.liveMigration().migrate(VM, NODE2, TERMS, false, progress))
+        .hasMessageStartingWith("migration aborted");
+    assertThat(source.config(VM).get("lock")).contains("migrate");
+    assertThat(destination.driver().running(VM)).isFalse();
   }
 
   @Test
