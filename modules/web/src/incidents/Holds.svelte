@@ -1,6 +1,5 @@
 <script lang="ts">
   // The guests that were held during an incident.
-  import GuestLink from '../ha/GuestLink.svelte';
   import type { Column } from '../ui/columns';
   import Table from '../ui/Table.svelte';
   import { t, told } from '../ui/words';
@@ -16,6 +15,6 @@
   ];
 </script>
 
-{#snippet guest(row: Hold)}<GuestLink sid={String(row.vmid)} />{/snippet}
+{#snippet guest(row: Hold)}<a class="name" href="#/guest/{row.vmid}">{row.vmid}</a>{/snippet}
 
 <Table name="incident-holds" label={t('Held guests')} rows={holds} key={row => `${row.vmid} ${row.since}`} {columns} cells={{ guest }} />
