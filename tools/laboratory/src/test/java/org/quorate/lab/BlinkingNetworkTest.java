@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -129,12 +130,12 @@ class BlinkingNetworkTest {
       try {
         restartOnSan(loop);
         String boot = GUEST.boot();
-        Optional<ProcessId> before = ProcessId.read(LAB.paths.pid1(host));
+        long before = resets();
         path.stall();
         path.awaitQueued();
         FAULTS.isolate(host);
         LabNode survivor = GUEST.awaitRestart(boot);
-        boolean wasReset = !ProcessId.read(LAB.paths.pid1(host)).equals(before);
+        boolean wasReset = resets() > before;
         if (!wasReset) {
           LAB.run(survivor, "qm", "suspend", "100"); // its next write would hide the late one
           path.resume();
@@ -143,12 +144,20 @@ class BlinkingNetworkTest {
         LAB.awaitBeats(LAB.guest(), survivor);
         GUEST.assertNoForeignWrites();
         assertThat(wasReset).as("the host was reset").isTrue();
-        LAB.waitFor("the host's boot", host, () -> haLog(host).contains("may be pending"));
-        assertThat(haLog(host)).contains("VM 100 was killed, but writes to '/dev/san'");
+
       } finally {
         var unused = losetup("--detach", loop);
       }
     }
+    LAB.waitFor("the host's boot", host, () -> haLog(host).contains("may be pending"));
+    assertThat(haLog(host)).contains("VM 100 was killed, but writes to '/dev/san'");
+  }
+
+  /** In the lab, a reset completes only when the daemon's flush of the stalled device has ended. */
+  private long resets() throws IOException {
+    return Files.readAllLines(LAB.paths.supervisorLog()).stream()
+        .filter(line -> line.contains(host.name() + ": watchdog not fed"))
+        .count();
   }
 
   /** The guest's disk becomes {@code /dev/san}: the device on its node, the image on the others. */
