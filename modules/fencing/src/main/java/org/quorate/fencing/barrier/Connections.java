@@ -61,9 +61,7 @@ final class Connections {
    * in a neighbour's queue, a queueing discipline or a transmit ring.
    */
   static void awaitEmptyQueues(Set<Traffic> blocked) throws IOException, InterruptedException {
-    // Also discards packets of closed sockets. It fails if new entries keep appearing.
-    var unused =
-        Program.run(List.of("ip", "neighbour", "flush", "nud", "incomplete"), NetworkTools.LIMIT);
+
     Set<Flow> waiting = queued(blocked);
     long deadline = System.nanoTime() + QUEUE_LIMIT.toNanos();
     while (!waiting.isEmpty()) {
@@ -79,6 +77,9 @@ final class Connections {
   }
 
   private static Set<Flow> queued(Set<Traffic> blocked) throws IOException, InterruptedException {
+    // Also discards packets of closed sockets. It fails if new entries keep appearing.
+    var unused =
+        Program.run(List.of("ip", "neighbour", "flush", "nud", "incomplete"), NetworkTools.LIMIT);
     return list().stream()
         .filter(one -> one.queued() && one.mayBeIn(blocked))
         .map(Connection::flow)
@@ -92,11 +93,12 @@ final class Connections {
   static void restart(Set<Traffic> opened) throws IOException, InterruptedException {
     List<Ports> ranges =
         opened.stream().filter(Ports.class::isInstance).map(Ports.class::cast).toList();
-    abort(
-        one ->
-            opened.contains(one.flow())
-                ? reconnects(one.flow())
-                : ranges.stream().anyMatch(ports -> isStalled(one, ports)));
+    var unused =
+        abort(
+            one ->
+                opened.contains(one.flow())
+                    ? reconnects(one.flow())
+                    : ranges.stream().anyMatch(ports -> isStalled(one, ports)));
   }
 
   /**
@@ -104,14 +106,21 @@ final class Connections {
    * there, and the kernel would still deliver it.
    */
   static void discardClosed(Set<Traffic> blocked) throws IOException, InterruptedException {
-    abort(one -> one.closed() && one.mayBeIn(blocked));
+    Set<Flow> closed = abort(one -> one.closed() && one.mayBeIn(blocked));
+    // ss skips a socket that the kernel cannot close, and still succeeds.
+    if (!closed.isEmpty()
+        && list().stream().anyMatch(one -> one.closed() && closed.contains(one.flow()))) {
+      throw new IOException(
+          "a closed connection still has data: the kernel may lack CONFIG_INET_DIAG_DESTROY");
+    }
   }
 
-  private static void abort(Predicate<Connection> which) throws IOException, InterruptedException {
+  private static Set<Flow> abort(Predicate<Connection> which)
+      throws IOException, InterruptedException {
+    Set<Flow> flows =
+        list().stream().filter(which).map(Connection::flow).collect(Collectors.toSet());
     List<String> filters =
-        list().stream()
-            .filter(which)
-            .map(Connection::flow)
+        flows.stream()
             .map(
                 flow ->
                     "( src [%s]:%s and dst [%s]:%s )"
@@ -124,6 +133,7 @@ final class Connections {
               List.of("ss", "--kill", "--tcp", "--numeric", "--filter=-"),
               String.join(" or\n", part) + "\n");
     }
+    return flows;
   }
 
   private static boolean reconnects(Flow flow) {

@@ -38,8 +38,8 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   /** While a member's addresses are unknown. */
   private static final Duration SOON = Duration.ofSeconds(2);
 
-  /** The time for a first answer; a dead host has been asked for longer when Corosync drops it. */
-  private static final long FIRST_ANSWER_MS = 200;
+  /** Until the first answer is due, so that one lost datagram powers no node off. */
+  private static final Duration REPEAT = Duration.ofMillis(50);
 
   /** A member that answers no ping for this long is reported. */
   private static final long SILENT_MS = 120_000;
@@ -49,10 +49,13 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
    *
    * @param local the wildcard address stands for all of this host's
    * @param key Corosync's
+   * @param firstAnswerMs the time for a first answer; a dead host has been asked for longer when
+   *     Corosync drops it
    */
-  record Endpoint(InetSocketAddress local, Path key) {
+  record Endpoint(InetSocketAddress local, Path key, long firstAnswerMs) {
     static final Endpoint DEFAULT =
-        new Endpoint(new InetSocketAddress(QuerySocket.PORT), Path.of("/etc/corosync/authkey"));
+        new Endpoint(
+            new InetSocketAddress(QuerySocket.PORT), Path.of("/etc/corosync/authkey"), 200);
   }
 
   private final Node node;
@@ -114,13 +117,20 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     for (ClusterNode other : others()) {
       NodeName name = other.name();
       if (open != null && !other.member() && addresses.containsKey(name)) {
-        if (nowMs - askedSinceMs.getOrDefault(name, nowMs) < FIRST_ANSWER_MS) {
+        if (isEarly(name)) {
           answers.put(name, new QuerySocket.Answer(SelfFencing.PENDING, nowMs));
         }
         open.answerOf(other.nodeid()).ifPresent(answer -> answers.put(name, answer));
       }
     }
     return answers;
+  }
+
+  /** Whether the node has not yet had the time for a first answer. */
+  private boolean isEarly(NodeName name) {
+    Endpoint where = endpoint;
+    long nowMs = node.monotonicMs().getAsLong();
+    return where != null && nowMs - askedSinceMs.getOrDefault(name, nowMs) < where.firstAnswerMs();
   }
 
   /** None without quorum: this node then fences nobody. */
@@ -138,10 +148,14 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
       return SOON;
     }
     boolean any = false;
+    boolean early = false;
     for (ClusterNode other : others()) {
       boolean doubtful = suspected.contains(other.name());
       any |= doubtful || !other.member();
-      if (doubtful || (!other.member() && node.fencer().needsProof(other.name()))) {
+      if (doubtful
+          || (!other.member()
+              && (isEarly(other.name()) || node.fencer().needsProof(other.name())))) {
+        early |= isEarly(other.name());
         ask(open, other);
       } else if (other.member()) {
         askedSinceMs.remove(other.name());
@@ -152,6 +166,9 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     spared = answers().keySet();
     if (!spared.containsAll(before)) {
       wakeFencer.run();
+    }
+    if (early) {
+      return REPEAT;
     }
     return any ? Duration.ofMillis(SelfFencing.ASK_EVERY_MS) : IDLE;
   }

@@ -113,7 +113,9 @@ final class FakeCluster implements AutoCloseable {
     if (Files.exists(corosyncKey())) {
       daemon.answerAt(
           new SelfFencingRounds.Endpoint(
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), corosyncKey()));
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+              corosyncKey(),
+              firstAnswerMs));
     }
     daemons.put(id, daemon);
     daemon.start();
@@ -123,6 +125,9 @@ final class FakeCluster implements AutoCloseable {
   Path corosyncKey() {
     return etcPve.resolveSibling("authkey");
   }
+
+  /** For daemons that are started afterwards. */
+  long firstAnswerMs = 200;
 
   /** The node loses quorum and the membership, while its daemon runs on. */
   void stopCorosync(int id) {

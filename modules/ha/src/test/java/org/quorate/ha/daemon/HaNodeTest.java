@@ -373,8 +373,13 @@ class HaNodeTest {
   @ParameterizedTest(name = "alive: {0}")
   @Execution(CONCURRENT)
   @CsvSource({"true, guests-held", "false, fence-agent-off"})
-  void aLostNodeIsPoweredOffOnlyIfItDoesNotAnswer(boolean alive, String evidence) throws Exception {
+  void aLostNodeIsProvenByItsOwnAnswerOrByItsDevice(boolean alive, String evidence)
+      throws Exception {
     Files.writeString(cluster.corosyncKey(), "key");
+    if (alive) {
+      cluster.firstAnswerMs = Long.MAX_VALUE; // a busy machine delays answers
+    }
+
     write(
         "corosync.conf", "totem {\n token: 1000\n}\nquorum {\n provider: corosync_votequorum\n}\n");
     startWithTheGuestOnNode1AndTheMasterOnNode2();

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
@@ -128,8 +129,8 @@ record CgroupTree(Path directory) {
 
   /** Whether it is to be frozen regardless of its ancestors. */
   boolean isFreezeRequested() throws IOException {
-    return read("cgroup.freeze").orElse("").equals("1")
-        || read("freezer.self_freezing").orElse("").equals("1");
+    return Flag.isOn(read("cgroup.freeze").orElse(""))
+        || Flag.isOn(read("freezer.self_freezing").orElse(""));
   }
 
   /** Whether all its threads have stopped. */

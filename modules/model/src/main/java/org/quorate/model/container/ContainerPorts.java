@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.process.Program;
 
@@ -36,7 +37,7 @@ record ContainerPorts(VmId vmid, Path state) {
   /** Runs no program for a port that is disabled already. */
   void disable() throws IOException, InterruptedException {
     for (Path port : all()) {
-      if (!Sysfs.read(port, "carrier").equals("1")
+      if (!Flag.isOn(Sysfs.read(port, "carrier"))
           || Sysfs.read(port, "brport/state").equals(DISABLED)) {
         continue;
       }
@@ -57,7 +58,7 @@ record ContainerPorts(VmId vmid, Path state) {
         set("ip", port, "up");
       } else if (Files.exists(note(port, "disabled"))
           && hasManualState(port)
-          && Sysfs.read(port, "carrier").equals("1")) { // otherwise the next carrier enables it
+          && Flag.isOn(Sysfs.read(port, "carrier"))) { // otherwise the next carrier enables it
         set("bridge", port, "state", FORWARDING);
       }
       Files.deleteIfExists(note(port, "disabled"));
@@ -66,7 +67,7 @@ record ContainerPorts(VmId vmid, Path state) {
   }
 
   private static boolean hasManualState(Path port) {
-    return Sysfs.read(port, "master/bridge/stp_state").equals("0");
+    return Flag.isOff(Sysfs.read(port, "master/bridge/stp_state"));
   }
 
   private Path note(Path port, String change) {

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.VmId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.OpenFile;
@@ -125,7 +126,7 @@ sealed interface HeldVolume {
       if (!freeze.freeze(VolumeFreeze.Holder.HOLD)) {
         throw notMounted(record);
       }
-      if (device.attribute("dm/suspended").equals("1")) {
+      if (Flag.isOn(device.attribute("dm/suspended"))) {
         throw new IOException("LVM has suspended '" + record.volume() + "', and may thaw it");
       }
       try (OpenFile file = OpenFile.open(device.path())) {

@@ -26,6 +26,9 @@ public final class QuerySocket implements AutoCloseable {
   /** The first port after those of Corosync's eight links. */
   public static final int PORT = 5413;
 
+  /** Datagrams to a dead host occupy it while they wait for ARP. The kernel may grant less. */
+  private static final int SEND_BUFFER_BYTES = 4 << 20;
+
   /**
    * @param askedMs before the question was sent
    */
@@ -56,6 +59,7 @@ public final class QuerySocket implements AutoCloseable {
       InetSocketAddress local, Supplier<SelfFencing> own, LongSupplier bootMs, Runnable answered)
       throws IOException {
     this.socket = new DatagramSocket(local);
+    socket.setSendBufferSize(SEND_BUFFER_BYTES);
     this.own = own;
     this.bootMs = bootMs;
     this.answered = answered;

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import org.quorate.ha.hold.OwnerStamp;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
@@ -71,7 +72,7 @@ public final class OwnerStamps {
             new OwnerStamp(
                 Long.parseLong(words[1]),
                 Long.parseLong(words[2]),
-                Boolean.parseBoolean(words[3]),
+                Flag.isOn(words[3]),
                 Long.parseLong(words[4])));
       }
     } catch (IOException

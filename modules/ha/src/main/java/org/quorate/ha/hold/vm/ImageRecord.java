@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.model.config.Flag;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.writes.HeldImage;
@@ -32,8 +33,7 @@ record ImageRecord(Path file) {
     try {
       List<String> lines = ReadLimit.DEFAULT.readLines(file);
       return new Images(
-          lines.stream().skip(1).map(HeldImage::parse).toList(),
-          Boolean.parseBoolean(lines.get(0)));
+          lines.stream().skip(1).map(HeldImage::parse).toList(), Flag.isOn(lines.get(0)));
     } catch (NoSuchFileException none) {
       return new Images(List.of(), false);
     } catch (NumberFormatException | IndexOutOfBoundsException damaged) {
