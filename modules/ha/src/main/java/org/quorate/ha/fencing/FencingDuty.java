@@ -301,7 +301,9 @@ public final class FencingDuty {
         .filter(NodeReading::online)
         .map(NodeReading::name)
         .forEach(toSwitchOff::remove);
-    toSwitchOff.removeIf(lost -> byLease.contains(lost) && now.selfFencing().contains(lost));
+    if (now.leasesCount()) { // otherwise it may have quorum too, and its lease would never end
+      toSwitchOff.removeAll(now.selfFencing());
+    }
     OptionalLong alone =
         now.quorate()
             ? OptionalLong.empty()

@@ -344,7 +344,7 @@ class FencingDutyTest {
         now.status(),
         now.unwanted(),
         now.losses(),
-        true,
+        now.leasesCount(),
         Sites.NONE,
         selfFencing);
   }
@@ -358,8 +358,11 @@ class FencingDutyTest {
     assertThat(spared.toSwitchOff()).isEmpty();
     assertThat(spared.needed()).containsExactly(THREE);
     assertThat(FencingDuty.decide(spared.memory(), lost).toSwitchOff()).containsExactly(THREE);
-    assertThat(decide(answering).toSwitchOff())
-        .as("its lease is not trusted")
+    assertThat(decide(answering).toSwitchOff()).as("by a daemon that has just started").isEmpty();
+    Situation twoQuorums =
+        new Situation(1000, TWO, true, lost.nodes(), lost.status(), Set.of(), lost.losses(), false);
+    assertThat(decide(seeing(twoQuorums, true, Set.of(THREE))).toSwitchOff())
+        .as("where leases do not count")
         .containsExactly(THREE);
   }
 
