@@ -61,7 +61,7 @@ public final class GuestHolds {
   /** When each was discarded; its queued writes must never be sent. */
   private final Map<ServiceId, Long> discardedMs = new ConcurrentHashMap<>();
 
-  /** When each was last released. */
+  /** When each was last released, or found to have ended. */
   private final Map<ServiceId, Long> releasedMs = new ConcurrentHashMap<>();
 
   /** Set once, when the node shuts down. */
@@ -271,6 +271,9 @@ public final class GuestHolds {
     for (ServiceId sid : Set.copyOf(held.keySet())) {
       end(sid, gone.contains(sid), leased).ifPresent(ended::add);
     }
+    for (HeldGuest guest : held.values()) {
+      guest.removeNeedlessBarrier();
+    }
     return ended;
   }
 
@@ -283,6 +286,8 @@ public final class GuestHolds {
     }
     guest.unblock();
     if (gone && !leased.getAsBoolean()) {
+      releasedMs.put(sid, bootMs.getAsLong()); // so that the LRM takes its lock
+
       return Optional.empty();
     }
     Optional<HoldRecords.Ended> ended = records.end(sid, guest.stopReason().orElse(""));

@@ -263,6 +263,17 @@ final class HeldGuest {
     return escaped;
   }
 
+  /**
+   * Removes a barrier that no proof relies on. The check of the disks, and the proof that the guest
+   * has ended, would wait behind it forever.
+   */
+  synchronized void removeNeedlessBarrier() throws IOException, InterruptedException {
+    boolean settled = Files.exists(drainedMark) || stopReason != null;
+    if (settled && !isBusy() && !hasQueuedWrites() && barrier.blocks(sid)) {
+      unblock();
+    }
+  }
+
   /** Removes the barrier of a guest that has resumed, or is proven to have ended. */
   void unblock() throws IOException, InterruptedException {
     escaped = false;

@@ -222,6 +222,23 @@ class GuestHoldsTest {
   }
 
   @Test
+  void aDrainThatCompletesLateRemovesTheBarrier() {
+    holdBlocked();
+    host.storage.countDown();
+    until(() -> holds.maintain(() -> false).isEmpty() && !host.blocked);
+    assertThat(hold(0).proven()).containsExactly(VM);
+    assertThat(host.suspended).isTrue();
+  }
+
+  @Test
+  void anIncompleteBarrierDoesNotKeepAKilledGuestFromEnding() {
+    host.storage = new CountDownLatch(1);
+    host.blocked = true;
+    assertThat(hold(DEADLINES.killMs()).toKill()).containsExactly(VM);
+    until(() -> holds.maintain(() -> false).isEmpty() && !host.blocked);
+  }
+
+  @Test
   void aDrainFromBeforeTheReleaseProvesNothing() {
     holdBlocked();
     until(
