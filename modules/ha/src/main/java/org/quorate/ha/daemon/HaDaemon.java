@@ -147,7 +147,7 @@ public final class HaDaemon {
       ClusterInfo info = cluster.info().orElseThrow();
       HaNode wired = wire(settings, host, info, cluster, client, watchdog, guard);
       node.set(wired);
-      wired.answerAt(SelfFencingRounds.Endpoint.DEFAULT);
+      wired.answerAt(QueryPeers.Endpoint.DEFAULT);
       wired.start();
       wired.takeDrills(new Systemd());
       LockedMemory.lock(LOG::warn);

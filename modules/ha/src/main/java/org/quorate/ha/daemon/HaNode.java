@@ -76,6 +76,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds cephRounds;
   private final Rounds ownership;
   private final Rounds holdSteps;
+  private final QueryPeers queryPeers;
   private final SelfFencingRounds selfFencing;
   private final Rounds questions;
   private final Rounds addresses;
@@ -144,16 +145,16 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     HoldRounds holds = new HoldRounds(node, settings, guard, lrm::leasesCount, this::wakeLrm);
     this.ownership = new Rounds("ownership", settings.period(), holds);
     this.holdSteps = new Rounds("holds", settings.period(), holds::maintain);
-    this.selfFencing = new SelfFencingRounds(node, this::wakeFencer);
+    this.queryPeers = new QueryPeers(node, this::wakeFencer);
+    this.selfFencing = new SelfFencingRounds(node, queryPeers, this::wakeFencer);
     this.questions = new Rounds("questions", settings.period(), selfFencing);
-    this.addresses = new Rounds("addresses", settings.period(), selfFencing::exchange);
-    HoldRecords held = new HoldRecords(settings.run().resolve(HoldRecords.NAME));
+    this.addresses = new Rounds("addresses", settings.period(), queryPeers);
+
     this.health =
         new HealthRounds(
             node,
             lrm::lastRound,
-            new ProbeRunner(
-                look, sid -> held.isHeld(sid) || guests.isPaused(sid), this::wakeHealth),
+            new ProbeRunner(look, guests::isPaused, this::wakeHealth),
             remedies,
             this::wakeLrm);
     this.healthRounds = new Rounds("health", settings.period(), health);
@@ -262,8 +263,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   /** Lets the other nodes ask whether this one fences itself; call before {@link #start}. */
-  void answerAt(SelfFencingRounds.Endpoint endpoint) {
-    selfFencing.answerAt(endpoint);
+  void answerAt(QueryPeers.Endpoint endpoint) {
+    queryPeers.answerAt(endpoint);
   }
 
   void start() {
@@ -479,7 +480,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   public void close() {
     rounds().forEach(Rounds::close);
     Optional.ofNullable(drills).ifPresent(Rounds::close);
-    selfFencing.close();
+    queryPeers.close();
     node.fencer().close();
     node.watchdog().close();
     tree.close();

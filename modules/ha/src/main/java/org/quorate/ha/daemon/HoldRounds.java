@@ -81,7 +81,7 @@ final class HoldRounds implements Rounds.Round {
       once.warn("round", "cannot check which HA guests this node owns: " + failed.getMessage());
       return IDLE;
     }
-    return hasQuorum() && !holds.undecided().isEmpty() ? BUSY : STAMP_EVERY;
+    return node.hasQuorum() && !holds.undecided().isEmpty() ? BUSY : STAMP_EVERY;
   }
 
   /** Where a stamp would prove nothing, none is stored, and guests are killed instead of held. */
@@ -107,7 +107,7 @@ final class HoldRounds implements Rounds.Round {
    */
   private void decide() throws IOException, InterruptedException {
     Set<ServiceId> guests = holds.undecided();
-    if (guests.isEmpty() || !hasQuorum()) {
+    if (guests.isEmpty() || !node.hasQuorum()) {
       return;
     }
     OptionalLong lease = node.watchdog().lease();
@@ -135,11 +135,6 @@ final class HoldRounds implements Rounds.Round {
         once.warn(sid.toString(), "cannot resume " + sid + ", will retry: " + failed.getMessage());
       }
     }
-  }
-
-  /** A discard must not wait for {@link OwnLedger}, which may need the storage behind a barrier. */
-  private boolean hasQuorum() {
-    return node.cluster().info().filter(info -> info.clustered() && info.quorate()).isPresent();
   }
 
   private Optional<EntryVersions> read(Set<ServiceId> guests) throws IOException {
@@ -185,7 +180,7 @@ final class HoldRounds implements Rounds.Round {
         node.watchdog().resetHost();
         String line = "the watchdog will reset " + node.self() + ": " + reset.get();
         if (once.warn("reset", line)) {
-          node.cluster().log(line);
+          logInCluster(line);
         }
       }
       holds.maintain(node.watchdog()::mayStart).forEach(this::report);
@@ -193,7 +188,7 @@ final class HoldRounds implements Rounds.Round {
     } catch (IOException failed) {
       once.warn("holds", "cannot end the hold of a guest, will retry: " + failed.getMessage());
     }
-    return hasQuorum() && !holds.guests().isEmpty() ? BUSY : IDLE;
+    return node.hasQuorum() && !holds.guests().isEmpty() ? BUSY : IDLE;
   }
 
   private void report(HoldRecords.Ended ended) {
@@ -206,6 +201,11 @@ final class HoldRounds implements Rounds.Round {
                 ended.duration().toSeconds(),
                 ended.resumed() ? "has resumed" : "was stopped: " + ended.reason());
     LOG.info("{}", line);
-    node.cluster().log(line);
+    logInCluster(line);
+  }
+
+  /** Does not wait, since a stalled quorate-clusterfs must not delay the next verification. */
+  private void logInCluster(String line) {
+    Thread.ofVirtual().name("hold-log").start(() -> node.cluster().log(line));
   }
 }

@@ -42,8 +42,12 @@ record Node(
    * loss.
    */
   boolean quorate() {
-    return cluster.info().map(info -> info.clustered() && info.quorate()).orElse(false)
-        && ownLedger.closed();
+    return hasQuorum() && ownLedger.closed();
+  }
+
+  /** Unlike {@link #quorate}, needs no storage, which may be behind the barrier of a held guest. */
+  boolean hasQuorum() {
+    return cluster.info().map(info -> info.clustered() && info.quorate()).orElse(false);
   }
 
   /** Whether the local tree is in sync with the cluster. */

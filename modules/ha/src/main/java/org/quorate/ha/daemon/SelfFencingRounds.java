@@ -1,28 +1,17 @@
 package org.quorate.ha.daemon;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.lease.SelfFencing;
-import org.quorate.ha.fencing.query.NodeAddresses;
 import org.quorate.ha.fencing.query.QuerySocket;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.model.NodeName;
-import org.quorate.model.io.ReadFailure;
-import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,52 +19,21 @@ import org.slf4j.LoggerFactory;
  * Asks the nodes that may have to be fenced whether they fence themselves. That begins when their
  * links fail, before Corosync drops them, so nobody waits for the answer of a dead host.
  */
-final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
+final class SelfFencingRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("fencer");
 
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  /** While a member's addresses are unknown. */
-  private static final Duration SOON = Duration.ofSeconds(2);
-
   /** Until the first answer is due, so that one lost datagram powers no node off. */
   private static final Duration REPEAT = Duration.ofMillis(50);
 
-  /** A member that answers no ping for this long is reported. */
-  private static final long SILENT_MS = 120_000;
-
-  /**
-   * Where a node answers.
-   *
-   * @param local the wildcard address stands for all of this host's
-   * @param key Corosync's
-   * @param firstAnswerMs the time for a first answer; a dead host has been asked for longer when
-   *     Corosync drops it
-   */
-  record Endpoint(InetSocketAddress local, Path key, long firstAnswerMs) {
-    static final Endpoint DEFAULT =
-        new Endpoint(
-            new InetSocketAddress(QuerySocket.PORT), Path.of("/etc/corosync/authkey"), 200);
-  }
-
   private final Node node;
+  private final QueryPeers peers;
   private final Runnable wakeFencer;
   private final LogOnce once = new LogOnce(LOG);
 
-  /** As last published; kept while a node is missing. */
-  private final Map<NodeName, List<InetSocketAddress>> addresses = new ConcurrentHashMap<>();
-
-  /** Since when each member is pinged; only {@link #exchange} uses it. */
-  private final Map<NodeName, Long> pingedSinceMs = new HashMap<>();
-
   /** Since when each node is asked; removed when it is a member without doubt. */
   private final Map<NodeName, Long> askedSinceMs = new ConcurrentHashMap<>();
-
-  /** Null in a daemon that neither asks nor answers. */
-  private volatile @Nullable Endpoint endpoint;
-
-  /** Null until this node is in a cluster. */
-  private volatile @Nullable QuerySocket socket;
 
   /** The members whose links are down; replaced by {@link #suspect}. */
   private volatile Set<NodeName> suspected = Set.of();
@@ -83,13 +41,10 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   /** The nodes that were spared in the last round. */
   private Set<NodeName> spared = Set.of();
 
-  SelfFencingRounds(Node node, Runnable wakeFencer) {
+  SelfFencingRounds(Node node, QueryPeers peers, Runnable wakeFencer) {
     this.node = node;
+    this.peers = peers;
     this.wakeFencer = wakeFencer;
-  }
-
-  void answerAt(Endpoint where) {
-    endpoint = where;
   }
 
   /**
@@ -98,7 +53,7 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   boolean suspect(Set<NodeName> nodes) {
     Set<NodeName> before = suspected;
     suspected =
-        others().stream()
+        peers.others().stream()
             .filter(ClusterNode::member)
             .map(ClusterNode::name)
             .filter(nodes::contains)
@@ -107,20 +62,20 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
   }
 
   /**
-   * The valid answers. A node that has had no time for one counts as pending, as when its Corosync
-   * has left before its links failed. May be called at any time.
+   * The missing nodes that have just promised or confirmed to hold their guests. One that has had
+   * no time for an answer counts as pending, as when its Corosync has left before its links failed.
+   * May be called at any time.
    */
   Map<NodeName, QuerySocket.Answer> answers() {
-    QuerySocket open = socket;
     Map<NodeName, QuerySocket.Answer> answers = new HashMap<>();
-    long nowMs = node.monotonicMs().getAsLong();
-    for (ClusterNode other : others()) {
-      NodeName name = other.name();
-      if (open != null && !other.member() && addresses.containsKey(name)) {
-        if (isEarly(name)) {
-          answers.put(name, new QuerySocket.Answer(SelfFencing.PENDING, nowMs));
-        }
-        open.answerOf(other.nodeid()).ifPresent(answer -> answers.put(name, answer));
+    var assumed = new QuerySocket.Answer(SelfFencing.PENDING, node.monotonicMs().getAsLong());
+    for (ClusterNode other : peers.others()) {
+      if (!other.member() && peers.canAsk(other)) {
+        peers
+            .answerOf(other)
+            .or(() -> Optional.of(assumed).filter(_ -> isEarly(other.name())))
+            .filter(QuerySocket.Answer::spares)
+            .ifPresent(answer -> answers.put(other.name(), answer));
       }
     }
     return answers;
@@ -128,35 +83,24 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
 
   /** Whether the node has not yet had the time for a first answer. */
   private boolean isEarly(NodeName name) {
-    Endpoint where = endpoint;
-    long nowMs = node.monotonicMs().getAsLong();
-    return where != null && nowMs - askedSinceMs.getOrDefault(name, nowMs) < where.firstAnswerMs();
-  }
 
-  /** None without quorum: this node then fences nobody. */
-  private List<ClusterNode> others() {
-    return node.cluster().info().filter(ClusterInfo::quorate).stream()
-        .flatMap(info -> info.nodes().stream())
-        .filter(other -> !other.name().equals(node.self()))
-        .toList();
+    long nowMs = node.monotonicMs().getAsLong();
+    return nowMs - askedSinceMs.getOrDefault(name, nowMs) < peers.firstAnswerMs();
   }
 
   @Override
   public Duration run() {
-    QuerySocket open = socket;
-    if (open == null) {
-      return SOON;
-    }
+
     boolean any = false;
     boolean early = false;
-    for (ClusterNode other : others()) {
+    for (ClusterNode other : peers.others()) {
       boolean doubtful = suspected.contains(other.name());
       any |= doubtful || !other.member();
       if (doubtful
           || (!other.member()
               && (isEarly(other.name()) || node.fencer().needsProof(other.name())))) {
         early |= isEarly(other.name());
-        ask(open, other);
+        ask(other);
       } else if (other.member()) {
         askedSinceMs.remove(other.name());
         once.over("alive " + other.name());
@@ -173,100 +117,13 @@ final class SelfFencingRounds implements Rounds.Round, AutoCloseable {
     return any ? Duration.ofMillis(SelfFencing.ASK_EVERY_MS) : IDLE;
   }
 
-  private void ask(QuerySocket open, ClusterNode other) {
+  private void ask(ClusterNode other) {
     NodeName name = other.name();
     askedSinceMs.putIfAbsent(name, node.monotonicMs().getAsLong());
-    open.ask(other.nodeid(), addresses.getOrDefault(name, List.of()));
-    if (!other.member() && open.answerOf(other.nodeid()).isPresent()) {
+    peers.ask(other);
+    if (!other.member() && peers.answerOf(other).filter(QuerySocket.Answer::spares).isPresent()) {
       once.warn(
           "alive " + name, name + " still answers outside Corosync, so it is not powered off");
     }
-  }
-
-  /** Publishes this node's addresses, and reads and tests those of the others; this may be slow. */
-  Duration exchange() {
-    Endpoint where = endpoint;
-    ClusterInfo info =
-        node.cluster().info().filter(now -> now.clustered() && !now.foreign()).orElse(null);
-    if (where == null || info == null) {
-      return SOON;
-    }
-    try {
-      QuerySocket open = open(where, info.nodeid());
-      InetAddress bound = where.local().getAddress();
-      String own =
-          NodeAddresses.text(
-              open.port(), bound.isAnyLocalAddress() ? NodeAddresses.ofThisHost() : List.of(bound));
-      boolean known =
-          published(node.self()).equals(Optional.of(own))
-              || node.cluster().publish(NodeAddresses.KEY, own);
-      List<ClusterNode> others = others();
-      pingedSinceMs
-          .keySet()
-          .retainAll(others.stream().filter(ClusterNode::online).map(ClusterNode::name).toList());
-      for (ClusterNode other : others) {
-        published(other.name())
-            .ifPresent(text -> addresses.put(other.name(), NodeAddresses.parse(text)));
-        known &= !other.online() || ping(open, other);
-      }
-      once.over("socket");
-      return known ? IDLE : SOON;
-    } catch (IOException failed) {
-      once.warn(
-          "socket",
-          "cannot answer on UDP port %d, so a fence device powers this node off if Corosync loses it: %s"
-              .formatted(where.local().getPort(), ReadFailure.message(failed)));
-      return IDLE;
-    }
-  }
-
-  private QuerySocket open(Endpoint where, int nodeid) throws IOException {
-    byte[] key = ReadLimit.DEFAULT.readBytes(where.key());
-    if (key.length == 0) {
-      throw new IOException(where.key() + " is empty");
-    }
-    QuerySocket open = socket;
-    if (open == null) {
-      open =
-          new QuerySocket(where.local(), node.watchdog()::answer, node.monotonicMs(), wakeFencer);
-      socket = open;
-    }
-    open.identify(nodeid, key);
-    return open;
-  }
-
-  private Optional<String> published(NodeName by) {
-    return node.cluster()
-        .published(by, NodeAddresses.KEY)
-        .map(value -> new String(value, StandardCharsets.UTF_8));
-  }
-
-  /** Returns false if the member has published no addresses, like one of 0.3.0. */
-  private boolean ping(QuerySocket open, ClusterNode other) {
-    List<InetSocketAddress> its = addresses.getOrDefault(other.name(), List.of());
-    if (its.isEmpty()) {
-      return false;
-    }
-    long nowMs = node.monotonicMs().getAsLong();
-    long sinceMs = pingedSinceMs.computeIfAbsent(other.name(), _ -> nowMs);
-    String about = "ping " + other.name();
-    if (open.reached(other.nodeid(), nowMs - SILENT_MS)) {
-      once.over(about);
-    } else if (nowMs - sinceMs >= SILENT_MS) {
-      String line =
-          "quorate-ha of %s does not answer on UDP port %d, so a fence device powers that node off if Corosync loses it: check the firewall"
-              .formatted(other.name(), its.getFirst().getPort());
-      if (once.warn(about, line)) {
-        node.cluster().log(line);
-      }
-    }
-    open.ping(other.nodeid(), its);
-    return true;
-  }
-
-  @Override
-  public void close() {
-    endpoint = null;
-    Optional.ofNullable(socket).ifPresent(QuerySocket::close);
   }
 }

@@ -27,10 +27,7 @@ import org.quorate.model.config.Sites;
  * off their fence devices. Fencing twice is harmless (off stays off), whereas not fencing forfeits
  * fast recovery.
  *
- * <p>A node that was itself without quorum gives the others as much time to rejoin as it needed, up
- * to {@link #GATHERING_MAX_MS}. A network does not recover everywhere at once, and a node that is
- * slightly late must not be fenced. After a longer outage, they get {@link Outage#RETURN_MS},
- * during which not even an expired lease starts their failover.
+ * <p>A node that was itself without quorum first waits for the others to rejoin ({@link Outage}).
  *
  * <p>A node that answers on another network is not powered off while its lease runs out.
  *
@@ -60,9 +57,6 @@ public final class FencingDuty {
    * most this long for it; a hung file system must not prevent fencing.
    */
   static final long LEDGER_MAX_MS = 10_000;
-
-  /** Corosync merges partitions within a few seconds, also on busy hosts. */
-  public static final long GATHERING_MAX_MS = 10_000;
 
   /**
    * The known state of the cluster.
@@ -172,8 +166,6 @@ public final class FencingDuty {
    *
    * @param lostSinceMs when each absent node was first seen missing
    * @param leased nodes that were last seen while leases could be trusted
-   * @param aloneSinceMs since when this node has had no quorum; empty while it has quorum
-   * @param gatheringUntilMs no node is fenced before this time
    * @param outage the last loss of quorum
    * @param proven lock digests of the nodes that this node proved off, until they rejoin
    * @param firstProofs the {@link Loss#proof} of each absent node when its ledger was first read
@@ -181,8 +173,6 @@ public final class FencingDuty {
   public record Memory(
       Map<NodeName, Long> lostSinceMs,
       Set<NodeName> leased,
-      OptionalLong aloneSinceMs,
-      long gatheringUntilMs,
       Outage outage,
       Map<NodeName, Set<String>> proven,
       Map<NodeName, OptionalLong> firstProofs) {
@@ -194,14 +184,7 @@ public final class FencingDuty {
     }
 
     public static Memory initial() {
-      return new Memory(
-          Map.of(),
-          Set.of(),
-          OptionalLong.empty(),
-          Long.MIN_VALUE,
-          Outage.NONE,
-          Map.of(),
-          Map.of());
+      return new Memory(Map.of(), Set.of(), Outage.NONE, Map.of(), Map.of());
     }
 
     /** For a node without locks, no digest distinguishes one loss from the next. */
@@ -209,12 +192,6 @@ public final class FencingDuty {
       return loss.locks().isEmpty()
           && loss.proof().isPresent()
           && !loss.proof().equals(firstProofs.getOrDefault(lost, loss.proof()));
-    }
-
-    private long gatheringUntilMs(boolean quorate, long nowMs) {
-      return quorate && aloneSinceMs.isPresent()
-          ? nowMs + Math.min(GATHERING_MAX_MS, nowMs - aloneSinceMs.getAsLong())
-          : gatheringUntilMs;
     }
   }
 
@@ -263,7 +240,7 @@ public final class FencingDuty {
                 && !memory.sawTheProofCome(lost, now.loss(lost)));
     Set<NodeName> needed = new TreeSet<>(lostSince.keySet());
     needed.removeIf(lost -> !now.isNeeded(lost) || provenBefore.contains(lost));
-    long gatheringUntil = memory.gatheringUntilMs(now.quorate(), now.nowMs());
+
     Set<NodeName> onDuty = new TreeSet<>();
     Set<NodeName> toSwitchOff = new TreeSet<>();
     Set<NodeName> leased = leased(memory, now);
@@ -279,7 +256,7 @@ public final class FencingDuty {
         if (turn < 0) {
           continue; // it is not a member according to its last view
         }
-        long dueAt = Math.max(lost.getValue(), gatheringUntil) + turn * NEXT_TURN_MS;
+        long dueAt = Math.max(lost.getValue(), outage.gatheringUntilMs()) + turn * NEXT_TURN_MS;
         if (dueAt <= now.nowMs()) {
           onDuty.add(lost.getKey());
         }
@@ -304,16 +281,10 @@ public final class FencingDuty {
     if (now.leasesCount()) { // otherwise it may have quorum too, and its lease would never end
       toSwitchOff.removeAll(now.selfFencing());
     }
-    OptionalLong alone =
-        now.quorate()
-            ? OptionalLong.empty()
-            : OptionalLong.of(memory.aloneSinceMs().orElse(now.nowMs()));
     return new Decision(
         new Memory(
             lostSince,
             leased,
-            alone,
-            gatheringUntil,
             outage,
             proven,
             now.quorate() ? firstProofs(memory, now, lostSince.keySet()) : Map.of()),

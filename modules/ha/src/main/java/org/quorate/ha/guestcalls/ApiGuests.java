@@ -235,6 +235,9 @@ public final class ApiGuests implements Guests {
 
   @Override
   public boolean isPaused(ServiceId sid) {
+    if (holds.isHeld(sid)) {
+      return true;
+    }
     return isContainer(sid)
         ? containers.isFrozen(VmId.parse(sid.name()))
         : PAUSED.contains(qmpStatus(sid));

@@ -112,7 +112,7 @@ final class FakeCluster implements AutoCloseable {
             Optional::empty);
     if (Files.exists(corosyncKey())) {
       daemon.answerAt(
-          new SelfFencingRounds.Endpoint(
+          new QueryPeers.Endpoint(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
               corosyncKey(),
               firstAnswerMs));

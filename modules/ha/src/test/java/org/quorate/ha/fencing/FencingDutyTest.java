@@ -293,7 +293,7 @@ class FencingDutyTest {
     memory = alone(memory, 90_000);
     Decision back = FencingDuty.decide(memory, at(91_000, ONE, ONE, true, true, false));
     assertThat(back.onDuty()).isEmpty();
-    assertThat(back.askAgainAtMs()).hasValue(91_000 + FencingDuty.GATHERING_MAX_MS);
+    assertThat(back.askAgainAtMs()).hasValue(91_000 + Outage.GATHERING_MAX_MS);
     assertThat(FencingDuty.decide(back.memory(), at(101_000, ONE, ONE, true, true, false)).onDuty())
         .containsExactly(THREE);
 

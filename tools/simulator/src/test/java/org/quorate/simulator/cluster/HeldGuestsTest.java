@@ -374,8 +374,6 @@ class HeldGuestsTest {
             return new FencingDuty.Memory(
                 really.lostSinceMs(),
                 really.leased(),
-                really.aloneSinceMs(),
-                really.gatheringUntilMs(),
                 FencingDuty.Memory.initial().outage(),
                 really.proven(),
                 really.firstProofs());

@@ -32,7 +32,12 @@ public final class QuerySocket implements AutoCloseable {
   /**
    * @param askedMs before the question was sent
    */
-  public record Answer(SelfFencing state, long askedMs) {}
+  public record Answer(SelfFencing state, long askedMs) {
+    /** Whether the node has promised or confirmed to hold its guests. */
+    public boolean spares() {
+      return state != SelfFencing.NONE;
+    }
+  }
 
   private final DatagramSocket socket;
   private final Supplier<SelfFencing> own;
@@ -86,13 +91,10 @@ public final class QuerySocket implements AutoCloseable {
     send(Datagram.Kind.PING, nodeid, addresses);
   }
 
-  /** Empty unless the node has just promised or confirmed to hold its guests. */
+  /** Empty unless the node has just answered. */
   public Optional<Answer> answerOf(int nodeid) {
     return Optional.ofNullable(answers.get(nodeid))
-        .filter(
-            answer ->
-                answer.state() != SelfFencing.NONE
-                    && bootMs.getAsLong() - answer.askedMs() < SelfFencing.VALID_MS);
+        .filter(answer -> bootMs.getAsLong() - answer.askedMs() < SelfFencing.VALID_MS);
   }
 
   /** Whether the node has answered a ping that was sent since then. */
