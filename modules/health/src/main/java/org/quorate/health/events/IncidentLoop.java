@@ -178,7 +178,7 @@ public final class IncidentLoop {
           post(
               event,
               now,
-              incident.onlyHeld() ? Severity.WARNING : Severity.ERROR,
+              incident.harmless() ? Severity.WARNING : Severity.ERROR,
               EventType.FENCING,
               text.title(),
               text.text(_ -> true));

@@ -30,7 +30,7 @@ final class HoldMerge {
 
   private static void add(List<Incident> incidents, Incident.Hold hold, IncidentFacts facts) {
     for (int i = incidents.size() - 1; i >= 0; i--) {
-      if (explains(incidents.get(i), hold)) {
+      if (explains(incidents.get(i), hold) && accepts(incidents.get(i), hold)) {
         incidents.set(i, incidents.get(i).with(hold));
         return;
       }
@@ -43,6 +43,20 @@ final class HoldMerge {
     boolean shared = !incidents.isEmpty() && !incidents.getLast().notified();
     incidents.add(
         (shared ? incidents.removeLast() : Incident.suspected(facts.detectionMs())).with(hold));
+  }
+
+  /**
+   * A message that has been sent covers neither a later hold, nor a guest's loss if it said that
+   * there was none.
+   */
+  private static boolean accepts(Incident incident, Incident.Hold hold) {
+    if (!incident.notified()) {
+      return true;
+    }
+    boolean again =
+        incident.holds().stream()
+            .anyMatch(other -> other.vmid() == hold.vmid() && other.node().equals(hold.node()));
+    return !again && (hold.resumed() || !incident.harmless());
   }
 
   private static boolean explains(Incident incident, Incident.Hold hold) {

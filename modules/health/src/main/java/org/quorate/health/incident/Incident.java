@@ -151,9 +151,14 @@ public record Incident(
     return new Incident(number, detectionMs, nodes, guests, notified, closed, quorumLoss, all);
   }
 
-  /** Whether the outage only paused guests: all nodes are back, and no guest lost its memory. */
+  /** Whether the outage paused guests and was harmless otherwise. */
   public boolean onlyHeld() {
-    return !holds.isEmpty()
+    return !holds.isEmpty() && harmless();
+  }
+
+  /** Whether all nodes are back, and their guests show that they have kept their memory. */
+  public boolean harmless() {
+    return (!holds.isEmpty() || guests.stream().anyMatch(guest -> guest.to().equals(guest.from())))
         && holds.stream().allMatch(Hold::resumed)
         && nodes.stream()
             .allMatch(node -> node.returnedMs() != 0 && (node.provenMs() == 0 || survived(node)))

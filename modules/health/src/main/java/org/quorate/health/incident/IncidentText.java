@@ -112,10 +112,10 @@ public record IncidentText(Incident incident, ZoneId zone) {
         .quorumLoss()
         .map(
             loss ->
-                (incident.nodes().isEmpty() || incident.onlyHeld() ? "" : nodes() + " failed, and ")
+                (incident.nodes().isEmpty() || incident.harmless() ? "" : nodes() + " failed, and ")
                     + "the cluster had no quorum for "
                     + seconds(loss.regainedMs() - loss.lostMs()))
-        .orElse(nodes() + (incident.onlyHeld() ? " lost contact with the cluster" : " failed"));
+        .orElse(nodes() + (incident.harmless() ? " lost contact with the cluster" : " failed"));
   }
 
   /** The milliseconds of each phase that has ended, in their order. */

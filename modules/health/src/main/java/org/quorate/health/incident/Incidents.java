@@ -248,11 +248,15 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             before.holds()));
   }
 
+  /** The limit counts from the first hold's end, or a flapping link would never be notified. */
   private static boolean awaitsHolds(Incident incident, IncidentFacts facts, long nowMs) {
-    long endMs = incident.holds().stream().mapToLong(Incident.Hold::endMs).max().orElse(0);
-    long lastMs = Math.max(endMs, Math.max(incident.lostMs(), incident.regainedMs()));
-    return nowMs - endMs < HOLDS_QUIET_MS
-        || (facts.holds().ongoing() && nowMs - lastMs < SETTLED_MS);
+    List<Long> endsMs = incident.holds().stream().map(Incident.Hold::endMs).toList();
+    long fromMs =
+        Math.max(
+            endsMs.stream().min(Long::compare).orElse(incident.lostMs()), incident.regainedMs());
+    return nowMs - fromMs < SETTLED_MS
+        && (facts.holds().ongoing()
+            || endsMs.stream().anyMatch(endMs -> nowMs - endMs < HOLDS_QUIET_MS));
   }
 
   private static Incident.LostNode follow(
@@ -335,7 +339,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
     stored.ifPresent(
         before ->
             happened(before).forEach(event -> known.add(List.of(event.kind(), event.subject()))));
-    if (now.onlyHeld() && stored.filter(Incident::notified).isEmpty()) {
+    if (now.harmless() && stored.filter(Incident::notified).isEmpty()) {
       known.add(List.of(Kind.RETURNED, "")); // the first message says it all
     }
     happened(now).stream()

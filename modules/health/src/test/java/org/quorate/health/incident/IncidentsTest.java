@@ -271,6 +271,37 @@ class IncidentsTest implements IncidentFacts {
   }
 
   @Test
+  void holdsThatKeepRepeatingAreNotified() {
+    for (int i = 0; i < 25; i++) {
+      holds.add(new Incident.Hold(GuestType.VM, 100, "node2", nowMs - 15_000, 15_000, ""));
+      pass(20);
+    }
+    assertThat(events).containsExactly("SETTLED", "SETTLED");
+  }
+
+  @Test
+  void aGuestThatIsStoppedAfterTheOthersHaveResumedGetsItsOwnMessage() {
+    pass(15);
+    returnAndResume("node2", 100);
+    pass(200);
+    holds.add(new Incident.Hold(GuestType.VM, 101, "node2", START_MS, 215_000, "it has ended"));
+    pass(60);
+    assertThat(events).containsExactly("SETTLED", "SETTLED");
+    assertThat(state.confirmed()).extracting(Incident::harmless).containsExactly(true, false);
+  }
+
+  @Test
+  void aSlowRestartOfCorosyncIsOneMessageWithoutAFailedNode() {
+    lose("node2", 100);
+    pass(50);
+    nodes.put("node2", Presence.MEMBER);
+    guests.put(100, new GuestStatus("node2", START_MS - 300_000, false, 0, ""));
+    pass(60);
+    assertThat(events).containsExactly("LOST node2", "SETTLED");
+    assertThat(text().title()).startsWith("node node2 lost contact with the cluster");
+  }
+
+  @Test
   void theHoldOfAGuestThatFailedOverJoinsItsClosedIncident() {
     lose("node2", 100);
     pass(3);
