@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
+import org.quorate.model.kernel.Sysfs;
 
 /**
  * An address of a node that a Corosync link uses or could use. Nodes publish it as JSON.
@@ -27,6 +28,9 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
   private static final String LOWER = "lower_";
 
   private static final Pattern GUEST_PORT = Pattern.compile("(tap|veth|fwpr|vnet).*");
+
+  /** The hardware types of Ethernet and InfiniBand, from {@code linux/if_arp.h}. */
+  private static final Set<String> WIRED = Set.of("1", "32");
 
   public LinkInterface {
     devices = Set.copyOf(devices);
@@ -52,7 +56,8 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
       NetworkInterface holder = NetworkInterface.getByInetAddress(own);
       Set<String> devices =
           holder == null ? Set.of() : devicesBelow(Path.of("/sys/class/net"), holder.getName());
-      if (!devices.isEmpty() || !using.isEmpty()) {
+      // Only knet has more than one link.
+      if (!using.isEmpty() || (!devices.isEmpty() && conf.transport().equals("knet"))) {
         found.add(new LinkInterface(address, devices, using));
       }
     }
@@ -76,6 +81,16 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
         }
       }
     }
-    return stacked ? devices : Set.of(name);
+    return stacked || isTunnel(device) ? devices : Set.of(name);
+  }
+
+  /** A tunnel's traffic takes another interface, which only the routes tell. */
+  private static boolean isTunnel(Path device) {
+    String type = Sysfs.read(device, "type");
+    return !(type.isEmpty() || WIRED.contains(type))
+        || Files.exists(device.resolve("tun_flags"))
+        || Sysfs.read(device, "uevent")
+            .lines()
+            .anyMatch(line -> line.matches("DEVTYPE=(vxlan|geneve)"));
   }
 }

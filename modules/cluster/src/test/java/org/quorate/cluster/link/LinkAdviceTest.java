@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -110,5 +111,13 @@ class LinkAdviceTest {
     assertThat(LinkInterface.devicesBelow(net, "vmbr0.5")).containsExactly("bond0");
     assertThat(LinkInterface.devicesBelow(net, "eno2.7")).containsExactly("eno2");
     assertThat(LinkInterface.devicesBelow(net, "lxcbr0")).isEmpty();
+    for (var mark :
+        Map.of("type", "65534", "tun_flags", "0x1002", "uevent", "DEVTYPE=vxlan").entrySet()) {
+      Path tunnel = Files.createDirectory(net.resolve(mark.getKey()));
+      Files.writeString(tunnel.resolve(mark.getKey()), mark.getValue() + "\n");
+      assertThat(LinkInterface.devicesBelow(net, mark.getKey()))
+          .as("a tunnel with %s", mark)
+          .isEmpty();
+    }
   }
 }

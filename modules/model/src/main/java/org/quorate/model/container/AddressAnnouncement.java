@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.NetworkDevice;
+import org.quorate.model.kernel.Sysfs;
 
 /**
  * Makes a container announce the addresses of one interface, without entering its namespace. It is

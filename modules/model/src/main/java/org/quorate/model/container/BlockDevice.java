@@ -11,6 +11,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.PathHandle;
+import org.quorate.model.kernel.Sysfs;
 
 /**
  * One attachment of a block device. The kernel reuses names and numbers, but not sequence numbers.

@@ -10,6 +10,7 @@ import java.util.List;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.kernel.Sysfs;
 import org.quorate.model.process.Program;
 
 /**
