@@ -2,10 +2,13 @@ package org.quorate.guest;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.quorate.model.process.OperationGuard;
 import org.quorate.model.process.Uninterruptible;
 
 /** Limits the time for which a copy keeps a guest frozen or paused. */
@@ -33,22 +36,20 @@ public final class FreezeLimit {
       throws IOException, InterruptedException {
     CountDownLatch ended = new CountDownLatch(1);
     AtomicBoolean expired = new AtomicBoolean();
-    Runnable thawAtLimit =
+    Callable<Boolean> thawAtLimit =
         () -> {
-          try {
-            for (Duration wait = limit;
-                !ended.await(wait.toNanos(), TimeUnit.NANOSECONDS);
-                wait = RETRY) {
-              expired.set(true);
-              if (succeeds(thaw)) {
-                return;
-              }
-            }
-          } catch (InterruptedException ending) {
-            Thread.currentThread().interrupt();
+          expired.set(outlasts(ended, limit));
+          boolean done = !expired.get();
+          while (!done) {
+            done = succeeds(thaw) || ended.await(RETRY.toNanos(), TimeUnit.NANOSECONDS);
           }
+          return true;
         };
-    Thread timer = Thread.ofPlatform().daemon().name("freeze-limit").start(thawAtLimit);
+    Thread timer =
+        Thread.ofPlatform()
+            .daemon()
+            .name("freeze-limit")
+            .start(new FutureTask<>(OperationGuard.inherited(thawAtLimit)));
     try {
       action.run();
     } catch (IOException failed) {
@@ -59,6 +60,28 @@ public final class FreezeLimit {
     }
     if (expired.get()) {
       throw exceeded.get();
+    }
+  }
+
+  /** The time for which the operation waits for a held guest does not count. */
+  private static boolean outlasts(CountDownLatch ended, Duration limit)
+      throws InterruptedException {
+    long leftNanos = limit.toNanos();
+    do {
+      long stepNanos = Math.min(leftNanos, RETRY.toNanos());
+      if (ended.await(stepNanos, TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+      leftNanos -= isWaiting() ? 0 : stepNanos;
+    } while (leftNanos > 0);
+    return true;
+  }
+
+  private static boolean isWaiting() {
+    try {
+      return OperationGuard.mustWait();
+    } catch (IOException revoked) {
+      return false;
     }
   }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.process.OperationGuard;
 
 class FreezeLimitTest {
   @Test
@@ -24,5 +25,22 @@ class FreezeLimitTest {
                     () -> new IOException("exceeded"),
                     () -> assertThat(attempts.await(1, TimeUnit.MINUTES)).isTrue()))
         .hasMessage("exceeded");
+  }
+
+  @Test
+  void theTimeOfAHoldDoesNotCount() throws Exception {
+    CountDownLatch checks = new CountDownLatch(5);
+    try (var unused =
+        OperationGuard.open(
+            () -> {
+              checks.countDown();
+              return true;
+            })) {
+      FreezeLimit.runWithin(
+          Duration.ofMillis(1),
+          () -> {},
+          () -> new IOException("exceeded"),
+          () -> assertThat(checks.await(1, TimeUnit.MINUTES)).isTrue());
+    }
   }
 }

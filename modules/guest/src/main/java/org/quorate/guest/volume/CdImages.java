@@ -111,7 +111,7 @@ public final class CdImages {
 
   private Set<String> empty(VmId vmid, List<Drive> drives) throws InterruptedException {
     Set<String> empty = new TreeSet<>();
-    try (QmpClient qmp = processes.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid, QemuProcesses.QMP_LIMIT)) {
       for (JsonNode block : qmp.execute("query-block", QemuProcesses.QMP_LIMIT)) {
         if (!block.has("inserted")) {
           empty.add(block.path("qdev").asString(""));
