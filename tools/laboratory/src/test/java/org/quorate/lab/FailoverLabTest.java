@@ -52,7 +52,7 @@ class FailoverLabTest {
     LabNode host = GUEST.ensureRunning();
     String config = "/etc/pve/nodes/" + host.name() + "/qemu-server/100.conf";
     String before = LAB.run(host, "cat", config);
-    String guest = GUEST.qemuPid(host);
+    String guest = LAB.unbrokenRun(host, 100);
     for (String daemon : List.of("quorate-api", "quorate-ha", "quorate-clusterfs", "corosync")) {
       FAULTS.kill(host, daemon);
       LAB.waitFor(
@@ -62,7 +62,7 @@ class FailoverLabTest {
               SHELL.command(host, "cat", config).run().out().equals(before)
                   && FAULTS.members(host).online().size() == PLAN.size()
                   && SHELL.command(host, "qm", "status", "100").run().out().contains("running"));
-      assertThat(GUEST.qemuPid(host)).as(daemon).isEqualTo(guest);
+      assertThat(LAB.unbrokenRun(host, 100)).as(daemon).isEqualTo(guest);
     }
     FAULTS.awaitAllMembers();
   }
@@ -72,11 +72,11 @@ class FailoverLabTest {
   void restartingCorosyncResetsNoNodeAndStopsNoGuest() throws IOException {
     LabNode host = GUEST.ensureRunning();
     List<Optional<ProcessId>> before = LAB.hosts();
-    String guest = GUEST.qemuPid(host);
+    String guest = LAB.unbrokenRun(host, 100);
     FAULTS.restart(host, "corosync");
     FAULTS.awaitAllMembers();
     assertThat(LAB.hosts()).as("no host was reset").isEqualTo(before);
-    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+    assertThat(LAB.unbrokenRun(host, 100)).isEqualTo(guest);
   }
 
   /** Of members with equal trees, the one with the lowest ID orders the changes. */
@@ -86,7 +86,7 @@ class FailoverLabTest {
     LabNode leader = LAB.node("node1");
     LabNode host = LAB.node("node2");
     moveTo(host);
-    String guest = GUEST.qemuPid(host);
+    String guest = LAB.unbrokenRun(host, 100);
     List<Optional<ProcessId>> hosts = LAB.hosts();
     LAB.run(host, "touch", "-m", "-d", "+1 hour", "/etc/pve/priv/lock/ha_agent_node2_lock");
     FAULTS.whilePaused(
@@ -96,7 +96,7 @@ class FailoverLabTest {
           LAB.run(host, "mkdir", "/etc/pve/meanwhile");
           Waiting.pause(LEASE);
         });
-    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+    assertThat(LAB.unbrokenRun(host, 100)).isEqualTo(guest);
     LAB.waitFor(
         "the stalled node to catch up",
         host,
@@ -109,7 +109,7 @@ class FailoverLabTest {
   void aHungDiskStopsNoGuestButIsReportedByTheOtherNodes() throws IOException {
     LabNode host = GUEST.ensureRunning();
     LabNode other = FAULTS.others(host).getFirst();
-    String guest = GUEST.qemuPid(host);
+    String guest = LAB.unbrokenRun(host, 100);
     String finding = "the disk that stores /etc/pve hangs on node " + host.name();
     BooleanSupplier reported =
         () -> SHELL.command(other, "quorate", "doctor").run().out().contains(finding);
@@ -121,7 +121,7 @@ class FailoverLabTest {
           LAB.run(other, "rmdir", "/etc/pve/unstored");
         });
     LAB.waitFor("the end of the finding", other, () -> !reported.getAsBoolean());
-    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+    assertThat(LAB.unbrokenRun(host, 100)).isEqualTo(guest);
   }
 
   @Test
@@ -151,7 +151,7 @@ class FailoverLabTest {
     LabNode master = master(GUEST.ensureRunning()).orElseThrow();
     LabNode host = FAULTS.others(master).getFirst();
     moveTo(host);
-    String guest = GUEST.qemuPid(host);
+    String guest = LAB.unbrokenRun(host, 100);
     List<Optional<ProcessId>> hosts = LAB.hosts();
     FAULTS.whilePaused(
         master,
@@ -167,7 +167,7 @@ class FailoverLabTest {
         "the former master to know its successor",
         master,
         () -> master(master).filter(now -> !now.equals(master)).isPresent());
-    assertThat(GUEST.qemuPid(host)).isEqualTo(guest);
+    assertThat(LAB.unbrokenRun(host, 100)).isEqualTo(guest);
   }
 
   private static Optional<LabNode> master(LabNode asked) {

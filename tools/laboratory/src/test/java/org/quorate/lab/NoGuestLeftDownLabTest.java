@@ -41,20 +41,25 @@ class NoGuestLeftDownLabTest {
     awaitStatus("service vm:%d \\(%s, started\\)".formatted(vmid, nodes));
   }
 
+  /** A held one is stopped by a signal. */
+  private static void assertNoQemuRunsOnNode3() {
+    assertThat(bash(NODE3, "ps -e -o state=,comm=")).doesNotContainPattern("(?m)^[RSD] qemu");
+  }
+
   private static void mountNas(LabNode node) {
     bash(node, "mkdir -p /mnt/nas /mnt/shared/nas; mount --bind /mnt/shared/nas /mnt/nas");
   }
 
   @Test
   @DiscardsLab("a node has no /etc/pve")
-  void aMemberWhoseClusterFileSystemIsStoppedKillsItsGuestBeforeItRunsElsewhere() {
+  void aMemberWhoseClusterFileSystemIsStoppedHoldsItsGuestBeforeItRunsElsewhere() {
     bash(NODE3, "qm create 345 --memory 32 --virtio0 shared:0.01; ha-manager add vm:345");
     awaitStarted(345, "node3");
 
     bash(NODE3, "systemctl stop quorate-clusterfs");
 
     awaitStarted(345, "node[12]");
-    assertThat(LAB.shell.command(NODE3, "pgrep", "qemu").run().out()).isEmpty();
+    assertNoQemuRunsOnNode3();
   }
 
   @Test
@@ -98,13 +103,14 @@ class NoGuestLeftDownLabTest {
 
     awaitStatus("down vm:340 \\(node3, may be down: node3 is up, but its quorate-clusterfs");
     awaitStarted(340, "node[12]");
-    assertThat(LAB.shell.command(NODE3, "pgrep", "qemu").run().out()).isEmpty();
+    assertNoQemuRunsOnNode3();
     assertThat(LAB.hosts()).as("no host was reset or switched off").isEqualTo(hosts);
     assertThat(LAB.run(NODE2, "pvesh", "get", "/cluster/log"))
         .contains("node3 is a cluster member, but");
 
     bash(NODE2, "rm /etc/pve/big*");
     bash(NODE3, "rm /mnt/root/log; mount -o remount,size=64m /mnt/root");
+    LAB.awaitNoHolds();
     LAB.waitFor(
         "node3 to take guests again",
         NODE2,

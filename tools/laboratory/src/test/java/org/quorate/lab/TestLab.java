@@ -208,6 +208,16 @@ public final class TestLab
     }
   }
 
+  /** Changes when that node's VM is restarted, or its HA guests are held. */
+  String unbrokenRun(LabNode node, int vmid) {
+    return "PID %s after %d holds"
+        .formatted(run(node, "cat", "/run/qemu-server/" + vmid + ".pid").strip(), holdCount(node));
+  }
+
+  long holdCount(LabNode node) {
+    return logged(node, "holding its HA guests");
+  }
+
   /** How many lines of quorate-ha's log on that node contain the text. */
   long logged(LabNode node, String text) {
     String log = paths.logs(node).resolve("quorate-ha.log").toString();

@@ -81,7 +81,7 @@ class WitnessChangesLabTest {
   }
 
   private static String qemu() {
-    return LAB.run(NODE1, "cat", "/run/qemu-server/" + SlowGuest.VMID + ".pid");
+    return LAB.unbrokenRun(NODE1, Integer.parseInt(SlowGuest.VMID));
   }
 
   private static void awaitStatus(String line) {

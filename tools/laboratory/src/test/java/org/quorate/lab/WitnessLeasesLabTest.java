@@ -95,12 +95,12 @@ class WitnessLeasesLabTest {
     LAB.run(other, "ha-manager", "add", "vm:210");
     String started = "vm:210 (" + other.name() + ", started)";
     LAB.waitFor(started, other, () -> LAB.run(other, "ha-manager", "status").contains(started));
-    String pid = LAB.run(other, "cat", "/run/qemu-server/210.pid");
+    String run = LAB.unbrokenRun(other, 210);
     int incidents = downtimes().size();
 
     var unused = FAILOVER.inject(HostFault.POWER_CUT, host);
     assertRecoveredByLease();
-    assertThat(LAB.run(other, "cat", "/run/qemu-server/210.pid")).isEqualTo(pid);
+    assertThat(LAB.unbrokenRun(other, 210)).isEqualTo(run);
     LAB.waitFor("the incident's downtime", other, () -> downtimes().size() > incidents);
     assertThat(downtimes().getFirst()).as("it covers the lease").isGreaterThan(30.9);
     LAB.run(other, "ha-manager", "remove", "vm:210");
@@ -171,6 +171,7 @@ class WitnessLeasesLabTest {
     HeartbeatGuest bystander = HeartbeatGuest.ofNode(TWO, LAB.paths, other);
     LAB.startHighlyAvailable(bystander, other);
     String bystanderBoot = LAB.record(bystander).boot();
+    long holds = LAB.holdCount(other);
     Optional<ProcessId> healthy = ProcessId.read(LAB.paths.pid1(other));
     try {
       during(
@@ -185,6 +186,7 @@ class WitnessLeasesLabTest {
       LAB.waitFor("a write of the sick node", host, () -> writes(host, "after"));
       LAB.awaitBeats(bystander, other);
       assertThat(LAB.record(bystander).boot()).isEqualTo(bystanderBoot);
+      assertThat(LAB.holdCount(other)).as("holds on the healthy node").isEqualTo(holds);
       assertThat(ProcessId.read(LAB.paths.pid1(other))).as("the healthy host").isEqualTo(healthy);
     } finally {
       FAILOVER.rejoin(host);

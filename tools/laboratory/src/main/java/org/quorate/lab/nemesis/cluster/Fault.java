@@ -1,8 +1,10 @@
 package org.quorate.lab.nemesis.cluster;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.quorate.lab.report.LabFailure;
 
 /**
@@ -29,6 +31,13 @@ public enum Fault {
   CUT_NETWORKS,
   CUT_ALL;
 
+  /** These need no start of a daemon at their end, and leave the node a network to answer on. */
+  private static final Set<Fault> BLINKS =
+      Set.of(PAUSE_CLUSTERFS, PAUSE_HA, PAUSE_COROSYNC, SLOW_DISK, HUNG_DISK, CUT, CUT_ONE_WAY);
+
+  /** The lease's tolerance, less the time that Corosync may need to recover. */
+  private static final Duration BLINK_MAX = Duration.ofSeconds(4);
+
   /** The fault that the command line calls so. */
   public static Fault named(String name) {
     List<Fault> all = Arrays.asList(values());
@@ -45,8 +54,9 @@ public enum Fault {
   }
 
   /** Whether the node itself must keep its guests and its power, too. */
-  boolean isHarmless() {
-    return List.of(CLOCK_FORWARD, CLOCK_BACK, CUT_LINK).contains(this);
+  boolean isHarmless(Duration lasted) {
+    return List.of(CLOCK_FORWARD, CLOCK_BACK, CUT_LINK, PAUSE_API, CRASH_API).contains(this)
+        || (BLINKS.contains(this) && lasted.compareTo(BLINK_MAX) < 0);
   }
 
   /**

@@ -25,6 +25,9 @@ final class Round {
   /** The same for a watchdog that was last fed at the end of the fault. */
   private static final Duration AFTERMATH_MIN = Duration.ofSeconds(12);
 
+  /** An outage of this length ends every lease, also with a QDevice. */
+  private static final Duration HOLD_AFTER = Duration.ofSeconds(20);
+
   private static final Duration WRITE_PAUSE = Duration.ofSeconds(1);
 
   /**
@@ -79,13 +82,20 @@ final class Round {
       return new Result(
           fault.details(),
           Duration.ofNanos(lasted).toMillis(),
-          fault.hit().getAsBoolean(),
+          fault.hit().getAsBoolean()
+              && (tolerance.outageMs() < HOLD_AFTER.toMillis() || anyWasHeld(timeline)),
           timeline,
           violations,
           recovered
               && violations.stream().noneMatch(found -> found.promise() == Promise.ONE_WRITER),
           delay.longestMs());
     }
+  }
+
+  private static boolean anyWasHeld(Timeline timeline) {
+    return timeline.samples().stream()
+        .flatMap(sample -> sample.guests().values().stream())
+        .anyMatch(guest -> !guest.held().isEmpty());
   }
 
   private Tolerance tolerance(Duration lasted) {
@@ -95,7 +105,7 @@ final class Round {
       return new Tolerance(all, false, lasted.toMillis());
     }
     return new Tolerance(
-        fault.isHarmless() ? Set.of() : Set.of(node.name()), fault.silencesNode(), 0);
+        fault.isHarmless(lasted) ? Set.of() : Set.of(node.name()), fault.silencesNode(), 0);
   }
 
   /** A fault ends early if its node is off and the failover is complete. */

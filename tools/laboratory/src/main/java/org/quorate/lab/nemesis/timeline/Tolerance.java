@@ -10,6 +10,9 @@ import java.util.Set;
  * @param outageMs how long the fault kept the whole cluster down; 0 for a fault of one node
  */
 public record Tolerance(Set<String> faulty, boolean hostsMayFail, long outageMs) {
+  /** For Corosync to merge the partitions, and for the guests to resume. */
+  private static final long RESUME_MAX_MS = 10_000;
+
   /** Keeps its own copy. */
   public Tolerance {
     faulty = Set.copyOf(faulty);
@@ -17,6 +20,6 @@ public record Tolerance(Set<String> faulty, boolean hostsMayFail, long outageMs)
 
   /** The longest time for which a guest may not write. */
   public long downtimeMaxMs() {
-    return outageMs + TimelineChecker.DOWNTIME_MAX_MS;
+    return outageMs == 0 ? TimelineChecker.DOWNTIME_MAX_MS : outageMs + RESUME_MAX_MS;
   }
 }

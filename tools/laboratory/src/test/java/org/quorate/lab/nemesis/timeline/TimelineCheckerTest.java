@@ -93,7 +93,7 @@ class TimelineCheckerTest {
     writes(2, "a", "node1");
     assertThat(check(outage(100))).isEmpty();
     assertThat(check(outage(10)))
-        .containsExactly(RECOVERY.violated("vm:101 was down for more than 100.0 s"));
+        .containsExactly(RECOVERY.violated("vm:101 was down for more than 20.0 s"));
     assertThat(check("node2")).contains(CONTAINMENT.violated("vm:101 stopped on node1 at 2.0 s"));
     assertThat(new Timeline(samples).effects()).containsExactly("vm:101 was held for 100.0 s");
   }
@@ -101,7 +101,7 @@ class TimelineCheckerTest {
   @Test
   void aFailoverAfterAnOutageIsFound() {
     failsOver();
-    assertThat(check(outage(15)))
+    assertThat(check(outage(30)))
         .containsExactly(MEMORY.violated("vm:101 rebooted on node2 at 37.0 s"));
   }
 
