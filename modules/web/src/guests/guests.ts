@@ -147,6 +147,7 @@ const HA_WORDS: Record<string, () => string> = {
   freeze: () => t('frozen'),
   waiting: () => t('waiting'),
   paused: () => t('paused'),
+  held: () => t('held'),
   migrate: () => t('migrating'),
   relocate: () => t('migrating'),
   request_stop: () => t('stopping'),

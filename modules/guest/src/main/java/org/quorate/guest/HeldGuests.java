@@ -94,7 +94,7 @@ public record HeldGuests(HoldRecords records, Path run) {
   }
 
   static String refusal(Hold hold) {
-    return "%s %s is %s. Check 'pvecm status', or stop it with '%s'"
+    return "%s %s is %s. Check 'pvecm status'. '%s' would discard its memory"
         .formatted(
             GuestType.of(hold.guest()).orElseThrow().label(),
             hold.guest().name(),

@@ -143,6 +143,7 @@ class OutagesLabTest {
       Command.Finished status = type(HOST, line);
       assertThat(status.out()).as("%s; its errors: %s", line, status.err()).contains("held");
     }
+    assertThat(type(HOST, "ha-manager status").out()).doesNotContain("armed by");
     new HaGuest(LAB).awaitHeldOn(HOST);
   }
 

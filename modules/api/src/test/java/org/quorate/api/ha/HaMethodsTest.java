@@ -316,6 +316,9 @@ class HaMethodsTest extends HaStory {
         .containsEntry("node", "node2");
     assertThat(row(call(Verb.GET, "/cluster/ha/status/manager_status", Map.of())))
         .containsKeys("manager_status", "lrm_status", "quorum");
+    quorate = false;
+    assertThat(call(Verb.GET, "/cluster/ha/status/current", Map.of()).toString())
+        .contains("unknown without quorum");
   }
 
   @Test

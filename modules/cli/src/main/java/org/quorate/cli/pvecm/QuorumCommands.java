@@ -68,7 +68,7 @@ public final class QuorumCommands {
         Commands.command(
             "expected",
             "Set Corosync's expected votes, to regain quorum manually. Dangerous: if two"
-                + " partitions both have quorum (split-brain), a guest may run twice.",
+                + " partitions both have quorum (split-brain), a guest may run twice. HA guests that are held may lose their memory.",
             parsed -> {
               int votes = votes(parsed.matchedPositionalValue(0, ""));
               ClusterStatus before = StatusReader.read();

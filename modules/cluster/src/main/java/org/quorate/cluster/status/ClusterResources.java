@@ -231,6 +231,9 @@ public final class ClusterResources {
 
   /** The HA manager's record says {@code started} also of a guest that is only meant to run. */
   private static String startedOrNot(Map<String, Object> row) {
+    if (row.containsKey(GuestState.HELD)) {
+      return "held";
+    }
     return switch (String.valueOf(row.get("status"))) {
       case "running" ->
           row.getOrDefault(GuestState.QMP_STATUS, "running").equals("running")

@@ -184,7 +184,7 @@ class HeldVmTest {
     assertThatThrownBy(operation::get).hasCauseInstanceOf(IOException.class);
     assertThat(crashes).isEmpty();
     assertThatThrownBy(() -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))
-        .hasMessageEndingWith("'qm stop 100'");
+        .hasMessageEndingWith("'qm stop 100' would discard its memory");
   }
 
   @Test

@@ -508,6 +508,10 @@ public final class Explainer {
                 : "the lock of " + node + " to expire, because it has no verified fence device");
     if (!situation.count(situation.online()).isQuorate()) {
       next.add("nothing is started until the cluster has quorum again: see 'pvecm status'");
+      next.add(
+          "if "
+              + node
+              + " is only cut off and holds the guest, it resumes there when the network is repaired");
       return;
     }
     long most =

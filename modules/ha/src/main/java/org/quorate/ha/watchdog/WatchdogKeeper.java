@@ -547,8 +547,7 @@ public final class WatchdogKeeper implements AutoCloseable {
     if (stop != null && !stopping) {
       stopping = true;
       LOG.warn(
-          "this node's HA lock could not be refreshed: holding its HA guests before the"
-              + " watchdog resets the host");
+          "this node's HA lock could not be refreshed: holding its HA guests; if that fails, the watchdog resets the host");
       Thread.ofPlatform().daemon().name("guest-stop").start(() -> stopGuests(stop));
     }
   }

@@ -258,7 +258,7 @@ class BlockedStorageTest {
               root,
               MountNamespace.current(),
               true,
-              image.toString(),
+              "",
               Optional.of(BlockDevice.at(Path.of(loop)))));
       ContainerCgroup cgroup = new ContainerCgroup(cgroups, ID);
       Path inner = Files.createDirectories(cgroups.resolve(cgroup.name(), ContainerCgroup.INNER));

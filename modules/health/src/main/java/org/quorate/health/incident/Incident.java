@@ -114,6 +114,11 @@ public record Incident(
       return new AffectedGuest(type, vmid, name, from, managed, Fate.DOWN, "", 0, 0, "");
     }
 
+    AffectedGuest keptRunning() {
+      return new AffectedGuest(
+          type, vmid, name, from, managed, Fate.KEPT_RUNNING, from, placedMs, runningMs, dataLoss);
+    }
+
     AffectedGuest downAgain() {
       return new AffectedGuest(
           type, vmid, name, from, managed, Fate.DOWN, "", placedMs, 0, dataLoss);

@@ -303,6 +303,9 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
           0,
           guest.dataLoss());
     }
+    if (status.node().equals(guest.from()) && hasResumed(guest, incident, nodes)) {
+      return guest.keptRunning();
+    }
     boolean outdated =
         nodes.stream()
             .filter(node -> node.name().equals(status.node()))
@@ -331,6 +334,21 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
         guest.placedMs() != 0 ? guest.placedMs() : status.placedMs(),
         runs ? status.startedMs() : 0,
         guest.dataLoss().isEmpty() ? status.dataLoss() : guest.dataLoss());
+  }
+
+  /** A node reports its holds sooner than its guests' state can be trusted again. */
+  private static boolean hasResumed(
+      Incident.AffectedGuest guest, Incident incident, List<Incident.LostNode> nodes) {
+    return nodes.stream()
+        .filter(node -> node.name().equals(guest.from()) && node.returnedMs() != 0)
+        .anyMatch(
+            node ->
+                incident.holds().stream()
+                    .anyMatch(
+                        hold ->
+                            hold.vmid() == guest.vmid()
+                                && hold.resumed()
+                                && hold.endMs() > node.lostMs()));
   }
 
   /** Nothing is reported of an incident before it is confirmed. */

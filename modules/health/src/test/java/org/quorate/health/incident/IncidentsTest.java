@@ -244,6 +244,8 @@ class IncidentsTest implements IncidentFacts {
     returnAndResume("node2", 101);
     pass(20);
     returnAndResume("node3", 102);
+    pass(1);
+    assertThat(text().title()).doesNotContain("failed", "not recovered");
     pass(60);
 
     assertThat(events).containsOnlyOnce("SETTLED").doesNotContain("RETURNED");

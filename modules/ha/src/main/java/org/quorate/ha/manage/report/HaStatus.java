@@ -128,7 +128,8 @@ public final class HaStatus {
       rows.add(notice(notice));
     }
     if (!files.resources().managed().isEmpty()) {
-      rows.add(row("capacity", "capacity", cluster.node(), admission.status()));
+      String capacity = cluster.quorate() ? admission.status() : "unknown without quorum";
+      rows.add(row("capacity", "capacity", cluster.node(), capacity));
     }
     return rows;
   }
@@ -257,6 +258,7 @@ public final class HaStatus {
   /** The node's published watchdog state and profile; empty for an offline or foreign node. */
   private Optional<Map<String, Object>> watchdog(ClusterNode node) {
     return view.published(node.name(), WatchdogState.KEY)
+        .filter(text -> cluster.quorate()) // nothing is published without quorum
         .filter(text -> node.member() && !cluster.unresponsive().contains(node.name()))
         .map(text -> new String(text, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", " "))
         .map(
