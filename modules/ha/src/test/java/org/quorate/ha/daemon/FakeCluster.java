@@ -485,7 +485,8 @@ final class FakeCluster implements AutoCloseable {
       public boolean create(String path) {
         boolean taken;
         synchronized (locks) {
-          taken = locks.putIfAbsent(path, fresh(id)) == null;
+          // The last round of a killed daemon may outlast the power cut of its node.
+          taken = alive.contains(id) && locks.putIfAbsent(path, fresh(id)) == null;
         }
         return changed(path, taken);
       }
