@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the socket of {@link SelfFencingRounds} usable: publishes this node's addresses, and reads
- * and tests those of the others. Its rounds may be slow; the other methods never wait.
+ * and tests those of the others. Only its rounds read files and wait for the cluster.
  */
 final class QueryPeers implements Rounds.Round, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("fencer");
@@ -81,7 +81,7 @@ final class QueryPeers implements Rounds.Round, AutoCloseable {
     return where == null ? 0 : where.firstAnswerMs();
   }
 
-  /** False for a node that has published no addresses, like one of 0.3.0. */
+  /** False until the socket is open, and for a node without published addresses, as in 0.3.0. */
   boolean canAsk(ClusterNode other) {
     return addresses.containsKey(other.name());
   }

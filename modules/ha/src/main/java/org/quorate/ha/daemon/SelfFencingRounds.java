@@ -96,6 +96,9 @@ final class SelfFencingRounds implements Rounds.Round {
     for (ClusterNode other : peers.others()) {
       boolean doubtful = suspected.contains(other.name());
       any |= doubtful || !other.member();
+      if (!peers.canAsk(other)) {
+        continue; // its time for an answer begins with the first question
+      }
       if (doubtful
           || (!other.member()
               && (isEarly(other.name()) || node.fencer().needsProof(other.name())))) {
