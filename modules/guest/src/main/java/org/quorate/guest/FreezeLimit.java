@@ -89,7 +89,7 @@ public final class FreezeLimit {
     try {
       thaw.run();
       return true;
-    } catch (IOException failed) {
+    } catch (IOException | RuntimeException failed) {
       return false; // the caller's own thaw reports a lasting failure
     }
   }

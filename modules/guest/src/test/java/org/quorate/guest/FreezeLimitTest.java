@@ -13,13 +13,16 @@ import org.quorate.model.process.OperationGuard;
 class FreezeLimitTest {
   @Test
   void aFailedThawIsRepeatedWhileTheWorkStalls() {
-    CountDownLatch attempts = new CountDownLatch(2);
+    CountDownLatch attempts = new CountDownLatch(3);
     assertThatThrownBy(
             () ->
                 FreezeLimit.runWithin(
                     Duration.ZERO,
                     () -> {
                       attempts.countDown();
+                      if (attempts.getCount() == 2) {
+                        throw new IllegalStateException("an unexpected answer");
+                      }
                       throw new IOException("the monitor is busy");
                     },
                     () -> new IOException("exceeded"),
