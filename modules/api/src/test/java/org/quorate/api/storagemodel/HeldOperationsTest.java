@@ -86,6 +86,10 @@ class HeldOperationsTest implements Cluster {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration BEYOND_QMP_TIMEOUTS = Duration.ofSeconds(11);
   private static final long BYTES_PER_SECOND = 8 << 20;
+
+  /** A pause waits for the requests in flight, so the copy must outlast the pause's timeout. */
+  private static final long REPLICATION_RATE = 3 << 20;
+
   private static final String DATA = " -P 7 0 32M";
 
   @TempDir(deletionStrategy = TempDirDeletionStrategy.IgnoreFailures.class)
@@ -308,7 +312,7 @@ class HeldOperationsTest implements Cluster {
       case "replication" ->
           holdInCopy(
               () ->
-                  guests.replication().copy(VM, 0, PEER, BYTES_PER_SECOND, Optional.empty(), log));
+                  guests.replication().copy(VM, 0, PEER, REPLICATION_RATE, Optional.empty(), log));
       default -> throw new IllegalArgumentException(name);
     };
   }
@@ -387,6 +391,7 @@ class HeldOperationsTest implements Cluster {
     List<Path> files = new ArrayList<>(Host.list(disk(HERE, VM).getParent()));
     files.removeIf(file -> !file.getFileName().toString().startsWith("vm-"));
     files.addAll(List.of(config("node1"), config("node2")));
+    files.addAll(Host.list(Files.createDirectories(dir.resolve("pve/replicas"))));
     Map<Path, Object> times = new TreeMap<>();
     for (Path file : files) {
       times.put(file, Files.exists(file) ? Files.getLastModifiedTime(file) : "missing");
