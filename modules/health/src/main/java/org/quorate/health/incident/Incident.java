@@ -156,9 +156,10 @@ public record Incident(
     return new Incident(number, detectionMs, nodes, guests, notified, closed, quorumLoss, all);
   }
 
-  /** Whether the outage paused guests and was harmless otherwise. */
-  public boolean onlyHeld() {
-    return !holds.isEmpty() && harmless();
+  /** Whether a hold of that guest ended with its resume, later than that time. */
+  boolean hasResumed(AffectedGuest guest, long afterMs) {
+    return holds.stream()
+        .anyMatch(hold -> hold.vmid() == guest.vmid() && hold.resumed() && hold.endMs() > afterMs);
   }
 
   /** Whether all nodes are back, and their guests show that they have kept their memory. */

@@ -90,11 +90,6 @@ public record IncidentText(Incident incident, ZoneId zone) {
         .orElse(0);
   }
 
-  private boolean hasResumed(Incident.AffectedGuest guest) {
-    return incident.holds().stream()
-        .anyMatch(hold -> hold.vmid() == guest.vmid() && hold.resumed());
-  }
-
   /** Whether no loss of a node or of quorum was recorded, as after a short outage. */
   private boolean onlyLeases() {
     return incident.nodes().isEmpty() && incident.quorumLoss().isEmpty();
@@ -166,7 +161,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
                       guest.to(),
                       seconds(incident.downtimeMs(guest).orElse(0)));
           case KEPT_RUNNING ->
-              (hasResumed(guest) ? "resumed" : "kept running") + " on node " + guest.to();
+              (incident.hasResumed(guest, 0) ? "resumed" : "kept running") + " on node " + guest.to();
           case REMOVED -> "was removed";
           case ERROR -> "is in HA state 'error': see 'ha-manager why " + service(guest) + "'";
           case DOWN ->
@@ -367,7 +362,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
               "seconds",
               longestResumedMs() / 1000.0,
               "only",
-              incident.onlyHeld() ? 1 : 0,
+              incident.harmless() ? 1 : 0,
               "guests",
               holds(shown).stream().map(IncidentText::row).toList()));
     }

@@ -343,12 +343,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
         .filter(node -> node.name().equals(guest.from()) && node.returnedMs() != 0)
         .anyMatch(
             node ->
-                incident.holds().stream()
-                    .anyMatch(
-                        hold ->
-                            hold.vmid() == guest.vmid()
-                                && hold.resumed()
-                                && hold.endMs() > node.lostMs()));
+                incident.hasResumed(guest, node.lostMs()));
   }
 
   /** Nothing is reported of an incident before it is confirmed. */

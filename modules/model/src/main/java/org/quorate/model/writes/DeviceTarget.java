@@ -1,5 +1,6 @@
 package org.quorate.model.writes;
 
+import org.quorate.model.kernel.Sysfs;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.quorate.model.container.BlockDevice;
@@ -19,7 +20,7 @@ import org.quorate.model.kernel.OpenFile;
 record DeviceTarget(BlockDevice device, long marker, boolean cached) implements Target {
   @Override
   public String label() {
-    String name = attribute(device.attributes(), "dm/name");
+    String name = Sysfs.read(device.attributes(), "dm/name");
     return "'" + (name.isEmpty() ? device.path() : "/dev/mapper/" + name) + "'";
   }
 
@@ -44,7 +45,7 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
       }
       return;
     }
-    if (marker == UNMARKED && !attribute(device.attributes(), "inflight").endsWith(" 0")) {
+    if (marker == UNMARKED && !Sysfs.read(device.attributes(), "inflight").endsWith(" 0")) {
       throw new IOException("the device has writes in flight");
     }
   }
@@ -109,11 +110,4 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
     return String.valueOf(layer.getFileName());
   }
 
-  private static String attribute(Path layer, String name) {
-    try {
-      return ReadLimit.DEFAULT.readString(layer.resolve(name)).strip();
-    } catch (IOException none) {
-      return "";
-    }
-  }
 }

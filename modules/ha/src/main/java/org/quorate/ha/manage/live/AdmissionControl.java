@@ -42,6 +42,8 @@ public final class AdmissionControl {
   /** Limits the computation to one part in this many of a CPU's time. */
   private static final int SHARE = 20;
 
+  private static final String WITHOUT_QUORUM = "unknown without quorum";
+
   private record Known(Capacity capacity, long atNs, long tookNs) {
     boolean isOld(long nowNs) {
       return nowNs - atNs > Math.max(KEPT.toNanos(), SHARE * tookNs);
@@ -167,7 +169,7 @@ public final class AdmissionControl {
     data.put("promised", promise.nodes());
     data.put("enforce", promise.refuse() ? "refuse" : "warn");
     data.put("kept", promise.isKeptBy(capacity) ? 1 : 0);
-    data.put("text", sentence(capacity, promise));
+    data.put("text", cluster.info().quorate() ? sentence(capacity, promise) : WITHOUT_QUORUM);
     Forecast broken = capacity.broken();
     if (broken != null) {
       data.put("beyond", ForecastData.of(broken));
@@ -188,6 +190,9 @@ public final class AdmissionControl {
 
   /** The capacity for a status list, which must not block. */
   public String status() throws InterruptedException {
+    if (!cluster.info().quorate()) {
+      return WITHOUT_QUORUM;
+    }
     try {
       FailoverTarget promise = files.promise();
       return capacity()

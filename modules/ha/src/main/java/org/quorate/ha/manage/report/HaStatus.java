@@ -128,8 +128,7 @@ public final class HaStatus {
       rows.add(notice(notice));
     }
     if (!files.resources().managed().isEmpty()) {
-      String capacity = cluster.quorate() ? admission.status() : "unknown without quorum";
-      rows.add(row("capacity", "capacity", cluster.node(), capacity));
+      rows.add(row("capacity", "capacity", cluster.node(), admission.status()));
     }
     return rows;
   }
