@@ -185,7 +185,7 @@ class MonitoringLabTest {
     LAB.run(NODE1, "pvesm", "remove", "small");
     awaitMessages(6);
     assertMessagesAbout("link", "link 1", "resolved: .*link 1");
-    assertMessagesAbout("backup", "backup .* failed for VM 100", "backup .* succeeded");
+    assertMessagesAbout("backup", "backup .* failed for guest 100", "backup .* succeeded");
     assertMessagesAbout(
         "small", "storage 'small' on node node1 is 93 % full", "resolved: storage 'small'");
     assertThat(servers.titles(MAILBOX)).hasSize(earlier + 6);

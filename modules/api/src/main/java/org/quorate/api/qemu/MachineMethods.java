@@ -124,6 +124,7 @@ final class MachineMethods {
   }
 
   private Object sockets(Call call) throws IOException {
+    guests.driver().requireNotHeld(call.vmid());
     guests.misplaced().requireHere(call.vmid());
     if (!guests.driver().running(call.vmid())) {
       throw ApiException.failed("VM " + call.vmid() + " is not running");

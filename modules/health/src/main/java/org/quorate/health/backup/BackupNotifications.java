@@ -127,7 +127,9 @@ public record BackupNotifications(
             .toList();
     return failed.isEmpty()
         ? subject + " succeeded for " + Words.count(report.guests().size(), "guest")
-        : subject + " failed for VM " + Words.list(failed);
+        : subject
+            + (failed.size() == 1 ? " failed for guest " : " failed for guests ")
+            + Words.list(failed);
   }
 
   private static List<List<String>> table(BackupReport report) {

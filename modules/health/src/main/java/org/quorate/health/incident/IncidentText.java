@@ -161,7 +161,9 @@ public record IncidentText(Incident incident, ZoneId zone) {
                       guest.to(),
                       seconds(incident.downtimeMs(guest).orElse(0)));
           case KEPT_RUNNING ->
-              (incident.hasResumed(guest, 0) ? "resumed" : "kept running") + " on node " + guest.to();
+              (incident.hasResumed(guest, 0) ? "resumed" : "kept running")
+                  + " on node "
+                  + guest.to();
           case REMOVED -> "was removed";
           case ERROR -> "is in HA state 'error': see 'ha-manager why " + service(guest) + "'";
           case DOWN ->

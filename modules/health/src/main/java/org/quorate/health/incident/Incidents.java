@@ -341,9 +341,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
       Incident.AffectedGuest guest, Incident incident, List<Incident.LostNode> nodes) {
     return nodes.stream()
         .filter(node -> node.name().equals(guest.from()) && node.returnedMs() != 0)
-        .anyMatch(
-            node ->
-                incident.hasResumed(guest, node.lostMs()));
+        .anyMatch(node -> incident.hasResumed(guest, node.lostMs()));
   }
 
   /** Nothing is reported of an incident before it is confirmed. */

@@ -193,7 +193,7 @@ class BackupResultsTest {
   @Test
   void aFailedJobGoesToTheMatchers() {
     Notification message = notified("no space", Map.of("job-id", "daily"));
-    assertThat(message.title()).isEqualTo("backup job 'daily' on node node1 failed for VM 100");
+    assertThat(message.title()).isEqualTo("backup job 'daily' on node node1 failed for guest 100");
     assertThat(message.severity()).isEqualTo(Severity.ERROR);
     assertThat(message.fields()).containsEntry("type", "vzdump").containsEntry("job-id", "daily");
     assertThat(message.text()).contains("no space", "INFO: done");

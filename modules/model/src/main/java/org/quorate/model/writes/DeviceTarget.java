@@ -1,13 +1,12 @@
 package org.quorate.model.writes;
 
-import org.quorate.model.kernel.Sysfs;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.quorate.model.container.BlockDevice;
 import org.quorate.model.hold.WriteRoute;
-import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.OpenFile;
+import org.quorate.model.kernel.Sysfs;
 
 /**
  * A block device. Each asynchronous request holds the open file description, and thereby its marker
@@ -109,5 +108,4 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
   private static String name(Path layer) {
     return String.valueOf(layer.getFileName());
   }
-
 }

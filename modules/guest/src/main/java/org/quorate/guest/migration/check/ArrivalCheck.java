@@ -62,7 +62,7 @@ public record ArrivalCheck(
     QemuProcess process =
         processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
     RunningHardware hardware;
-    try (QmpClient qmp = processes.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid, QemuProcesses.QMP_LIMIT)) {
       String state = new SendingQemu(qmp).state();
       if (!state.equals("running")) {
         throw new Refused(

@@ -200,7 +200,7 @@ public final class LiveMigration {
     processes.requireRunning(vmid);
     long memory =
         store.require(vmid).get("memory").map(Memory::parse).orElse(Memory.DEFAULT).bytes();
-    try (QmpClient qmp = processes.qmp(vmid)) {
+    try (QmpClient qmp = processes.qmp(vmid, QemuProcesses.QMP_LIMIT)) {
       return new MigrationForecast(memory, new SendingQemu(qmp).dirtiedBytes());
     }
   }
