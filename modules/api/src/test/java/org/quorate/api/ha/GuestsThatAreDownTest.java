@@ -147,6 +147,17 @@ class GuestsThatAreDownTest extends HaStory {
   }
 
   @Test
+  void theCapacityIsUnknownWithoutQuorumEvenIfItIsCached() throws Exception {
+    AdmissionControl admission =
+        new AdmissionControl(resources.files(), cluster(), () -> 0, MINUTE);
+    assertThat(admission.status()).startsWith("the cluster tolerates 1 node failure");
+    quorate = false;
+    assertThat(admission.status()).isEqualTo("unknown without quorum");
+    assertThat(row(call(Verb.GET, OWN + "/capacity", Map.of())))
+        .containsEntry("text", "unknown without quorum");
+  }
+
+  @Test
   void oneThatWaitsSaysForWhat() {
     guestIs("{\"status\":\"stopped\"}");
     published.put(

@@ -379,4 +379,26 @@ class ClusterMethodsTest {
         .extracting(row -> row.get("hastate"))
         .containsExactly("maintenance", null, "fence");
   }
+
+  @Test
+  void aHeldGuestOfEitherTypeHasItsOwnHaState() throws IOException {
+    Path lxc = Files.createDirectories(etcPve.resolve("nodes/n1/lxc"));
+    Files.writeString(lxc.resolve("200.conf"), "cores: 1\n");
+    Files.writeString(
+        etcPve.resolve("ha/manager_status"),
+        """
+        {"service_status":{"vm:100":{"state":"started","node":"n1"},
+                           "ct:200":{"state":"started","node":"n1"}}}
+        """);
+    String held = "{\"status\":\"running\",\"qmpstatus\":\"paused\",\"held\":0}";
+    published.put("n1/quorate-containers", "true");
+    published.put("n1/quorate-guests", "{\"100\":%s,\"200\":%s}".formatted(held, held));
+
+    List<?> rows = get("/cluster/resources", Map.of("type", "vm"));
+    for (String id : List.of("qemu/100", "lxc/200")) {
+      assertThat(row(rows, id))
+          .extracting("status", "qmpstatus", "held", "hastate")
+          .containsExactly("running", "paused", 0, "held");
+    }
+  }
 }

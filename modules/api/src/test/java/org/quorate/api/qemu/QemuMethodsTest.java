@@ -48,6 +48,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.StorageId;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.storage.node.Storages;
@@ -829,5 +830,13 @@ class QemuMethodsTest {
     call(Verb.DELETE, GUESTS + "/100", Map.of());
     assertThat(guests.configs().local()).isEmpty();
     assertThat(dir.resolve("pve/user.cfg")).isEmptyFile();
+  }
+
+  @Test
+  void aHeldVmHasNoTerminal() throws IOException {
+    create(Map.of("serial0", "socket"));
+    HoldRecords.below(dir.resolve("run")).begin(ServiceId.parse("vm:100"));
+    assertThatThrownBy(() -> call(Verb.GET, GUESTS + "/100/quorate/sockets", Map.of()))
+        .hasMessageStartingWith("VM 100 is held since");
   }
 }

@@ -42,6 +42,7 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.replication.RemoteReplicas;
 import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.guest.BackupOptions;
+import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuardedStart.HaRule;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.backup.Restores;
@@ -237,6 +238,26 @@ class HeldOperationsTest implements Cluster {
       runtime.journal.recoverNow(pending.operation().kind());
     }
     return runtime.journal.pending().isEmpty();
+  }
+
+  /** This VM has no OS that would release the disk. */
+  @Test
+  void aHotUnplugWaitsAndThenStaysPending() throws Exception {
+    guests.changes().set(VM, ConfigChange.set(Map.of("virtio1", "store:0.03125")), Progress.SILENT);
+    FutureTask<?> unplug =
+        begin(() -> guests.changes().set(VM, ConfigChange.delete("virtio1"), Progress.SILENT));
+    try (QmpClient qmp = QmpClient.connect(haMonitor(), LIMIT)) {
+      await()
+          .atMost(LIMIT)
+          .failFast(() -> requireRunning(unplug))
+          .until(() -> qmp.execute("query-chardev", LIMIT).toString().contains("unplugging-"));
+    }
+    suspend();
+    await().during(BEYOND_QMP_TIMEOUTS).atMost(LIMIT).until(() -> !unplug.isDone());
+    resume();
+    unplug.get();
+    assertThat(guests.config(VM).text())
+        .containsSubsequence("virtio1: ", "[PENDING]", "delete: virtio1");
   }
 
   @Test

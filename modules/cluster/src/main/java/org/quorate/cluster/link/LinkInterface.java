@@ -6,6 +6,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,12 +41,27 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
   /** Reads this host's, without those on bridges that connect only guests. */
   public static List<LinkInterface> ofThisHost(CorosyncConf conf, NodeName self)
       throws IOException {
+    Map<InterfaceAddress, Set<String>> devices = new LinkedHashMap<>();
+    for (InterfaceAddress address : HostNetwork.OF_THIS_HOST.addresses()) {
+      NetworkInterface holder =
+          NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address.text()));
+      devices.put(
+          address,
+          holder == null ? Set.of() : devicesBelow(Path.of("/sys/class/net"), holder.getName()));
+    }
+    return of(conf, self, devices);
+  }
+
+  static List<LinkInterface> of(
+      CorosyncConf conf, NodeName self, Map<InterfaceAddress, Set<String>> devicesByAddress)
+      throws IOException {
     Map<Integer, LinkAddress> links =
         conf.node(self)
             .orElseThrow(() -> new IOException(self + " is not listed in corosync.conf"))
             .links();
     List<LinkInterface> found = new ArrayList<>();
-    for (InterfaceAddress address : HostNetwork.OF_THIS_HOST.addresses()) {
+    for (var entry : devicesByAddress.entrySet()) {
+      InterfaceAddress address = entry.getKey();
       InetAddress own = InetAddress.ofLiteral(address.text());
       Set<Integer> using = new TreeSet<>();
       for (Map.Entry<Integer, LinkAddress> link : links.entrySet()) {
@@ -53,9 +69,7 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
           using.add(link.getKey());
         }
       }
-      NetworkInterface holder = NetworkInterface.getByInetAddress(own);
-      Set<String> devices =
-          holder == null ? Set.of() : devicesBelow(Path.of("/sys/class/net"), holder.getName());
+      Set<String> devices = entry.getValue();
       // Only knet has more than one link.
       if (!using.isEmpty() || (!devices.isEmpty() && conf.transport().equals("knet"))) {
         found.add(new LinkInterface(address, devices, using));

@@ -13,7 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.cluster.FakeHost;
+import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.NodeName;
 
 class LinkAdviceTest {
@@ -63,6 +66,36 @@ class LinkAdviceTest {
     on(2, "10.0.4.9/24", "eno4");
 
     assertThat(proposals()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"knet, 1", "udpu, 0", "udp, 0"})
+  void onlyKnetHasFurtherLinks(String transport, int proposed) throws IOException {
+    NodeName self = new NodeName("node1");
+    CorosyncConf conf =
+        CorosyncConf.parse(
+            """
+            totem {
+              transport: %s
+            }
+            nodelist {
+              node {
+                name: node1
+                nodeid: 1
+                ring0_addr: 10.0.0.1
+              }
+            }
+            """
+                .formatted(transport));
+    var devices =
+        Map.of(
+            InterfaceAddress.parse("10.0.0.1/24"),
+            Set.of("eno1"),
+            InterfaceAddress.parse("10.0.1.1/24"),
+            Set.of("eno2"));
+    nodes.put(self, LinkInterface.of(conf, self, devices));
+    assertThat(nodes.get(self)).flatMap(LinkInterface::links).containsExactly(0);
+    assertThat(proposals()).hasSize(proposed);
   }
 
   @Test

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,9 +32,12 @@ import org.quorate.guest.ScriptedAgent;
 import org.quorate.guest.ShutdownOptions;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.watch.HoldWatch;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -61,9 +67,22 @@ class HeldVmTest {
   private HoldRecords records;
   private QemuProcess qemu;
 
+  /** Reads of the configuration hang until this is complete. */
+  private volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
+
   @BeforeEach
   void aRunningVm() throws Exception {
-    node = new StoppedGuests(dir);
+    node =
+        new StoppedGuests(
+            dir,
+            (nodes, self) ->
+                new VmConfigStore(nodes, self) {
+                  @Override
+                  public Optional<VmConfig> read(VmId vmid) throws IOException {
+                    readable.join();
+                    return super.read(vmid);
+                  }
+                });
     node.create(VM, Map.of("memory", "16", "agent", "1"));
     driver = node.guests.driver();
     driver.start(VM, StartOptions.DEFAULT, Progress.SILENT);
@@ -74,6 +93,7 @@ class HeldVmTest {
 
   @AfterEach
   void nothingRuns() {
+    readable.complete(true);
     qemu.kill();
   }
 
@@ -185,6 +205,35 @@ class HeldVmTest {
     assertThat(crashes).isEmpty();
     assertThatThrownBy(() -> driver.start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .hasMessageEndingWith("'qm stop 100' would discard its memory");
+  }
+
+  @Test
+  void skiplockKillsItAlthoughItIsLockedAndItsConfigurationHangs() throws Exception {
+    Files.writeString(node.file(VM), "lock: backup\n" + Files.readString(node.file(VM)));
+    hold();
+    assertThatThrownBy(() -> driver.stop(VM, false, Progress.SILENT))
+        .hasMessageContaining("locked");
+    assertThat(qemu.alive()).isTrue();
+
+    readable = new CompletableFuture<>();
+    var stop =
+        begin(
+            () -> {
+              driver.stop(VM, true, Progress.SILENT);
+              return true;
+            });
+    await().atMost(LIMIT).until(() -> !qemu.alive());
+    readable.complete(true);
+    stop.get();
+  }
+
+  @Test
+  void theCheckOfCdDrivesDoesNotWait() throws Exception {
+    var runtime = node.runtime();
+    var config = runtime.store.require(VM).with("ide2", "store:iso/a.iso,media=cdrom");
+    var images = new CdImages(runtime.store, runtime.storages, processes);
+    hold();
+    assertThat(begin(() -> images.unused(VM, config))).succeedsWithin(LIMIT).isEqualTo(Set.of());
   }
 
   @Test

@@ -259,7 +259,7 @@ final class FakeCluster implements AutoCloseable {
   /** The status values, by node and key. */
   private final Map<String, String> published = new ConcurrentHashMap<>();
 
-  private Cluster clusterOf(int id) {
+  Cluster clusterOf(int id) {
     return new Cluster() {
       @Override
       public Optional<ClusterInfo> info() {

@@ -5,12 +5,16 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -396,5 +400,43 @@ class HaNodeTest {
     until("the ledger shows the proof", () -> files.ledger(NODE1).proven() != null);
     assertThat(files.ledger(NODE1).open()).extracting(LedgerFile.Entry::kind).contains(evidence);
     assertThat(cluster.agentRuns.contains("bmc1 OFF")).isNotEqualTo(alive);
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  void theTimeForAFirstAnswerBeginsOnlyWhenTheNodeCanBeAsked() throws Exception {
+    AtomicLong nowMs = new AtomicLong();
+    var keeper = HaNode.keeper(cluster.settings(2), null);
+    Node node =
+        new Node(
+            FakeCluster.name(2),
+            cluster.clusterOf(2),
+            files,
+            null,
+            null,
+            null,
+            keeper,
+            null,
+            nowMs::get);
+    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (var silent = new DatagramSocket(loopback);
+        var peers = new QueryPeers(node, () -> {})) {
+      String addresses = NodeAddresses.text(silent.getLocalPort(), List.of(loopback.getAddress()));
+      cluster.clusterOf(1).publish(NodeAddresses.KEY, addresses);
+      cluster.stopCorosync(1);
+      Path key = Files.writeString(cluster.corosyncKey(), "key");
+      peers.answerAt(new QueryPeers.Endpoint(loopback, key, 200));
+      var questions = new SelfFencingRounds(node, peers, () -> {});
+      questions.run();
+
+      nowMs.addAndGet(1_000);
+      peers.run();
+      assertThat(questions.answers()).as("before the first question").containsOnlyKeys(NODE1);
+      questions.run();
+      nowMs.addAndGet(199);
+      assertThat(questions.answers()).containsOnlyKeys(NODE1);
+      nowMs.addAndGet(1);
+      assertThat(questions.answers()).isEmpty();
+    }
   }
 }
