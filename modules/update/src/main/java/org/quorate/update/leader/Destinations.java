@@ -56,6 +56,9 @@ final class Destinations {
     VmId vmid = new VmId((int) number(row, "vmid"));
     GuestType type = GuestType.ofRow(row);
     Object state = row.getOrDefault(GuestState.QMP_STATUS, "running");
+    if ("held".equals(row.get("hastate"))) {
+      return type.label(vmid) + " is held: wait until its node has renewed its HA lease";
+    }
     if (row.containsKey("lock")) {
       return "%s is locked (%s): wait for its task, or remove a stale lock with '%s'"
           .formatted(type.label(vmid), row.get("lock"), type.command("unlock", vmid));
