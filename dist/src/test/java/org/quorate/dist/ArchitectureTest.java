@@ -144,6 +144,7 @@ class ArchitectureTest {
           "org.quorate.ha.fencing",
           "org.quorate.ha.forecast",
           "org.quorate.ha.hold",
+          "org.quorate.ha.impairment",
           "org.quorate.ha.lrm",
           "org.quorate.ha.order",
           "org.quorate.ha.placement",

@@ -8,7 +8,6 @@ import static org.quorate.ha.Stage.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorate.ha.files.StorageOutages;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.config.Sites;
 import org.quorate.model.replication.ReplicaCatalog;
@@ -134,7 +135,13 @@ class ReplicaFailoverTest {
       case "maintenance" -> cluster.stage.queue.add("enable-node-maintenance node4");
       case "offline" -> cluster.fail("node4");
       case "restricted" -> cluster.append("storage.cfg", "\tnodes node2,node3\n");
-      case "unreachable" -> cluster.absences.put("node4", new StorageOutages(Map.of("nas", 70L)));
+      case "unreachable" ->
+          cluster.reports.put(
+              "node4",
+              ImpairmentReport.of(
+                  List.of(
+                      new Impairment(Facility.storage("nas"), Impairment.Stage.SUSPECTED, 70, "")),
+                  Set.of()));
       default -> cluster.memoryGib.put("node4", 4L);
     }
     cluster.settle();

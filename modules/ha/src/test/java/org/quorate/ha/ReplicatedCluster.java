@@ -22,10 +22,10 @@ import org.quorate.ha.explain.Explanation;
 import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.SituationFiles;
-import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
 import org.quorate.ha.forecast.ForecastTimings;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.RequestedState;
@@ -52,7 +52,7 @@ final class ReplicatedCluster implements AutoCloseable {
   final Set<NodeName> hungDisks = new TreeSet<>();
 
   /** What nodes publish about unreachable storages. */
-  final Map<String, StorageOutages> absences = new HashMap<>();
+  final Map<String, ImpairmentReport> reports = new HashMap<>();
 
   private final Path root;
 
@@ -204,8 +204,8 @@ final class ReplicatedCluster implements AutoCloseable {
               }
 
               @Override
-              public Optional<StorageOutages> absences(NodeName node) {
-                return Optional.ofNullable(absences.get(node.value()));
+              public Optional<ImpairmentReport> impairments(NodeName node) {
+                return Optional.ofNullable(reports.get(node.value()));
               }
 
               @Override

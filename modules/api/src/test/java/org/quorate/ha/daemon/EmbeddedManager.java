@@ -2,8 +2,8 @@ package org.quorate.ha.daemon;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
 import org.quorate.fencing.barrier.NftBarrier;
@@ -80,7 +80,7 @@ public final class EmbeddedManager implements AutoCloseable {
             keeper,
             guard,
             (_, _) -> true,
-            Optional::empty);
+            List::of);
     node.start();
   }
 

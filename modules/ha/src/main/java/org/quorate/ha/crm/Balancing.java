@@ -29,7 +29,7 @@ final class Balancing {
             round.rules.withinReplicas(round.services),
             round.services,
             round.configs,
-            round.reading.placement().starts().stalled());
+            round.reading.placement().eligibility());
     round.rebalanceRounds = step.rounds();
     switch (step.outcome()) {
       case Outcome.Nothing() -> {}

@@ -53,6 +53,7 @@ final class CommandQueue {
       }
       case "enable-node-maintenance 2" -> enableMaintenance(line, new NodeName(words[1]));
       case "disable-node-maintenance 2" -> disableMaintenance(new NodeName(words[1]));
+      case "release-node 2" -> round.impairments.release(new NodeName(words[1]));
       case "disarm-ha 2" -> disarm(line, words[1]);
       case "arm-ha 1" -> arm(line);
       default -> unparsable(line);
@@ -70,6 +71,7 @@ final class CommandQueue {
           HaEvent.of(
               "command_ignored", "reason", "already_on_target", "command", line, "service", sid));
     } else {
+      round.impairments.movedByHand(sid);
       migrations.queue(line, task, sid, target);
     }
   }

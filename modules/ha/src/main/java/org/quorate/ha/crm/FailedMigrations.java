@@ -52,4 +52,10 @@ public record FailedMigrations(Map<Migration, Pause> pauses) {
     Pause pause = pauses.get(new Migration(sid, target));
     return pause != null && nowMs < pause.untilMs();
   }
+
+  /** Whether the migration has failed at least twice in a row. */
+  boolean keepsFailing(ServiceId sid, NodeName target) {
+    Pause pause = pauses.get(new Migration(sid, target));
+    return pause != null && pause.lengthMs() > FIRST_PAUSE_MS;
+  }
 }

@@ -79,6 +79,7 @@ final class Manager {
       ManagerRound round, NodeTable nodes, boolean nodeListChanged, SchedulerMode modeBefore) {
 
     Outcome run() {
+      round.impairments.countFailures();
       round.scheduling.lookAtMode(modeBefore);
       new GroupMigration(round).countDown();
       if (round.disarm == null) {
@@ -100,6 +101,7 @@ final class Manager {
         new Balancing(round).consider();
       }
       settle(deferred);
+      round.impairments.evacuate();
       return round.ended(true, false);
     }
 

@@ -60,6 +60,7 @@ final class ManagerRound {
 
   final RoundRules rules;
   final RoundScheduling scheduling;
+  final RoundImpairments impairments;
 
   /**
    * The disarm request and its progress; null = armed. Commands and {@link Disarming} change it.
@@ -119,6 +120,7 @@ final class ManagerRound {
     this.failedMigrations = memory.failedMigrations().at(reading.nowMs());
     this.rules = new RoundRules(this, memory.rules());
     this.scheduling = new RoundScheduling(this);
+    this.impairments = new RoundImpairments(this, status);
     for (NodeName node : nodes.keySet()) {
       LrmStatus lrm = reading.lrmStatuses().get(node);
       if (lrm != null) {
@@ -133,15 +135,7 @@ final class ManagerRound {
    * @param stored whether the status is written; otherwise this master keeps it only in memory
    */
   Manager.Outcome ended(boolean stored, boolean everythingDisarmed) {
-    ManagerStatus status =
-        new ManagerStatus(
-            reading.self(),
-            reading.wallSeconds(),
-            nodes,
-            services,
-            maintenanceRequests,
-            disarm,
-            extra);
+    ManagerStatus status = status();
     if (stored) {
       commands.add(new CrmCommand.WriteManagerStatus(status));
     }
@@ -157,6 +151,13 @@ final class ManagerRound {
             failedMigrations,
             rules.memory());
     return new Manager.Outcome(memory, true, everythingDisarmed);
+  }
+
+  /** The status as of this point in the round. */
+  ManagerStatus status() {
+    impairments.store(extra);
+    return new ManagerStatus(
+        reading.self(), reading.wallSeconds(), nodes, services, maintenanceRequests, disarm, extra);
   }
 
   /** Acquires or refreshes a lock, and reports a new acquisition. */

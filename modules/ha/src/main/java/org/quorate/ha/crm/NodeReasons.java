@@ -45,21 +45,16 @@ public record NodeReasons(
       case OFFLINE -> offline(node);
       case FORBIDDEN ->
           rules.compiled().allows(sid, node)
-              ? placement
-                  .storages()
-                  .lack(sid, node)
-                  .or(() -> replicas.refusal(sid, record, node))
-                  .or(
-                      () ->
-                          placement
-                              .starts()
-                              .refusal(sid, node)
-                              .map(why -> "cannot start it: " + why))
+              ? replicas
+                  .refusal(sid, record, node)
+                  .or(() -> placement.eligibility().barrier(sid, record, node, rules.compiled()))
                   .orElse("cannot reach its disks")
               : "is not allowed by rule " + nodeRule(rules, sid);
       case LOWER_PRIORITY ->
           "has a lower priority in rule " + nodeRule(rules, sid) + replica(sid, node);
-      case STALLED -> "has a system disk that hangs" + replica(sid, node);
+      case AVOIDED ->
+          placement.eligibility().objection(sid, node, rules.compiled()).orElse("is impaired")
+              + replica(sid, node);
       case FAILED -> "failed to start it";
       case APART ->
           "runs "
@@ -88,7 +83,12 @@ public record NodeReasons(
           "is eligible"
               + score(verdict.score())
               + replica(sid, node)
-              + placement.storages().lack(sid, node).map(lack -> "; it " + lack).orElse("");
+              + placement
+                  .impairments()
+                  .of(sid, node)
+                  .findFirst()
+                  .map(one -> "; it " + one.phrase())
+                  .orElse("");
     };
   }
 

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.placement.Eligibility;
 import org.quorate.ha.placement.NodeMemory;
+import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StartConstraints;
-import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.GroupsFile;
@@ -18,6 +20,7 @@ import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.scheduling.SchedulerSettings;
+import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -33,7 +36,7 @@ import org.quorate.model.config.Sites;
  * @param versions the software versions that the nodes report
  * @param replicas the replicas of local disks
  * @param sites the site of each node
- * @param storages the storages that are unreachable from some node
+ * @param impairments what nodes that are up fail to provide
  * @param starts where guests cannot start
  */
 public record PlacementReading(
@@ -45,7 +48,7 @@ public record PlacementReading(
     Map<NodeName, String> versions,
     ReplicaPlacement replicas,
     Sites sites,
-    StorageConstraints storages,
+    Impairments impairments,
     StartConstraints starts) {
 
   public PlacementReading {
@@ -69,7 +72,7 @@ public record PlacementReading(
         versions,
         ReplicaPlacement.NONE,
         Sites.NONE,
-        StorageConstraints.NONE,
+        Impairments.NONE,
         StartConstraints.NONE);
   }
 
@@ -87,12 +90,20 @@ public record PlacementReading(
     return Compilation.of(legacy.inMemory(rules.rules()), nodes);
   }
 
-  /** The rules, narrowed to the nodes that have each service's disks. */
+  /** The rules, narrowed to the nodes that each service can go to. */
   CompiledRules within(
       CompiledRules all, Map<NodeName, NodeState> nodes, Map<ServiceId, ServiceRecord> services) {
-    CompiledRules withDisks =
-        storages.within(replicas.within(all, services), nodes.keySet(), services);
-    return starts.within(withDisks, nodes.keySet(), services);
+    return eligibility().within(replicas.within(all, services), nodes.keySet(), services);
+  }
+
+  public Eligibility eligibility() {
+    return new Eligibility(starts, impairments);
+  }
+
+  /** The selection among the nodes that these narrowed rules allow. */
+  public NodeSelection selection(
+      CompiledRules narrowed, Usage usage, Map<ServiceId, ServiceRecord> services) {
+    return new NodeSelection(narrowed, usage, services, sites, replicas, eligibility());
   }
 
   /** The master's placement constraints for these services: rules, groups and disks combined. */
@@ -106,13 +117,19 @@ public record PlacementReading(
   /** Returns a copy with other replicas. */
   public PlacementReading with(ReplicaPlacement other) {
     return new PlacementReading(
-        rules, groups, digest, settings, loads, versions, other, sites, storages, starts);
+        rules, groups, digest, settings, loads, versions, other, sites, impairments, starts);
   }
 
   /** Returns a copy with other start constraints. */
   public PlacementReading with(StartConstraints other) {
     return new PlacementReading(
-        rules, groups, digest, settings, loads, versions, replicas, sites, storages, other);
+        rules, groups, digest, settings, loads, versions, replicas, sites, impairments, other);
+  }
+
+  /** Returns a copy with other impairments. */
+  public PlacementReading with(Impairments other) {
+    return new PlacementReading(
+        rules, groups, digest, settings, loads, versions, replicas, sites, other, starts);
   }
 
   /** No rules and no metrics: load is the service count. */

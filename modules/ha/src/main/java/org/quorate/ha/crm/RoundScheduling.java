@@ -111,7 +111,8 @@ final class RoundScheduling {
 
   /** For a guest whose start is blocked on its node: another node that reported no obstacle. */
   private Optional<NodeName> nodeThatCanStart(ServiceId sid, ServiceRecord service) {
-    Set<NodeName> ready = round.reading.placement().starts().readyInsteadOf(sid, service.node());
+    Set<NodeName> ready =
+        round.reading.placement().eligibility().verifiedToStart(sid, service.node());
     ServiceConfig config = round.configs.get(sid);
     if (ready.isEmpty() || config == null || config.maxRelocate() == 0) {
       return Optional.empty();
@@ -125,9 +126,7 @@ final class RoundScheduling {
   boolean isAvoidedForNow(ServiceId sid, NodeName node) {
     PlacementReading placement = round.reading.placement();
     return round.failedMigrations.isPaused(sid, node, round.reading.nowMs())
-        || placement.starts().stalled().contains(node)
-        || placement.starts().obstacle(sid, node).isPresent()
-        || placement.storages().lack(sid, node).isPresent();
+        || placement.eligibility().isUnfitForNow(sid, node, round.rules.compiled());
   }
 
   /**
@@ -153,14 +152,7 @@ final class RoundScheduling {
   }
 
   private NodeSelection selection(ServiceId sid, CompiledRules rules) {
-    PlacementReading placement = round.reading.placement();
-    return new NodeSelection(
-        rules,
-        usage(),
-        round.services,
-        placement.sites(),
-        placement.replicas(),
-        placement.starts().stalled());
+    return round.reading.placement().selection(rules, usage(), round.services);
   }
 
   /** Reports the replica that the service is about to be recovered from, and every newer one. */

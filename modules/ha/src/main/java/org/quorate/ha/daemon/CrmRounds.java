@@ -27,6 +27,7 @@ import org.quorate.ha.crm.CrmState;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.files.RecoveryBatch;
 import org.quorate.ha.files.Resources;
 import org.quorate.ha.locks.ClusterLocks;
@@ -143,7 +144,7 @@ final class CrmRounds implements Rounds.Round {
       new LockHolding(ClusterLocks.path(LockName.MANAGER), watchdog).run(() -> round(reading));
       if (memory.state() == CrmState.MASTER) {
         once.over("round");
-        if (commandsWait) {
+        if (commandsWait || reading.placement().impairments().isUrgent()) {
           return REPEAT;
         }
         return commands.equals(CommandBatch.NONE) || !node.files().commandsPending()
@@ -229,7 +230,7 @@ final class CrmRounds implements Rounds.Round {
               .map(Map.Entry::getKey)
               .collect(Collectors.toUnmodifiableSet());
     }
-    PlacementReading placement = placementInput.placement(reader, nodes).with(starts);
+    PlacementReading placement = placementInput.placement(reader, nodes, known).with(starts);
     Boolean pending = reader.read(HaFiles.COMMANDS, files::commandsPending);
     if (status != null && reader.fresh()) {
       watched.read(status, lrms);
@@ -390,7 +391,7 @@ final class CrmRounds implements Rounds.Round {
   boolean concerns(String path) {
     return switch (path) {
       case "", HaFiles.RESOURCES, HaFiles.COMMANDS, HaFiles.DATACENTER -> true;
-      case PlacementFiles.RULES, PlacementFiles.GROUPS -> true;
+      case ProfileFiles.QUORATE, PlacementFiles.RULES, PlacementFiles.GROUPS -> true;
       case HaFiles.MANAGER_STATUS -> memory.state() != CrmState.MASTER;
       default ->
           path.equals("priv/lock/" + LockName.MANAGER.directory())

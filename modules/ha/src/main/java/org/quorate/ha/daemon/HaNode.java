@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.barrier.NftBarrier;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
@@ -18,6 +19,7 @@ import org.quorate.ha.fencing.driver.Fencer;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.GuestProcesses;
 import org.quorate.ha.guestcalls.Guests;
@@ -62,6 +64,8 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   private final Rounds storagePreparations;
   private final HealthRounds health;
   private final Rounds healthRounds;
+  private final ImpairmentRounds impairments;
+  private final StorageRounds lostStorages;
   private final Rounds storageRounds;
   private final Rounds startRounds;
   private final Rounds haltedRounds;
@@ -158,11 +162,9 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             remedies,
             this::wakeLrm);
     this.healthRounds = new Rounds("health", settings.period(), health);
-    this.storageRounds =
-        new Rounds(
-            "storages",
-            settings.period(),
-            new StorageRounds(node, storages, lrm::lastRound, remedies, this::wakeLrm));
+    this.impairments = new ImpairmentRounds(node, storages.sensors());
+    this.lostStorages = new StorageRounds(node, storages, lrm::lastRound, remedies, this::wakeLrm);
+    this.storageRounds = new Rounds("lost-storages", settings.period(), lostStorages);
     this.watchRounds = new Rounds("nodes", settings.period(), crm.watched());
     this.haltedRounds =
         new Rounds(
@@ -294,31 +296,33 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
   }
 
   private List<Rounds> rounds() {
-    return List.of(
-        announcement,
-        lostHolds,
-        deviceReads,
-        deviceChecks,
-        powerOns,
-        restarts,
-        lossReads,
-        cephRounds,
-        storagePreparations,
-        fenceReadiness,
-        fencerRounds,
-        crmRounds,
-        lrmRounds,
-        healthRounds,
-        storageRounds,
-        startRounds,
-        haltedRounds,
-        watchRounds,
-        ownership,
-        holdSteps,
-        questions,
-        addresses,
-        agentLease,
-        managerLease);
+    Stream<Rounds> own =
+        Stream.of(
+            announcement,
+            lostHolds,
+            deviceReads,
+            deviceChecks,
+            powerOns,
+            restarts,
+            lossReads,
+            cephRounds,
+            storagePreparations,
+            fenceReadiness,
+            fencerRounds,
+            crmRounds,
+            lrmRounds,
+            healthRounds,
+            storageRounds,
+            startRounds,
+            haltedRounds,
+            watchRounds,
+            ownership,
+            holdSteps,
+            questions,
+            addresses,
+            agentLease,
+            managerLease);
+    return Stream.concat(own, impairments.rounds().stream()).toList();
   }
 
   private static Timestamp now() {
@@ -391,6 +395,7 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     var unused = crm.watched().view();
     watchRounds.wake();
     lrm.membership();
+    impairments.refresh();
     lostHolds.wake();
     lossReads.wake();
     fenceReadiness.wake();
@@ -418,6 +423,10 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
     if (GuestType.isConfigOf(node.self(), path)) {
       ownership.wake();
     }
+    if (path.isEmpty() || path.equals(ProfileFiles.QUORATE)) {
+      impairments.refresh();
+    }
+    lostStorages.changed(path);
     crm.changed(path);
     lrm.changed(path);
     if (crm.concerns(path)) {

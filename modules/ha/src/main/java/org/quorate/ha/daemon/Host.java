@@ -1,12 +1,10 @@
 package org.quorate.ha.daemon;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.clusterfs.client.ClusterFsClient;
@@ -34,6 +32,7 @@ import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.network.GuestProbes;
+import org.quorate.ha.sensor.Sensor;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -144,8 +143,8 @@ interface Host {
       RunningGuests guests = new RunningGuests(settings.guestRun(), Path.of("/proc"));
       return new StorageRounds.Look() {
         @Override
-        public Optional<Map<String, Long>> away() throws IOException {
-          return Optional.of(storages.away());
+        public List<Sensor> sensors() {
+          return List.of(storages);
         }
 
         @Override
@@ -219,7 +218,7 @@ interface Host {
     /** Storage reachability is not queried on Proxmox VE. */
     @Override
     public StorageRounds.Look storages(NodeName self) {
-      return Optional::empty;
+      return List::of;
     }
   }
 }

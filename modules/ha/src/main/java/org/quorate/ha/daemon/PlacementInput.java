@@ -3,6 +3,7 @@ package org.quorate.ha.daemon;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -10,23 +11,28 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ImpairmentFiles;
+import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.files.Resources;
 import org.quorate.ha.files.StartReportJson;
-import org.quorate.ha.files.StorageOutages;
 import org.quorate.ha.files.TieFiles;
+import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.placement.HostConstraints;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
+import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
-/** Reads what decides where guests may run, for the CRM's rounds. */
+/** Reads what decides where guests may run, for one thread. */
 final class PlacementInput {
   private final Node node;
   private final PlacementFiles placementFiles;
@@ -55,8 +61,19 @@ final class PlacementInput {
         node.cluster().info().map(ClusterInfo::stalled).orElse(Set.of()));
   }
 
-  /** Unreadable rules make the reading stale, so that nothing is decided without them. */
-  PlacementReading placement(Reader reader, List<NodeReading> nodes) {
+  /**
+   * Call after {@link #starts}. Unreadable rules make the reading stale, so that nothing is decided
+   * without them.
+   */
+  PlacementReading placement(Reader reader, List<NodeReading> nodes, ManagerStatus status) {
+    Map<NodeName, ImpairmentReport> reports =
+        ImpairmentJson.shown(names(nodes), node.cluster()::published);
+    Impairments impairments =
+        Objects.requireNonNullElse(
+            reader.read(
+                ProfileFiles.QUORATE,
+                () -> new ImpairmentFiles(node.files()).read(reports, status, tieFiles.needs())),
+            Impairments.NONE);
     SchedulerSettings settings = reader.read(HaFiles.DATACENTER, placementFiles::settings);
     PlacementReading placement =
         reader.read(
@@ -68,25 +85,24 @@ final class PlacementInput {
                         (settings == null ? SchedulerSettings.DEFAULTS : settings).effectiveMode(),
                         names(nodes)),
                     placementFiles.hasGroups() ? versions(nodes) : Map.of(),
-                    StorageOutages.shown(names(nodes), node.cluster()::published),
-                    replicas(nodes)));
+                    replicas(nodes, !impairments.nodes().isEmpty())));
     if (placement == null) {
       return PlacementReading.none();
     }
     placement.rules().problems().forEach(problem -> once.warn(problem));
     placement.groups().problems().forEach(problem -> once.warn(problem));
-    return placement;
+    return placement.with(impairments);
   }
 
   /**
    * A failover is decided on a fresh reading of the lost node's guests, and with the nodes' memory
-   * in every scheduler mode.
+   * in every scheduler mode. So is an evacuation.
    */
-  private ReplicaPlacement replicas(List<NodeReading> nodes) throws IOException {
+  private ReplicaPlacement replicas(List<NodeReading> nodes, boolean impaired) throws IOException {
     List<NodeReading> down = nodes.stream().filter(other -> !other.up()).toList();
     down.forEach(lost -> replicaFiles.reread(lost.name()));
     ReplicaPlacement replicas = replicaFiles.read();
-    return down.isEmpty() || replicas.guests().isEmpty()
+    return !impaired && (down.isEmpty() || replicas.guests().isEmpty())
         ? replicas
         : replicas.with(loads.read(SchedulerMode.STATIC, names(nodes)).memory());
   }

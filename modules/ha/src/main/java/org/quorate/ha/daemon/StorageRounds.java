@@ -1,47 +1,39 @@
 package org.quorate.ha.daemon;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.HaEvent;
+import org.quorate.ha.NodeReading;
 import org.quorate.ha.crm.PlacementReading;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.files.PlacementFiles;
-import org.quorate.ha.files.StorageOutages;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.placement.StartConstraints;
-import org.quorate.ha.scheduling.SchedulerSettings;
+import org.quorate.ha.sensor.Sensor;
 import org.quorate.ha.storage.ImpairedServices;
 import org.quorate.ha.storage.StorageWatch;
+import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.Rounds;
-import org.quorate.model.InvalidInput;
-import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the storages that are unreachable from this node, and runs {@link StorageWatch}. */
+/** Runs {@link StorageWatch}: restarts guests elsewhere that have lost a storage on this node. */
 final class StorageRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("storages");
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** The maximum age of the published value. */
-  private static final long SHOWN_AGAIN_MS = 30_000;
-
-  /** The maximum age while a storage is unreachable, since users see the duration of the outage. */
-  private static final long AWAY_AGAIN_MS = 10_000;
-
-  /**
-   * Queries which storages are unreachable from this node, and for how many seconds; empty =
-   * unknown.
-   */
+  /** What the host can tell about itself. */
   interface Look {
-    Optional<Map<String, Long>> away() throws IOException;
+    List<Sensor> sensors();
 
     /** Whether a stop of this running guest could be proven now. */
     default boolean canEnd(ServiceId sid) {
@@ -54,17 +46,11 @@ final class StorageRounds implements Rounds.Round {
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
   private final RemedyQueue remedies;
   private final Runnable wakeLrm;
-  private final PlacementFiles placementFiles;
+  private final PlacementInput input;
   private final LogOnce once = new LogOnce(LOG);
 
   /** The state machine's memory; replaced by each step. */
   private StorageWatch.Memory memory = StorageWatch.Memory.NOTHING;
-
-  /** The last published storage names; null = nothing yet. */
-  private @Nullable Set<String> shown;
-
-  /** When {@link #shown} was published. */
-  private long shownMs;
 
   StorageRounds(
       Node node,
@@ -77,7 +63,7 @@ final class StorageRounds implements Rounds.Round {
     this.lrm = lrm;
     this.remedies = remedies;
     this.wakeLrm = wakeLrm;
-    this.placementFiles = new PlacementFiles(node.files());
+    this.input = new PlacementInput(node, new PlacementFiles(node.files()), once);
   }
 
   @Override
@@ -86,18 +72,10 @@ final class StorageRounds implements Rounds.Round {
     if (info.isEmpty()) {
       return PERIOD;
     }
-    Map<ServiceId, StorageWatch.Impaired> impaired = Map.of();
-    try {
-      Optional<Map<String, Long>> away = look.away();
-      away.ifPresent(this::show);
-      if (away.filter(some -> !some.isEmpty()).isPresent() && node.quorate() && node.synced()) {
-        impaired = ImpairedServices.withProofs(impaired(info.get()), look::canEnd);
-      }
-      once.over("look");
-    } catch (IOException | InvalidInput unknown) {
-      // Take no action while storage reachability is unknown.
-      once.warn("look", "cannot determine which storages are unreachable: " + unknown.getMessage());
-    }
+    Map<ServiceId, StorageWatch.Impaired> impaired =
+        lacksStorage() && node.quorate() && node.synced()
+            ? ImpairedServices.withProofs(impaired(info.get()), look::canEnd)
+            : Map.of();
     StorageWatch.Stepped stepped =
         StorageWatch.step(
             memory,
@@ -109,30 +87,36 @@ final class StorageRounds implements Rounds.Round {
     return PERIOD;
   }
 
-  private void show(Map<String, Long> away) {
-    long now = node.monotonicMs().getAsLong();
-    if (away.keySet().equals(shown)
-        && now - shownMs < (away.isEmpty() ? SHOWN_AGAIN_MS : AWAY_AGAIN_MS)) {
-      return;
-    }
-    if (node.cluster().publish(StorageOutages.KEY, new StorageOutages(away).text())) {
-      shown = Set.copyOf(away.keySet());
-      shownMs = now;
-    }
+  private boolean lacksStorage() {
+    return node
+        .cluster()
+        .published(node.self(), ImpairmentJson.KEY)
+        .flatMap(ImpairmentJson::parse)
+        .stream()
+        .flatMap(report -> report.impairments().stream())
+        .anyMatch(
+            one ->
+                one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
   }
 
-  private Map<ServiceId, StorageWatch.Impaired> impaired(ClusterInfo info) throws IOException {
-    Optional<LrmRounds.LastRound> last = lrm.get();
-    if (last.isEmpty()) {
+  private Map<ServiceId, StorageWatch.Impaired> impaired(ClusterInfo info) {
+    LrmRounds.LastRound last = lrm.get().orElse(null);
+    if (last == null) {
       return Map.of();
     }
-    Map<NodeName, StorageOutages> told =
-        StorageOutages.shown(info.working(), node.cluster()::published);
-    PlacementReading placement =
-        placementFiles
-            .read(SchedulerSettings.DEFAULTS, PlacementReading.Loads.none(), Map.of(), told)
-            .with(new StartConstraints(Map.of(), Map.of(), info.stalled()));
-    return ImpairedServices.of(placement, last.get().reading(), last.get().memory(), told.keySet());
+    Reader reader = new Reader(once);
+    List<NodeReading> nodes = Cluster.nodes(info);
+    StartConstraints starts =
+        input.starts(reader, reader.read(HaFiles.RESOURCES, node.files()::resources), nodes);
+    PlacementReading placement = input.placement(reader, nodes, last.memory().seen()).with(starts);
+    return reader.fresh()
+        ? ImpairedServices.of(placement, last.reading(), last.memory())
+        : Map.of();
+  }
+
+  /** Called when a file has changed. */
+  void changed(String path) {
+    input.changed(path);
   }
 
   private void carryOut(StorageWatch.Command command) {

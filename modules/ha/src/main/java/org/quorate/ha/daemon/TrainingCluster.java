@@ -96,7 +96,7 @@ final class TrainingCluster {
             keeper,
             guard,
             (_, _) -> true,
-            Optional::empty);
+            List::of);
     daemons.put(id, daemon);
     daemon.start();
   }

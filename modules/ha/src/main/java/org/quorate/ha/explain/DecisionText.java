@@ -86,6 +86,9 @@ public final class DecisionText {
               + " before, "
               + f.get("imbalance_after")
               + " after)";
+      case "evacuation" ->
+          "requested to %s to %s, because %s %s"
+              .formatted(f.get("action"), f.get("to"), f.get("from"), f.get("why"));
       case "recovery" -> RECOVERED + f.get("from") + " to " + f.get("to");
       case "current_replica_chosen" ->
           "failed over without data loss to its replica on " + f.get("at");

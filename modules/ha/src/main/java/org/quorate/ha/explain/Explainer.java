@@ -11,10 +11,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.NodePresence;
+import org.quorate.ha.crm.EvacuationPlan;
+import org.quorate.ha.crm.EvacuationVerdict;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.StartConstraints;
-import org.quorate.ha.placement.StorageConstraints;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.GuestLock;
@@ -410,10 +411,15 @@ public final class Explainer {
   }
 
   private void impaired(NodeName node) {
-    StorageConstraints.Guest guest = situation.placement().storages().guests().get(sid);
-    if (guest != null && guest.without().containsKey(node)) {
-      because.add("its node " + node + " " + guest.without().get(node));
-      next.add(StorageOutageText.next(guest, sid, node));
+    EvacuationVerdict verdict =
+        EvacuationPlan.of(situation.placement(), situation.status(), situation.services()).get(sid);
+    if (verdict != null) {
+      because.add("its node " + node + " " + verdict.cause().phrase());
+      next.add(
+          switch (verdict) {
+            case EvacuationVerdict.Leave leave -> "it is moved to " + leave.target();
+            case EvacuationVerdict.Stay stay -> "it stays, because " + stay.reason().text();
+          });
     }
   }
 

@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.crm.ClusterLoad;
 import org.quorate.ha.crm.NodeReasons;
-import org.quorate.ha.placement.NodeSelection;
 import org.quorate.ha.placement.Preference;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.rules.Finding;
@@ -86,15 +85,14 @@ public final class NodeText {
     ServiceConfig config = situation.services().get(sid);
     boolean searching = record.state() == ServiceState.RECOVERY;
     return Ranking.of(
-        new NodeSelection(
-            situation
-                .placement()
-                .places(situation.services(), situation.status().nodes(), Map.of(sid, record)),
-            usage,
-            situation.status().services(),
-            situation.placement().sites(),
-            situation.placement().replicas(),
-            situation.placement().starts().stalled()),
+        situation
+            .placement()
+            .selection(
+                situation
+                    .placement()
+                    .places(situation.services(), situation.status().nodes(), Map.of(sid, record)),
+                usage,
+                situation.status().services()),
         sid,
         record,
         config == null || config.failback(),

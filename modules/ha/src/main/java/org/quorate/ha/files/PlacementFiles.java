@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.quorate.ha.crm.PlacementReading;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.rules.GroupsFile;
@@ -42,16 +43,11 @@ public final class PlacementFiles {
    *
    * @param settings of the scheduler, read separately because an invalid line must not disable the
    *     rules
-   * @param away the storages that nodes report as unreachable
    */
   public PlacementReading read(
-      SchedulerSettings settings,
-      PlacementReading.Loads loads,
-      Map<NodeName, String> versions,
-      Map<NodeName, StorageOutages> away)
+      SchedulerSettings settings, PlacementReading.Loads loads, Map<NodeName, String> versions)
       throws IOException {
-    return read(
-        settings, loads, versions, away, new ReplicaFiles(files).read().with(loads.memory()));
+    return read(settings, loads, versions, new ReplicaFiles(files).read().with(loads.memory()));
   }
 
   /** The same, for a caller that keeps its own {@link ReplicaFiles}. */
@@ -59,7 +55,6 @@ public final class PlacementFiles {
       SchedulerSettings settings,
       PlacementReading.Loads loads,
       Map<NodeName, String> versions,
-      Map<NodeName, StorageOutages> away,
       ReplicaPlacement replicas)
       throws IOException {
     String rules = tree.read(RULES).orElse("");
@@ -75,7 +70,7 @@ public final class PlacementFiles {
         versions,
         replicas,
         sites(),
-        new StorageFiles(files).read(resources, away),
+        Impairments.NONE,
         StartConstraints.NONE);
   }
 

@@ -12,6 +12,7 @@ import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.NodePresence;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.forecast.FailoverTarget;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthCheck;
@@ -50,8 +51,8 @@ public final class SituationFiles {
     /** The node's capacity, and its usage if known. */
     Optional<NodeLoad> load(NodeName node);
 
-    /** The storages that the node reported as unreachable; empty if it reported nothing. */
-    default Optional<StorageOutages> absences(NodeName node) {
+    /** The node's impairments; empty if it reported nothing. */
+    default Optional<ImpairmentReport> impairments(NodeName node) {
       return Optional.empty();
     }
 
@@ -121,14 +122,19 @@ public final class SituationFiles {
     SortedMap<NodeName, Situation.Member> members = members(votes, status, live);
     Map<String, String> configs = new HashMap<>();
     SortedMap<ServiceId, Situation.Guest> guests = guests(status, services, live, configs);
+    TieFiles ties = new TieFiles(files, configs);
+    StartConstraints starts = starts(services, members.keySet(), live, ties);
     return new Situation(
         members,
         votes.rules().withDeviceVoting(live.witnessVotes()),
         status,
         lrms(members),
         services,
-        placement(loads(members, guests, services, live), absences(members.keySet(), live))
-            .with(starts(services, members.keySet(), live, configs)),
+        placement(loads(members, guests, services, live))
+            .with(starts)
+            .with(
+                new ImpairmentFiles(files)
+                    .read(reports(members.keySet(), live), status, ties.needs())),
         guests,
         StorageText.parse(files.tree().read("storage.cfg").orElse("")),
         OrderFile.parse(files.tree().read(OrderFile.PATH).orElse("")).rules(),
@@ -247,26 +253,21 @@ public final class SituationFiles {
     return PlacementReading.Loads.of(measured, maxima, maxima, others);
   }
 
-  private static Map<NodeName, StorageOutages> absences(Set<NodeName> nodes, Live live) {
-    Map<NodeName, StorageOutages> all = new TreeMap<>();
-    nodes.forEach(node -> live.absences(node).ifPresent(away -> all.put(node, away)));
+  private static Map<NodeName, ImpairmentReport> reports(Set<NodeName> nodes, Live live) {
+    Map<NodeName, ImpairmentReport> all = new TreeMap<>();
+    nodes.forEach(node -> live.impairments(node).ifPresent(report -> all.put(node, report)));
     return all;
   }
 
   private StartConstraints starts(
-      Map<ServiceId, ServiceConfig> services,
-      Set<NodeName> nodes,
-      Live live,
-      Map<String, String> configs)
+      Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes, Live live, TieFiles ties)
       throws IOException {
     Map<NodeName, StartReport> reports = new TreeMap<>();
     nodes.forEach(node -> live.starts(node).ifPresent(report -> reports.put(node, report)));
-    return new StartConstraints(
-        new TieFiles(files, configs).read(services, home -> true), reports, live.stalled());
+    return new StartConstraints(ties.read(services, home -> true), reports, live.stalled());
   }
 
-  private PlacementReading placement(
-      PlacementReading.Loads loads, Map<NodeName, StorageOutages> away) throws IOException {
+  private PlacementReading placement(PlacementReading.Loads loads) throws IOException {
     PlacementFiles placement = new PlacementFiles(files);
     SchedulerSettings settings;
     try {
@@ -279,7 +280,6 @@ public final class SituationFiles {
         settings,
         settings.effectiveMode() == SchedulerMode.BASIC ? PlacementReading.Loads.none() : loads,
         Map.of(),
-        away,
         new ReplicaFiles(files).read().with(loads.memory()));
   }
 }

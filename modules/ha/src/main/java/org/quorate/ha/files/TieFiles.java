@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.placement.HostConstraints;
 import org.quorate.ha.situation.GuestConstraints;
 import org.quorate.ha.situation.GuestText;
@@ -29,10 +30,15 @@ public final class TieFiles {
   /** The files that concern every guest. */
   private record Texts(String storages, String jobs, ContainerSupport containers) {}
 
+  private record Answer(HostConstraints ties, Set<Facility> needs) {}
+
   private final HaFiles files;
 
+  /** Replaced by each {@link #read}. */
+  private Map<ServiceId, Set<Facility>> needs = Map.of();
+
   /** By the path of the guest's configuration; emptied when {@link #texts} differ. */
-  private final Map<String, HostConstraints> answers = new HashMap<>();
+  private final Map<String, Answer> answers = new HashMap<>();
 
   /** Paths that changed since the last reading; any thread adds, the next reading takes all. */
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
@@ -79,6 +85,7 @@ public final class TieFiles {
       answers.clear();
     }
     if (services.isEmpty()) {
+      needs = Map.of();
       return Map.of();
     }
     ContainerSupport containers =
@@ -94,13 +101,19 @@ public final class TieFiles {
     return ties(services, reread);
   }
 
+  /** The storages and uplinks of the services of the last {@link #read}. */
+  public Map<ServiceId, Set<Facility>> needs() {
+    return needs;
+  }
+
   /** Re-reads the ties of one guest, without counting replicas as copies of its disks. */
   HostConstraints withoutReplicas(ServiceId sid, NodeName home) throws IOException {
     return ties(
-        sid, home, StorageText.parse(text("storage.cfg")), false, ContainerSupport.read(files));
+            sid, home, StorageText.parse(text("storage.cfg")), false, ContainerSupport.read(files))
+        .ties();
   }
 
-  private HostConstraints ties(
+  private Answer ties(
       ServiceId sid,
       NodeName home,
       Map<String, Situation.Storage> known,
@@ -116,7 +129,7 @@ public final class TieFiles {
     if (GuestType.CONTAINER.matches(sid)) {
       all.addAll(containers.ties());
     }
-    return new HostConstraints(home, all);
+    return new Answer(new HostConstraints(home, all), GuestText.needs(text));
   }
 
   private Map<ServiceId, HostConstraints> ties(
@@ -124,21 +137,24 @@ public final class TieFiles {
 
     ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
     Map<ServiceId, HostConstraints> tied = new HashMap<>();
+    Map<ServiceId, Set<Facility>> needed = new HashMap<>();
     for (Map.Entry<ServiceId, ServiceConfig> service : services.entrySet()) {
       ServiceId sid = service.getKey();
       NodeName home = service.getValue().home();
       String path = HaFiles.guestPath(sid, home);
-      HostConstraints ties = reread.test(home) ? null : answers.get(path);
-      if (ties == null) {
+      Answer answer = reread.test(home) ? null : answers.get(path);
+      if (answer == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
-        ties = ties(sid, home, storages, replicated, texts.containers());
-        answers.put(path, ties);
+        answer = ties(sid, home, storages, replicated, texts.containers());
+        answers.put(path, answer);
       }
-      if (!ties.ties().isEmpty()) {
-        tied.put(sid, ties);
+      needed.put(sid, answer.needs());
+      if (!answer.ties().ties().isEmpty()) {
+        tied.put(sid, answer.ties());
       }
     }
+    needs = Map.copyOf(needed);
     return tied;
   }
 

@@ -563,7 +563,7 @@ final class ForecastCluster {
             placement.versions(),
             placement.replicas(),
             placement.sites(),
-            placement.storages(),
+            placement.impairments(),
             placement.starts());
     servicesRead = null;
     services.replaceAll(

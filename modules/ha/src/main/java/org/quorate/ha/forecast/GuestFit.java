@@ -3,6 +3,8 @@ package org.quorate.ha.forecast;
 import java.util.Collection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
@@ -25,7 +27,12 @@ final class GuestFit {
     if (guest == null || guest.home().equals(node)) {
       return Optional.empty();
     }
-    Optional<String> lack = situation.placement().storages().lack(sid, node);
+    Optional<String> lack =
+        situation
+            .placement()
+            .impairments()
+            .fault(sid, node, ImpairmentKind.STORAGE)
+            .map(Impairment::phrase);
     if (lack.isPresent()) {
       return Optional.of(node + " " + lack.get());
     }

@@ -1,13 +1,20 @@
 package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.sensor.Sensor;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
 
-/** The storages that this node's API reports as unreachable. */
-public final class LocalStorages {
+/** The storages that this node's API reports as reachable or unreachable. */
+public final class LocalStorages implements Sensor {
   private final LocalApi api;
   private final NodeName self;
 
@@ -16,14 +23,33 @@ public final class LocalStorages {
     this.self = self;
   }
 
-  /** Their names, and for how many seconds each has been unreachable. */
-  public Map<String, Long> away() throws IOException {
-    Map<String, Long> away = new TreeMap<>();
-    for (JsonNode storage : api.call("GET", "/nodes/" + self + "/storage", Map.of())) {
-      if (storage.has("absent")) {
-        away.put(storage.path("storage").asString(""), storage.path("absent").asLong(0));
+  @Override
+  public String name() {
+    return "storages";
+  }
+
+  @Override
+  public Duration period() {
+    return Duration.ofSeconds(5);
+  }
+
+  @Override
+  public Duration timeout() {
+    return Duration.ofSeconds(30);
+  }
+
+  @Override
+  public SensorReading read(ImpairmentSettings settings) throws IOException {
+    Map<Facility, String> faults = new HashMap<>();
+    Set<Facility> working = new HashSet<>();
+    for (JsonNode row : api.call("GET", "/nodes/" + self + "/storage", Map.of())) {
+      Facility storage = Facility.storage(row.path("storage").asString(""));
+      if (row.has("absent")) {
+        faults.put(storage, "");
+      } else if (row.path("active").asInt(0) == 1) {
+        working.add(storage);
       }
     }
-    return away;
+    return SensorReading.of(faults, working);
   }
 }

@@ -30,7 +30,7 @@ import org.quorate.model.config.Sites;
  * @param sites of the nodes: a service that must leave its node stays near its users and disks if
  *     possible
  * @param replicas orders the nodes for a guest in recovery; the rules are already narrowed by it
- * @param stalled see {@link StartConstraints#stalled}
+ * @param eligibility names the nodes to avoid; the rules already exclude those that are barred
  */
 public record NodeSelection(
     CompiledRules rules,
@@ -38,11 +38,11 @@ public record NodeSelection(
     Map<ServiceId, ServiceRecord> services,
     Sites sites,
     ReplicaPlacement replicas,
-    Set<NodeName> stalled) {
+    Eligibility eligibility) {
 
   /** For a healthy single-site cluster without replicas. */
   public NodeSelection(CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services) {
-    this(rules, usage, services, Sites.NONE, ReplicaPlacement.NONE, Set.of());
+    this(rules, usage, services, Sites.NONE, ReplicaPlacement.NONE, Eligibility.ALL);
   }
 
   /**
@@ -65,31 +65,50 @@ public record NodeSelection(
    */
   public Choice choose(
       ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
-    return avoidingStalled(sid, service, failback, preference)
+    return avoidingImpaired(sid, service, failback, preference)
         .orElse(this)
         .best(sid, service, failback, preference);
   }
 
   /**
-   * The selection without the stalled nodes, if one of them would be chosen and another node will
+   * The selection without the avoided nodes, if one of them would be chosen and another node will
    * do. The newest replica and the service's partners are worth waiting for.
    */
-  Optional<NodeSelection> avoidingStalled(
+  Optional<NodeSelection> avoidingImpaired(
       ServiceId sid, ServiceRecord service, boolean failback, Preference preference) {
-    if (stalled.isEmpty()) {
+    Set<NodeName> avoided = eligibility.avoided(sid, rules);
+    return avoided.isEmpty()
+        ? Optional.empty()
+        : without(avoided, sid, service, failback, preference)
+            .or(() -> without(eligibility.unusable(sid, rules), sid, service, failback, preference))
+            .or(() -> without(eligibility.starts().stalled(), sid, service, failback, preference));
+  }
+
+  private Optional<NodeSelection> without(
+      Set<NodeName> avoided,
+      ServiceId sid,
+      ServiceRecord service,
+      boolean failback,
+      Preference preference) {
+    if (avoided.isEmpty()) {
       return Optional.empty();
     }
     Set<NodeName> healthy = new HashSet<>(usage.nodes());
-    healthy.removeAll(stalled);
+    healthy.removeAll(avoided);
     healthy.add(service.node());
     NodeName first = best(sid, service, failback, preference).node().orElse(service.node());
+    // Partners on an impaired node can come to a running guest, but not those on a stalled one.
+    boolean joins = preference != Preference.NONE || eligibility.starts().stalled().contains(first);
     if (healthy.contains(first)
-        || AffinityNodes.of(sid, rules, usage.nodes(), services).together().containsKey(first)) {
+        || (joins
+            && AffinityNodes.of(sid, rules, usage.nodes(), services)
+                .together()
+                .containsKey(first))) {
       return Optional.empty();
     }
     NodeSelection narrowed =
         new NodeSelection(
-            rules.within(Map.of(sid, healthy)), usage, services, sites, replicas, Set.of());
+            rules.within(Map.of(sid, healthy)), usage, services, sites, replicas, Eligibility.ALL);
     return narrowed
         .best(sid, service, failback, preference)
         .node()

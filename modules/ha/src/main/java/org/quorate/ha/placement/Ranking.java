@@ -44,8 +44,8 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     OFFLINE,
     /** A strict rule does not name it. */
     FORBIDDEN,
-    /** Its disk hangs or it has left the epoch, and another node will do. */
-    STALLED,
+    /** It is stalled or impaired, and another node will do. */
+    AVOIDED,
     /** A node that is online has a higher priority in its rule. */
     LOWER_PRIORITY,
     /** Starting failed there. */
@@ -93,7 +93,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       Preference preference,
       Set<NodeName> nodes) {
     NodeSelection narrowed =
-        selection.avoidingStalled(sid, service, failback, preference).orElse(selection);
+        selection.avoidingImpaired(sid, service, failback, preference).orElse(selection);
     Optional<NodeName> chosen = narrowed.best(sid, service, failback, preference).node();
     Looking looking = new Looking(narrowed, selection.rules(), sid, service, preference);
     List<Verdict> verdicts = new TreeSet<>(nodes).stream().map(looking::verdict).toList();
@@ -104,7 +104,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
   private static final class Looking {
     private final NodeSelection selection;
 
-    /** Before stalled nodes were excluded. */
+    /** Before avoided nodes were excluded. */
     private final CompiledRules rules;
 
     private final ServiceId sid;
@@ -164,7 +164,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
             case TOGETHER_ELSEWHERE -> List.copyOf(selection.rules().positive(sid));
             case OFFLINE,
                 FORBIDDEN,
-                STALLED,
+                AVOIDED,
                 LOWER_PRIORITY,
                 FAILED,
                 NO_MEMORY,
@@ -181,7 +181,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
         return Finding.OFFLINE;
       }
       if (!selection.rules().allows(sid, node)) {
-        return rules.allows(sid, node) ? Finding.STALLED : Finding.FORBIDDEN;
+        return rules.allows(sid, node) ? Finding.AVOIDED : Finding.FORBIDDEN;
       }
       if (ownDisks) {
         return node.equals(service.node()) ? Finding.ELIGIBLE : Finding.OLDER_REPLICA;
@@ -233,7 +233,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
         return Deciding.MAINTENANCE;
       }
       if (eligible.size() == 1
-          && online.stream().noneMatch(node -> finding(node) == Finding.STALLED)) {
+          && online.stream().noneMatch(node -> finding(node) == Finding.AVOIDED)) {
         return Deciding.RULES;
       }
       return free && chosen.equals(service.node()) ? Deciding.STAYS : Deciding.SCORE;

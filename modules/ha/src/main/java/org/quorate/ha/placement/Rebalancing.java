@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.Migration;
@@ -35,7 +36,8 @@ import org.quorate.model.ServiceId;
  * </pre>
  *
  * <p>A service whose {@code auto-rebalance} is off is not moved, and neither is one that it would
- * follow; its load still counts.
+ * follow; its load still counts. A node under lasting pressure is no target, and gives up guests
+ * also within the threshold. Each move must still reduce the imbalance, so none is undone.
  */
 public final class Rebalancing {
   private Rebalancing() {}
@@ -65,7 +67,7 @@ public final class Rebalancing {
    *
    * @param rounds of imbalance so far; 0 for a new master
    * @param configs determine which services may migrate; a service without one may
-   * @param stalled nodes to and from which a migration would hang
+   * @param eligibility names the nodes to avoid, and those under pressure
    */
   public static Step step(
       int rounds,
@@ -74,19 +76,23 @@ public final class Rebalancing {
       CompiledRules rules,
       Map<ServiceId, ServiceRecord> services,
       Map<ServiceId, ServiceConfig> configs,
-      Set<NodeName> stalled) {
+      Eligibility eligibility) {
     SortedMap<NodeName, NodeLoad> loads = usage.balancedLoads();
     if (!settings.autoRebalance() || loads.isEmpty() || isAnyMoving(services)) {
       return new Step(rounds, new Outcome.Nothing());
     }
     double before = Scores.imbalance(loads);
-    if (before <= settings.threshold()) {
+    if (before == 0 || (before <= settings.threshold() && pressured(eligibility).isEmpty())) {
       return new Step(0, new Outcome.Nothing());
     }
     if (rounds + 1 < settings.holdRounds()) {
       return new Step(rounds + 1, new Outcome.Nothing());
     }
-    return new Step(0, best(loads, before, settings, usage, rules, services, configs, stalled));
+    return new Step(0, best(loads, before, settings, usage, rules, services, configs, eligibility));
+  }
+
+  private static Set<NodeName> pressured(Eligibility eligibility) {
+    return eligibility.impairments().pressured(Set.of(Impairment.Stage.CONFIRMED));
   }
 
   private static boolean isAnyMoving(Map<ServiceId, ServiceRecord> services) {
@@ -107,7 +113,10 @@ public final class Rebalancing {
       CompiledRules rules,
       Map<ServiceId, ServiceRecord> services,
       Map<ServiceId, ServiceConfig> configs,
-      Set<NodeName> stalled) {
+      Eligibility eligibility) {
+    Set<NodeName> stalled = eligibility.starts().stalled();
+    Set<NodeName> pressured = pressured(eligibility);
+    Set<NodeName> busy = eligibility.impairments().pressured(Set.of(Impairment.Stage.values()));
     List<Migration> migrations = new ArrayList<>();
     for (Map.Entry<ServiceId, SortedSet<ServiceId>> bundle :
         Bundles.of(services, rules).entrySet()) {
@@ -124,8 +133,9 @@ public final class Rebalancing {
       }
       NodeName source = node(services, leader);
       targets.remove(source);
-      targets.removeAll(stalled);
-      if (targets.isEmpty()) {
+      targets.removeAll(busy);
+      targets.removeAll(eligibility.avoided(leader, rules));
+      if (targets.isEmpty() || (before <= settings.threshold() && !pressured.contains(source))) {
         continue;
       }
       Demand load = Demand.NONE;

@@ -1,11 +1,13 @@
 package org.quorate.ha.situation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
@@ -25,6 +27,7 @@ public final class GuestText {
   private static final Pattern CONTAINER_DISK = DriveKeys.UNVALIDATED_MOUNT_POINT;
   private static final Pattern ANY_DISK = Pattern.compile(VM_DISK + "|" + CONTAINER_DISK);
   private static final Pattern DEVICE = Pattern.compile("hostpci[0-9]{1,2}");
+  private static final Pattern INTERFACE = Pattern.compile("net[0-9]{1,2}");
 
   /** The node that starts the guest writes this drive, so it needs only the storage. */
   private static final Pattern CLOUD_INIT =
@@ -81,6 +84,35 @@ public final class GuestText {
   /** Whether the guest is configured to start at boot. */
   public static boolean startsAtBoot(String text) {
     return GuestConfig.parse(text).flag("onboot");
+  }
+
+  /** The storages that a running guest writes to, and the bridges of its connected interfaces. */
+  public static Set<Facility> needs(String text) {
+    GuestConfig config = GuestConfig.parse(text);
+    Set<Facility> needs = new HashSet<>();
+    for (Situation.Disk disk : disks(config)) {
+      if (!config.get(disk.key(), "").contains("media=cdrom")) {
+        needs.add(Facility.storage(disk.storage()));
+      }
+    }
+    config
+        .settings()
+        .forEach(
+            (key, value) -> {
+              if (INTERFACE.matcher(key).matches()) {
+                bridge(value).map(Facility::uplink).ifPresent(needs::add);
+              }
+            });
+    return Set.copyOf(needs);
+  }
+
+  private static Optional<String> bridge(String value) {
+    try {
+      PropertyString net = PropertyString.parse(value, "model");
+      return net.flag("link_down", false) ? Optional.empty() : net.get("bridge");
+    } catch (InvalidInput unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** A guest's disks or mount points, excluding CD-ROMs, since it starts and runs without them. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.quorate.ha.placement.StoragePolicy;
+import org.quorate.ha.impairment.StoragePolicy;
 import org.quorate.model.ServiceId;
 
 /**

@@ -109,7 +109,7 @@ final class FakeCluster implements AutoCloseable {
             keeper,
             guard,
             (guest, probe) -> answering.contains(guest),
-            Optional::empty);
+            List::of);
     if (Files.exists(corosyncKey())) {
       daemon.answerAt(
           new QueryPeers.Endpoint(

@@ -1,6 +1,5 @@
 package org.quorate.ha.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,17 +9,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.placement.StorageConstraints;
-import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.rules.LegacyGroups;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
 
@@ -38,7 +33,7 @@ class PlacementFilesTest {
   }
 
   private PlacementReading read() throws IOException {
-    return files.read(files.settings(), PlacementReading.Loads.none(), Map.of(), Map.of());
+    return files.read(files.settings(), PlacementReading.Loads.none(), Map.of());
   }
 
   private void write(String path, String text) throws IOException {
@@ -63,34 +58,6 @@ class PlacementFilesTest {
     write("ha/resources.cfg", "vm: 100\n\tgroup g\n");
     assertThat(List.of(nothing, rules, groups, read().digest())).doesNotHaveDuplicates();
     assertThat(read().digest()).isEqualTo(read().digest());
-  }
-
-  @Test
-  void aStorageThatIsAwayConcernsTheServicesThatHaveDisksThere() throws IOException {
-    NodeName node1 = new NodeName("node1");
-    NodeName node2 = new NodeName("node2");
-    Files.createDirectories(directory.resolve("nodes/node1/qemu-server"));
-    write("storage.cfg", "nfs: filer\n\tserver a\n\texport /a\n\nnfs: iso\n\tserver a\n");
-    write("nodes/node1/qemu-server/100.conf", "scsi0: filer:100/a.raw\nide2: iso:x,media=cdrom\n");
-    write("nodes/node1/qemu-server/101.conf", "ide2: filer:iso/x.iso,media=cdrom\n");
-    write("ha/resources.cfg", "vm: 100\n\timpaired-storage relocate\n\nvm: 101\n\nvm: ??\n");
-    Map<NodeName, StorageOutages> away =
-        Map.of(
-            node1,
-            StorageOutages.parse("{\"away\":{\"filer\":75,\"iso\":9}}".getBytes(UTF_8))
-                .orElseThrow(),
-            node2,
-            new StorageOutages(Map.of()));
-    StorageConstraints places =
-        files.read(files.settings(), PlacementReading.Loads.none(), Map.of(), away).storages();
-    assertThat(places.guests())
-        .containsExactly(
-            Map.entry(
-                ServiceId.parse("vm:100"),
-                new StorageConstraints.Guest(
-                    StoragePolicy.RELOCATE,
-                    true,
-                    new TreeMap<>(Map.of(node1, "cannot reach storage 'filer' (for 75 s)")))));
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.rules.Affinity;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.Lists;
@@ -218,7 +219,12 @@ class NodeSelectionTest {
     Usage usage = Usage.basic(online);
     services.forEach((sid, record) -> usage.put(sid, Occupancy.of(record, online)));
     return new NodeSelection(
-            compiled(), usage, services, Sites.NONE, ReplicaPlacement.NONE, stalled)
+            compiled(),
+            usage,
+            services,
+            Sites.NONE,
+            ReplicaPlacement.NONE,
+            new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), Impairments.NONE))
         .choose(VM, record(), failback, preference)
         .node();
   }

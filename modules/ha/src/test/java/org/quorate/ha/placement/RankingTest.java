@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.Occupancy;
@@ -59,7 +60,12 @@ class RankingTest {
             services,
             Sites.NONE,
             ReplicaPlacement.NONE,
-            stalled.stream().map(number -> node(number)).collect(Collectors.toSet()));
+            new Eligibility(
+                new StartConstraints(
+                    Map.of(),
+                    Map.of(),
+                    stalled.stream().map(number -> node(number)).collect(Collectors.toSet())),
+                Impairments.NONE));
     ServiceRecord service = services.get(vm(100)).withFailedNodes(List.of(node(places.getFirst())));
 
     Ranking ranking = Ranking.of(selection, vm(100), service, failback, preference, all);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.placement.Rebalancing.Outcome;
 import org.quorate.ha.placement.Rebalancing.Step;
 import org.quorate.ha.rules.Affinity;
@@ -123,7 +124,7 @@ class RebalancingTest {
                 compiled(),
                 services,
                 configs,
-                stalled))
+                Eligibility.ALL))
         .isEqualTo(new Step(2, new Outcome.Nothing()));
   }
 
@@ -232,7 +233,13 @@ class RebalancingTest {
     Usage usage = Usage.ofMaxima(online, sizes, ONE_CORE).orElseThrow();
     services.forEach((sid, record) -> usage.put(sid, Occupancy.of(record, online)));
     return Rebalancing.step(
-        rounds, SchedulerSettings.of(crs), usage, compiled(), services, configs, stalled);
+        rounds,
+        SchedulerSettings.of(crs),
+        usage,
+        compiled(),
+        services,
+        configs,
+        new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), Impairments.NONE));
   }
 
   private org.quorate.ha.rules.CompiledRules compiled() {

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorate.ha.lrm.OneRound.ONE;
 import static org.quorate.ha.lrm.OneRound.TWO;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.crm.PlacementReading;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.StoragePolicy;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.OneRound;
 import org.quorate.ha.placement.StartConstraints;
-import org.quorate.ha.placement.StorageConstraints;
-import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -43,8 +47,7 @@ class ImpairedServicesTest {
     round.services = Map.of(sid, ServiceConfig.of(RequestedState.STARTED, ONE));
     round.running = Set.of(sid);
     LrmMemory active = round.after(LrmMemory.initial()).memory();
-    return ImpairedServices.of(
-            placement(sid, stalled), round.reading(), active, Set.of(ONE, TWO, THREE))
+    return ImpairedServices.of(placement(sid, stalled), round.reading(), active)
         .values()
         .iterator()
         .next()
@@ -52,20 +55,19 @@ class ImpairedServicesTest {
   }
 
   private static PlacementReading placement(ServiceId sid, Set<NodeName> stalled) {
-    var guest =
-        new StorageConstraints.Guest(
-            StoragePolicy.RELOCATE, true, new TreeMap<>(Map.of(ONE, "nas is unreachable")));
-    PlacementReading none = PlacementReading.none();
-    return new PlacementReading(
-        none.rules(),
-        none.groups(),
-        none.digest(),
-        none.settings(),
-        none.loads(),
-        none.versions(),
-        none.replicas(),
-        none.sites(),
-        new StorageConstraints(Map.of(sid, guest)),
-        new StartConstraints(Map.of(), Map.of(), stalled));
+    Facility nas = Facility.storage("nas");
+    var healthy = ImpairmentReport.of(List.of(), Set.of(nas));
+    var impaired =
+        ImpairmentReport.of(
+            List.of(new Impairment(nas, Impairment.Stage.CONFIRMED, 120, "")), Set.of());
+    return PlacementReading.none()
+        .with(new StartConstraints(Map.of(), Map.of(), stalled))
+        .with(
+            new Impairments(
+                ImpairmentSettings.REPORT_ONLY,
+                Map.of(ONE, impaired, TWO, healthy, THREE, healthy),
+                Set.of(),
+                Map.of(sid, Set.of(nas)),
+                Map.of(sid, StoragePolicy.RELOCATE)));
   }
 }

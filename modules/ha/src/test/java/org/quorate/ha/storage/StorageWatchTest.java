@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.TransitionTable;
-import org.quorate.ha.placement.StoragePolicy;
+import org.quorate.ha.impairment.StoragePolicy;
 import org.quorate.ha.storage.StorageWatch.Command;
 import org.quorate.ha.storage.StorageWatch.Impaired;
 import org.quorate.model.ServiceId;

@@ -13,10 +13,11 @@ import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.NodePresence;
+import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.files.NodeLoads;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.files.StartReportJson;
-import org.quorate.ha.files.StorageOutages;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.status.StartReport;
 import org.quorate.model.GuestType;
@@ -66,9 +67,9 @@ public final class LiveCluster implements SituationFiles.Live {
   }
 
   @Override
-  public Optional<StorageOutages> absences(NodeName node) {
+  public Optional<ImpairmentReport> impairments(NodeName node) {
     return online(node).orElse(false)
-        ? view.published(node, StorageOutages.KEY).flatMap(StorageOutages::parse)
+        ? view.published(node, ImpairmentJson.KEY).flatMap(ImpairmentJson::parse)
         : Optional.empty();
   }
 

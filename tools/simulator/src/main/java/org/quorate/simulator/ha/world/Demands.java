@@ -2,8 +2,8 @@ package org.quorate.simulator.ha.world;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.quorate.ha.impairment.StoragePolicy;
 import org.quorate.ha.order.OrderFile;
-import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;

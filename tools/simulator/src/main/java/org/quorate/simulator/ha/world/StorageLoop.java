@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.quorate.ha.crm.PlacementReading;
-import org.quorate.ha.files.StorageOutages;
+import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.ImpairmentWatch;
+import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.lrm.Remedy;
-import org.quorate.ha.placement.StorageConstraints;
-import org.quorate.ha.placement.StoragePolicy;
 import org.quorate.ha.storage.ImpairedServices;
 import org.quorate.ha.storage.StorageWatch;
 import org.quorate.model.NodeName;
@@ -20,7 +23,7 @@ import org.quorate.model.ServiceId;
 /** Runs storage monitoring, modelled on {@code ha.daemon.StorageRounds}. */
 final class StorageLoop {
   private static final long PERIOD_MS = 5_000;
-  private static final String STORAGE = "disks";
+  private static final Facility STORAGE = Facility.storage("disks");
 
   private final HaProcess process;
   private final World world;
@@ -28,6 +31,7 @@ final class StorageLoop {
   private final LrmLoop lrm;
   private final Map<ServiceId, Remedy> open = new TreeMap<>();
   private final Set<ServiceId> taken = new HashSet<>();
+  private ImpairmentWatch watch = ImpairmentWatch.INITIAL;
   private StorageWatch.Memory memory = StorageWatch.Memory.NOTHING;
 
   StorageLoop(HaProcess process, LrmLoop lrm) {
@@ -56,16 +60,19 @@ final class StorageLoop {
 
   private void round() {
     boolean away = self.lacksStorage();
-    if (self.storageValues.show(new StorageOutages(away ? Map.of(STORAGE, 0L) : Map.of()).text())) {
+    SensorReading reading =
+        away
+            ? SensorReading.of(Map.of(STORAGE, ""), Set.of())
+            : SensorReading.of(Map.of(), Set.of(STORAGE));
+    long nowMs = self.clock.monotonicMs();
+    watch = watch.step(reading, ImpairmentSettings.REPORT_ONLY, nowMs);
+    if (self.storageValues.show(ImpairmentJson.text(watch.report(reading, nowMs)))) {
       self.reportedStorage(away);
     }
     Map<ServiceId, StorageWatch.Impaired> impaired =
         away && self.quorate()
             ? lrm.lastRound()
-                .map(
-                    last ->
-                        ImpairedServices.of(
-                            placement(self), last.reading(), last.after(), told(self).keySet()))
+                .map(last -> ImpairedServices.of(placement(self), last.reading(), last.after()))
                 .orElse(Map.of())
             : Map.of();
     StorageWatch.Stepped stepped =
@@ -89,33 +96,24 @@ final class StorageLoop {
     }
   }
 
-  private static Map<NodeName, StorageOutages> told(SimNode by) {
+  private static Map<NodeName, ImpairmentReport> told(SimNode by) {
     List<NodeName> members = List.copyOf(by.members());
-    return StorageOutages.shown(
+    return ImpairmentJson.shown(
         members,
         (node, key) ->
             by.storageValues.of(node).map(text -> text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Where the guests' disks are, as that node knows. */
-  static StorageConstraints places(SimNode by) {
-    TreeMap<NodeName, String> without = new TreeMap<>();
-    told(by)
-        .forEach(
-            (node, absences) -> {
-              if (!absences.seconds().isEmpty()) {
-                without.put(node, "cannot reach its storage");
-              }
-            });
-    if (without.isEmpty()) {
-      return StorageConstraints.NONE;
+  static Impairments places(SimNode by) {
+    Map<NodeName, ImpairmentReport> reports = told(by);
+    if (reports.isEmpty()) {
+      return Impairments.NONE;
     }
-    Map<ServiceId, StorageConstraints.Guest> guests = new TreeMap<>();
-    for (ServiceId sid : new TreeSet<>(by.tree.services().keySet())) {
-      StoragePolicy policy = by.world.demands.storage().getOrDefault(sid, StoragePolicy.TELL);
-      guests.put(sid, new StorageConstraints.Guest(policy, true, without));
-    }
-    return new StorageConstraints(guests);
+    Map<ServiceId, Set<Facility>> needs = new TreeMap<>();
+    by.tree.services().keySet().forEach(sid -> needs.put(sid, Set.of(STORAGE)));
+    return new Impairments(
+        ImpairmentSettings.REPORT_ONLY, reports, Set.of(), needs, by.world.demands.storage());
   }
 
   private static PlacementReading placement(SimNode by) {

@@ -1,4 +1,4 @@
-package org.quorate.ha.placement;
+package org.quorate.ha.impairment;
 
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;

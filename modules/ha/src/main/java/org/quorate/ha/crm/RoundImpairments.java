@@ -1,0 +1,142 @@
+package org.quorate.ha.crm;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.quorate.ha.HaEvent;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentAction;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.NodeFailures;
+import org.quorate.ha.impairment.PastEvacuations;
+import org.quorate.ha.status.LrmMode;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * The master's part in impairments: it counts node failures, and executes the {@link
+ * EvacuationPlan}.
+ */
+final class RoundImpairments {
+  private final ManagerRound round;
+  private final Impairments impairments;
+
+  /** Changed by {@link #countFailures} and {@link #release}. */
+  private final Map<NodeName, NodeFailures> failures;
+
+  /** Changed by {@link #evacuate} and {@link #movedByHand}. */
+  private PastEvacuations past;
+
+  RoundImpairments(ManagerRound round, ManagerStatus status) {
+    this.round = round;
+    this.impairments = round.reading.placement().impairments();
+    this.failures = NodeFailures.of(status);
+    this.past = PastEvacuations.of(status);
+  }
+
+  /** Call when the nodes' states are current. Foreign managers do not know the field. */
+  void countFailures() {
+    failures.keySet().retainAll(round.nodes.keySet());
+    for (NodeName node : round.nodes.keySet()) {
+      if (round.isByQuorate(node)) {
+        NodeFailures before = failures.getOrDefault(node, NodeFailures.NONE);
+        boolean failed = !round.isOperational(node) && (before.down() || isUnannounced(node));
+        change(
+            node,
+            before.step(failed, impairments.settings(), round.reading.wallSeconds()),
+            "stable");
+      }
+    }
+  }
+
+  /** A reboot, a restart of a daemon and work on a disarmed cluster are no failures. */
+  private boolean isUnannounced(NodeName node) {
+    return round.disarm == null
+        && round.lrmMode(node) == LrmMode.ACTIVE
+        && !round.maintenanceRequests.contains(node)
+        && (!round.isMember(node) || round.isUnresponsive(node));
+  }
+
+  void release(NodeName node) {
+    change(node, failures.getOrDefault(node, NodeFailures.NONE).released(), "command");
+  }
+
+  private void change(NodeName node, NodeFailures after, String cause) {
+    boolean before = failures.getOrDefault(node, NodeFailures.NONE).isQuarantined();
+    failures.put(node, after);
+    if (after.isQuarantined() && !before) {
+      round.report(
+          HaEvent.of("node_quarantined", "subject", node, "failures", after.seconds().size()));
+    } else if (before && !after.isQuarantined()) {
+      round.report(HaEvent.of("node_released", "subject", node, "cause", cause));
+    }
+  }
+
+  void movedByHand(ServiceId sid) {
+    past = past.without(sid);
+    round.rules.together(sid).forEach(partner -> past = past.without(partner));
+  }
+
+  /** Call after all other decisions of the round, so that failovers get their nodes first. */
+  void evacuate() {
+    Map<ServiceId, NodeName> leaving = new HashMap<>();
+    if (!impairments.nodes().isEmpty()) {
+      EvacuationPlan.of(
+              round.reading.placement(),
+              round.rules.compiled(),
+              round.status(),
+              round.configs,
+              this::isUnavailable)
+          .forEach(
+              (sid, verdict) -> {
+                if (verdict instanceof EvacuationVerdict.Leave(Impairment cause, NodeName target)) {
+                  leaving.put(sid, round.record(sid).node());
+                  if (cause.kind() != ImpairmentKind.STORAGE) {
+                    order(sid, cause, target);
+                  }
+                }
+              });
+    }
+    past = past.step(leaving, round.reading.wallSeconds());
+  }
+
+  /** The report of a node whose daemon has exited is outdated. */
+  private boolean isUnavailable(ServiceId sid, NodeName target) {
+    return round.lrmMode(target) != LrmMode.ACTIVE
+        || round.maintenanceRequests.contains(target)
+        || round.failedMigrations.isPaused(sid, target, round.reading.nowMs());
+  }
+
+  private void order(ServiceId sid, Impairment cause, NodeName target) {
+    NodeName node = round.record(sid).node();
+    boolean restarts =
+        impairments.action(sid, cause.kind()) == ImpairmentAction.RELOCATE
+            && impairments.needs(sid).contains(cause.facility())
+            && round.failedMigrations.keepsFailing(sid, target);
+    ServiceState how =
+        GuestType.VM.matches(sid) && !restarts ? ServiceState.MIGRATE : ServiceState.RELOCATE;
+    round.report(
+        HaEvent.of(
+            "evacuation",
+            "service",
+            sid,
+            "action",
+            how.text(),
+            "from",
+            node,
+            "to",
+            target,
+            "why",
+            cause.fault()));
+    round.change(sid, how, node, target, null);
+  }
+
+  /** Updates this class's fields of the status; an empty one is left out. */
+  void store(Map<String, Object> extra) {
+    Map.of(NodeFailures.FIELD, NodeFailures.field(failures), PastEvacuations.FIELD, past.field())
+        .forEach((name, value) -> extra.compute(name, (_, _) -> value.isEmpty() ? null : value));
+  }
+}

@@ -1,0 +1,169 @@
+package org.quorate.ha.files;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.Impairment.Stage;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * An {@link ImpairmentReport} as a status value. Releases up to 0.3.0 read and write only its field
+ * {@code away}, the seconds for which each storage has been unreachable.
+ */
+public final class ImpairmentJson {
+  /** The status value's name. */
+  public static final String KEY = "quorate-ha-storages";
+
+  /** A status value holds 32 KiB; the rest is for the field names. */
+  private static final int BYTES_MAX = 31_000;
+
+  private static final int TEXT_MAX = 300;
+
+  private ImpairmentJson() {}
+
+  /** The nodes' published reports; a node with a missing or invalid value is omitted. */
+  public static Map<NodeName, ImpairmentReport> shown(
+      Collection<NodeName> nodes, NodeLoads.Published published) {
+    Map<NodeName, ImpairmentReport> all = new TreeMap<>();
+    for (NodeName node : nodes) {
+      published
+          .by(node, KEY)
+          .flatMap(ImpairmentJson::parse)
+          .ifPresent(report -> all.put(node, report));
+    }
+    return all;
+  }
+
+  /** Reads a node's value, which may be damaged or of another version. */
+  public static Optional<ImpairmentReport> parse(byte[] value) {
+    try {
+      JsonNode json = Json.parse(new String(value, StandardCharsets.UTF_8), KEY);
+      if (json.path("impaired").isObject()) {
+        return Optional.of(report(json));
+      }
+      return Optional.of(json.path("away"))
+          .filter(JsonNode::isObject)
+          .map(ImpairmentJson::ofEarlierRelease);
+    } catch (InvalidInput | JacksonException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  private static ImpairmentReport report(JsonNode json) {
+    List<Impairment> impairments = new ArrayList<>();
+    Set<Facility> working = new HashSet<>();
+    for (ImpairmentKind kind : ImpairmentKind.values()) {
+      json.path("working")
+          .path(kind.text())
+          .forEach(name -> working.add(new Facility(kind, line(name))));
+      for (JsonNode row : json.path("impaired").path(kind.text())) {
+        Stage stage =
+            Stream.of(Stage.values())
+                .filter(one -> one.text().equals(line(row.path(1))))
+                .findFirst()
+                .orElse(Stage.SUSPECTED);
+        impairments.add(
+            new Impairment(
+                new Facility(kind, line(row.path(0))),
+                stage,
+                Math.max(0, row.path(2).asLong(0)),
+                line(row.path(3))));
+      }
+    }
+    return new ImpairmentReport(
+        impairments,
+        working,
+        Json.truth(json, "reloading"),
+        json.path("notes").valueStream().map(ImpairmentJson::line).toList(),
+        false);
+  }
+
+  private static ImpairmentReport ofEarlierRelease(JsonNode away) {
+    List<Impairment> impairments = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> one : away.properties()) {
+      long seconds = Math.max(0, one.getValue().asLong(0));
+      boolean confirmed =
+          seconds >= ImpairmentSettings.REPORT_ONLY.graceSeconds(ImpairmentKind.STORAGE);
+      impairments.add(
+          new Impairment(
+              Facility.storage(line(one.getKey())),
+              confirmed ? Stage.CONFIRMED : Stage.SUSPECTED,
+              seconds,
+              ""));
+    }
+    return new ImpairmentReport(impairments, Set.of(), false, List.of(), true);
+  }
+
+  private static String line(JsonNode text) {
+    return line(text.asString(""));
+  }
+
+  private static String line(String text) {
+    StringBuilder line = new StringBuilder();
+    text.codePoints()
+        .limit(TEXT_MAX)
+        .forEach(point -> line.appendCodePoint(Character.isISOControl(point) ? ' ' : point));
+    return line.toString();
+  }
+
+  /**
+   * The text to publish. One that is too long loses its evidence first, and then entries; a
+   * facility that is left out is unknown, which moves no guest.
+   */
+  public static String text(ImpairmentReport report) {
+    int entries = report.impairments().size() + report.working().size();
+    String text = text(report, entries, true);
+    while (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
+      text = text(report, entries, false);
+      entries = entries * 3 / 4;
+    }
+    return text;
+  }
+
+  private static String text(ImpairmentReport report, int entries, boolean verbose) {
+    ObjectNode json = Json.object();
+    ObjectNode impaired = json.putObject("impaired");
+    ObjectNode working = json.putObject("working");
+    ObjectNode away = Json.object();
+    for (Impairment one : report.impairments().stream().limit(entries).toList()) {
+      impaired
+          .withArrayProperty(one.kind().text())
+          .addArray()
+          .add(one.facility().name())
+          .add(one.stage().text())
+          .add(one.seconds())
+          .add(verbose ? line(one.detail()) : "");
+      if (one.kind() == ImpairmentKind.STORAGE && one.isActive()) {
+        away.put(one.facility().name(), one.seconds());
+      }
+    }
+    report.working().stream()
+        .sorted()
+        .limit(Math.max(0, entries - report.impairments().size()))
+        .forEach(one -> working.withArrayProperty(one.kind().text()).add(one.name()));
+    if (!away.isEmpty() || working.has(ImpairmentKind.STORAGE.text())) {
+      json.set("away", away); // an empty one says that all storages are reachable
+    }
+    json.put("reloading", report.reloading() ? 1 : 0);
+    if (verbose) {
+      report.notes().forEach(note -> json.withArrayProperty("notes").add(line(note)));
+    }
+    return json.toString();
+  }
+}

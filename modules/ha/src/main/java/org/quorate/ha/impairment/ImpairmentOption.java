@@ -1,0 +1,100 @@
+package org.quorate.ha.impairment;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.quorate.model.Quoted;
+
+/** The options of the line {@code impairments} of {@code quorate.cfg}, with their values. */
+public enum ImpairmentOption {
+  UPLINK("report", "avoid", "migrate", "relocate"),
+  STORAGE("report", "relocate"),
+  HARDWARE("report", "avoid", "migrate"),
+  QUARANTINE("report", "avoid"),
+  /** {@code migrate} acts only through automatic rebalancing. */
+  PRESSURE("report", "migrate"),
+  /** Seconds. The default outlasts a link's renegotiation and a bond's failover. */
+  UPLINK_GRACE(10, 3, 3600),
+  /** Seconds. Switches and filers reboot within the default. */
+  STORAGE_GRACE(120, 10, 86_400),
+  /** Seconds. The default ignores a single wrong reading. */
+  HARDWARE_GRACE(90, 0, 86_400),
+  /** Seconds. The default outlasts the start of a node's guests. */
+  PRESSURE_GRACE(300, 5, 86_400),
+  /** So many failures within an hour quarantine a node. */
+  QUARANTINE_FAILURES(3, 2, 20),
+  /** The seconds without a failure that end a quarantine. */
+  QUARANTINE_TIME(3600, 10, 604_800),
+  /** So many nodes are evacuated at a time. */
+  MAX_NODES(1, 1, 32),
+  /** Whether a guest may migrate to a node whose memory is all assigned to other guests. */
+  OVERCOMMIT("0", "1"),
+  /** {@code BRIDGE@ADDRESS;…}: an uplink is also lost when none of its addresses answers. */
+  UPLINK_PROBES;
+
+  /** More than a few addresses for each bridge add nothing. */
+  private static final int PROBES_MAX = 64;
+
+  private final List<String> words;
+  private final String fallback;
+  private final int min;
+  private final int max;
+
+  /** The first word is the default. */
+  ImpairmentOption(String... words) {
+    this.words = List.of(words);
+    this.fallback = words.length == 0 ? "" : words[0];
+    this.min = 0;
+    this.max = 0;
+  }
+
+  ImpairmentOption(int fallback, int min, int max) {
+    this.words = List.of();
+    this.fallback = Integer.toString(fallback);
+    this.min = min;
+    this.max = max;
+  }
+
+  public String key() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** The value of an option that is not set. */
+  public String fallback() {
+    return fallback;
+  }
+
+  /** Empty unless the value is one of a few words. */
+  public List<String> words() {
+    return words;
+  }
+
+  /** What is wrong with the value, and what to use instead. */
+  public Optional<String> problem(String value) {
+    return accepts(value)
+        ? Optional.empty()
+        : Optional.of(
+            "'%s' is not a valid value for %s: use %s"
+                .formatted(Quoted.of(value), key(), validValues()));
+  }
+
+  public String validValues() {
+    if (this == UPLINK_PROBES) {
+      return "at most " + PROBES_MAX + " entries BRIDGE@IP-ADDRESS, separated by semicolons";
+    }
+    return words.isEmpty()
+        ? min + " to " + max
+        : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();
+  }
+
+  private boolean accepts(String value) {
+    if (this == UPLINK_PROBES) {
+      List<String> entries = List.of(value.split(";", -1));
+      return value.isEmpty()
+          || (entries.size() <= PROBES_MAX
+              && entries.stream().allMatch(entry -> UplinkProbe.parse(entry).isPresent()));
+    }
+    int number = value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : -1;
+    return words.isEmpty() ? number >= min && number <= max : words.contains(value);
+  }
+}
