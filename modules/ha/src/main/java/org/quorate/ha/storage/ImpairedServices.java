@@ -2,6 +2,7 @@ package org.quorate.ha.storage;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -10,7 +11,6 @@ import org.quorate.ha.crm.EvacuationVerdict;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
-import org.quorate.ha.impairment.StoragePolicy;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
 import org.quorate.ha.probe.SteadyServices;
@@ -44,7 +44,9 @@ public final class ImpairedServices {
                 new StorageWatch.Impaired(
                     placement.impairments().policy(sid),
                     cause.phrase(),
-                    verdict instanceof EvacuationVerdict.Leave));
+                    verdict instanceof EvacuationVerdict.Stay stay
+                        ? Optional.of(stay.reason().text())
+                        : Optional.empty()));
           }
         });
     return impaired;
@@ -56,8 +58,9 @@ public final class ImpairedServices {
     Map<ServiceId, StorageWatch.Impaired> checked = new TreeMap<>(impaired);
     checked.replaceAll(
         (sid, how) ->
-            how.policy() == StoragePolicy.RELOCATE && how.elsewhere() && !canEnd.test(sid)
-                ? new StorageWatch.Impaired(how.policy(), how.lack(), true, false)
+            how.leaves() && !canEnd.test(sid)
+                ? how.stays(
+                    "the node may hold writes for that file server. Restore the connection, or reset the node so that the guest fails over")
                 : how);
     return checked;
   }

@@ -3,6 +3,7 @@ package org.quorate.ha.storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.ha.impairment.StoragePolicy;
@@ -10,34 +11,35 @@ import org.quorate.model.ServiceId;
 
 /**
  * Handles the guests of one node that cannot reach one of their storages. It applies each guest's
- * {@link StoragePolicy} after a continuous outage of two minutes, by this node's own clock. A
- * relocation is an order to the LRM, which stops the guest first: one that cannot be stopped stays.
+ * {@link StoragePolicy} once the fault is confirmed, which is after its grace period. A relocation
+ * is an order to the LRM, which stops the guest first: one that cannot be stopped stays.
  *
  * <p>Every legal change of a guest ({@code StorageWatchTest} reads this table). A guest that is
  * <em>served</em> is not tracked. <em>Impaired</em>: it runs here in steady state, and a storage of
  * its disks is unreachable.
  *
  * <pre>
- * | from    | to      | trigger                                                                 |
- * | served  | waiting | it is impaired                                                          |
- * | waiting | ordered | for two minutes; to be relocated, and a node may take it                |
- * | waiting | told    | for two minutes; to be told, or to be relocated and that is not possible |
- * | told    | ordered | it is to be relocated, and a node may take it now                       |
- * | ordered | waiting | the LRM has taken the order, or nobody has for a minute                 |
- * | waiting | served  | it is not impaired any more                                             |
- * | told    | served  | it is not impaired any more                                             |
- * | ordered | served  | it is not impaired any more; the order is withdrawn                     |
+ * | from    | to      | trigger                                                  |
+ * | served  | ordered | it is impaired, is to be relocated, and can be           |
+ * | served  | told    | it is impaired and stays; each new reason is reported    |
+ * | told    | ordered | it is to be relocated, and can be now                    |
+ * | ordered | waiting | the LRM has taken the order, or nobody has for a minute  |
+ * | ordered | told    | it can no longer be relocated; the order is withdrawn    |
+ * | waiting | told    | it still runs here after a minute                        |
+ * | waiting | served  | it is not impaired any more                              |
+ * | told    | served  | it is not impaired any more                              |
+ * | ordered | served  | it is not impaired any more; the order is withdrawn      |
  * </pre>
  */
 public final class StorageWatch {
-  /** Network switches and filers reboot within this time. */
-  public static final long PATIENCE_MS = 120_000;
-
   /** A healthy LRM runs a round within this time. */
   static final long ORDER_MAX_MS = 60_000;
 
   /** The retry delay for a guest that could not be stopped. */
   static final long AGAIN_MS = 600_000;
+
+  /** A reason that keeps changing must not flood the cluster log. */
+  private static final long TOLD_AGAIN_MS = 60_000;
 
   /** The state of an impaired guest. */
   public enum State {
@@ -46,8 +48,8 @@ public final class StorageWatch {
     ORDERED
   }
 
-  /** A tracked guest, and when it entered its state. */
-  public record Watched(State state, long sinceMs) {}
+  /** A tracked guest, when it entered its state, and the reported reason for which it stays. */
+  public record Watched(State state, long sinceMs, String told) {}
 
   /**
    * The state between steps.
@@ -68,12 +70,17 @@ public final class StorageWatch {
    *
    * @param lack describes the unreachable storage, as {@code cannot reach storage 'filer' (for 75
    *     s)}
-   * @param elsewhere a node that reaches its storages may take it over
-   * @param canEnd its end could be proven; otherwise a stop would only cost its memory
+   * @param obstacle why it cannot be relocated, as a clause; empty if it can
    */
-  public record Impaired(StoragePolicy policy, String lack, boolean elsewhere, boolean canEnd) {
-    public Impaired(StoragePolicy policy, String lack, boolean elsewhere) {
-      this(policy, lack, elsewhere, true);
+  public record Impaired(StoragePolicy policy, String lack, Optional<String> obstacle) {
+    /** Whether it is to be relocated, and can be. */
+    public boolean leaves() {
+      return policy == StoragePolicy.RELOCATE && obstacle.isEmpty();
+    }
+
+    /** The same guest with this obstacle. */
+    public Impaired stays(String because) {
+      return new Impaired(policy, lack, Optional.of(because));
     }
   }
 
@@ -143,69 +150,60 @@ public final class StorageWatch {
   private void change(ServiceId sid, Impaired how, boolean taken) {
     Watched guest = guests.get(sid);
     if (guest == null) {
-      enter(sid, State.WAITING);
+      act(sid, how);
       return;
     }
-    long forMs = nowMs - guest.sinceMs();
+    boolean late = nowMs - guest.sinceMs() >= ORDER_MAX_MS;
     switch (guest.state()) {
       case WAITING -> {
-        if (forMs >= PATIENCE_MS) {
-          act(sid, how, true);
+        if (late) {
+          act(sid, how);
         }
       }
-      case TOLD -> act(sid, how, false);
+      case TOLD -> act(sid, how);
       case ORDERED -> {
-        if (taken || forMs >= ORDER_MAX_MS) {
+        if (taken || late) {
           commands.add(new Command.Withdraw(sid));
           enter(sid, State.WAITING);
+        } else if (!how.leaves()) {
+          commands.add(new Command.Withdraw(sid));
+          orderedMs.remove(sid);
+          act(sid, how);
         }
       }
     }
   }
 
-  private void act(ServiceId sid, Impaired how, boolean tells) {
-    switch (how.policy()) {
-      case WAIT -> {}
-      case TELL -> {
-        if (tells) {
-          tell(
-              sid,
-              how,
-              "it waits for the storage, because impaired-storage is set to 'tell' (report only)");
-        }
-      }
-      case RELOCATE -> {
-        if (how.elsewhere() && !how.canEnd()) {
-          if (tells) {
-            tell(
-                sid,
-                how,
-                "it is not relocated, because the node may hold writes for that file server. Restore"
-                    + " the connection, or reset the node so that the guest fails over");
-          }
-        } else if (how.elsewhere() && !orderedMs.containsKey(sid)) {
-          enter(sid, State.ORDERED);
-          orderedMs.put(sid, nowMs);
-          commands.add(new Command.Relocate(sid, "its node " + how.lack()));
-        } else if (tells) {
-          tell(
-              sid,
-              how,
-              how.elsewhere()
-                  ? "its relocation failed and will be retried in a few minutes"
-                  : "no other node is eligible, so it waits for the storage");
-        }
+  private void act(ServiceId sid, Impaired how) {
+    if (how.leaves() && !orderedMs.containsKey(sid)) {
+      enter(sid, State.ORDERED);
+      orderedMs.put(sid, nowMs);
+      commands.add(new Command.Relocate(sid, "its node " + how.lack()));
+      return;
+    }
+    String consequence =
+        switch (how.policy()) {
+          case WAIT -> "";
+          case TELL ->
+              "it waits for the storage, because impaired-storage is set to 'tell' (report only)";
+          case RELOCATE ->
+              how.obstacle()
+                  .map(why -> "it waits for the storage, because " + why)
+                  .orElse("its relocation failed and will be retried in a few minutes");
+        };
+    Watched before = guests.get(sid);
+    if (before == null
+        || before.state() != State.TOLD
+        || (!before.told().equals(consequence) && nowMs - before.sinceMs() >= TOLD_AGAIN_MS)) {
+      guests.put(sid, new Watched(State.TOLD, nowMs, consequence));
+      if (!consequence.isEmpty()) {
+        commands.add(
+            new Command.Tell(sid, "is running, but its node " + how.lack() + ": " + consequence));
       }
     }
-  }
-
-  private void tell(ServiceId sid, Impaired how, String consequence) {
-    enter(sid, State.TOLD);
-    commands.add(
-        new Command.Tell(sid, "is running, but its node " + how.lack() + ": " + consequence));
   }
 
   private void enter(ServiceId sid, State state) {
-    guests.put(sid, new Watched(state, nowMs));
+    guests.put(sid, new Watched(state, nowMs, ""));
   }
 }

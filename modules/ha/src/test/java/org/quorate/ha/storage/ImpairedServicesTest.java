@@ -51,7 +51,7 @@ class ImpairedServicesTest {
         .values()
         .iterator()
         .next()
-        .elsewhere();
+        .leaves();
   }
 
   private static PlacementReading placement(ServiceId sid, Set<NodeName> stalled) {

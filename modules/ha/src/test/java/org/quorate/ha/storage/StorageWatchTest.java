@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,15 +53,20 @@ class StorageWatchTest {
   }
 
   private static Impaired impaired(StoragePolicy policy, boolean elsewhere) {
-    return new Impaired(policy, LACK, elsewhere);
+    return new Impaired(
+        policy, LACK, elsewhere ? Optional.empty() : Optional.of("no other node is eligible"));
   }
 
   @Test
-  void aGuestIsRelocatedAfterTwoMinutesWithoutABreak() {
+  void anOrderIsWithdrawnWhenItsTargetIsLostAndRepeatedWhenItReturns() {
     Impaired how = impaired(StoragePolicy.RELOCATE, true);
-    assertThat(seconds(115, how, false)).isEmpty();
-    assertThat(seconds(5, null, false)).isEmpty();
-    assertThat(seconds(120, how, false)).isEmpty();
+    assertThat(seconds(5, how, false)).singleElement().isInstanceOf(Command.Relocate.class);
+    assertThat(seconds(5, how.stays("HA is disarmed"), false))
+        .startsWith(new Command.Withdraw(SID));
+    assertThat(seconds(600, how.stays("it has local disks"), false))
+        .singleElement()
+        .asString()
+        .contains("because it has local disks");
     assertThat(seconds(5, how, false))
         .containsExactly(new Command.Relocate(SID, "its node " + LACK));
   }
@@ -68,7 +74,7 @@ class StorageWatchTest {
   @Test
   void whatCouldNotBeStoppedIsToldAndTriedAgainLater() {
     Impaired how = impaired(StoragePolicy.RELOCATE, true);
-    seconds(125, how, false);
+    seconds(5, how, false);
     assertThat(seconds(5, how, true)).containsExactly(new Command.Withdraw(SID));
     assertThat(seconds(300, how, false)).singleElement().isInstanceOf(Command.Tell.class);
     assertThat(seconds(300, how, false)).contains(new Command.Relocate(SID, "its node " + LACK));
@@ -99,7 +105,7 @@ class StorageWatchTest {
                 SID,
                 "is running, but its node "
                     + LACK
-                    + ": no other node is eligible, so it waits for the storage"));
+                    + ": it waits for the storage, because no other node is eligible"));
   }
 
   @Test
