@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.placement.Rebalancing.Outcome;
 import org.quorate.ha.placement.Rebalancing.Step;
@@ -43,6 +49,7 @@ class RebalancingTest {
   private final Map<ServiceId, ServiceConfig> configs = new TreeMap<>();
   private final List<Rule> rules = new ArrayList<>();
   private final SortedSet<NodeName> stalled = new TreeSet<>();
+  private Impairments impairments = Impairments.NONE;
   private Map<String, String> crs = Map.of("ha", "static", "ha-auto-rebalance", "1");
 
   @Test
@@ -82,6 +89,36 @@ class RebalancingTest {
     assertThat(step(2).outcome())
         .isInstanceOfSatisfying(
             Outcome.Move.class, move -> assertThat(move.leader()).hasToString("vm:102"));
+  }
+
+  @Test
+  void aNodeUnderPressureGivesUpAGuestWithinTheThresholdAndGetsNone() {
+    for (int vmid = 100; vmid < 110; vmid++) {
+      started("vm:" + vmid, vmid < 106 ? NODE1 : NODE2);
+    }
+    assertThat(step(2).outcome()).isEqualTo(new Outcome.Nothing());
+    pressure(NODE1, NODE2);
+    assertThat(step(2).outcome()).isInstanceOf(Outcome.Move.class);
+
+    services.replaceAll((_, record) -> record.withNode(NODE2));
+    assertThat(step(2).outcome()).isEqualTo(new Outcome.Nothing());
+  }
+
+  private void pressure(NodeName busy, NodeName idle) {
+    var cpu =
+        new Impairment(
+            new Facility(ImpairmentKind.PRESSURE, "CPU"), Impairment.Stage.CONFIRMED, 300, "");
+    impairments =
+        new Impairments(
+            ImpairmentSettings.parse("pressure=migrate"),
+            Map.of(
+                busy,
+                ImpairmentReport.of(List.of(cpu), Set.of()),
+                idle,
+                ImpairmentReport.of(List.of(), Set.of())),
+            Set.of(),
+            Map.of(),
+            Map.of());
   }
 
   @Test
@@ -239,7 +276,7 @@ class RebalancingTest {
         compiled(),
         services,
         configs,
-        new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), Impairments.NONE));
+        new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), impairments));
   }
 
   private org.quorate.ha.rules.CompiledRules compiled() {
