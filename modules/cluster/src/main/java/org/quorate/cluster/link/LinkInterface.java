@@ -9,14 +9,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
-import org.quorate.model.kernel.Sysfs;
+import org.quorate.model.kernel.InterfaceStack;
 
 /**
  * An address of a node that a Corosync link uses or could use. Nodes publish it as JSON.
@@ -25,13 +24,7 @@ import org.quorate.model.kernel.Sysfs;
  * @param links the numbers of the links that use it
  */
 public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<Integer> links) {
-  /** The kernel links a stacked interface to those below it with entries of this prefix. */
-  private static final String LOWER = "lower_";
-
   private static final Pattern GUEST_PORT = Pattern.compile("(tap|veth|fwpr|vnet).*");
-
-  /** The hardware types of Ethernet and InfiniBand, from {@code linux/if_arp.h}. */
-  private static final Set<String> WIRED = Set.of("1", "32");
 
   public LinkInterface {
     devices = Set.copyOf(devices);
@@ -86,25 +79,12 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
     }
     boolean stacked = Files.exists(device.resolve("bridge"));
     Set<String> devices = new TreeSet<>();
-    for (String entry : Objects.requireNonNullElse(device.toFile().list(), new String[0])) {
-      if (entry.startsWith(LOWER)) {
-        stacked = true;
-        String lower = entry.substring(LOWER.length());
-        if (!GUEST_PORT.matcher(lower).matches()) {
-          devices.addAll(devicesBelow(interfaces, lower));
-        }
+    for (String lower : InterfaceStack.below(device)) {
+      stacked = true;
+      if (!GUEST_PORT.matcher(lower).matches()) {
+        devices.addAll(devicesBelow(interfaces, lower));
       }
     }
-    return stacked || isTunnel(device) ? devices : Set.of(name);
-  }
-
-  /** A tunnel's traffic takes another interface, which only the routes tell. */
-  private static boolean isTunnel(Path device) {
-    String type = Sysfs.read(device, "type");
-    return !(type.isEmpty() || WIRED.contains(type))
-        || Files.exists(device.resolve("tun_flags"))
-        || Sysfs.read(device, "uevent")
-            .lines()
-            .anyMatch(line -> line.matches("DEVTYPE=(vxlan|geneve)"));
+    return stacked || InterfaceStack.isTunnel(device) ? devices : Set.of(name);
   }
 }

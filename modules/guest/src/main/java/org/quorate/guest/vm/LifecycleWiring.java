@@ -7,7 +7,7 @@ import org.quorate.guest.lifecycle.GuestStop;
 import org.quorate.guest.lifecycle.Hibernation;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.guest.lifecycle.VmRemoval;
-import org.quorate.guest.process.KernelFileLocks;
+import org.quorate.model.kernel.KernelFileLocks;
 
 /** Builds start, stop, hibernation and removal. */
 public final class LifecycleWiring {

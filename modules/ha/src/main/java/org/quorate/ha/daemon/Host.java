@@ -3,6 +3,7 @@ package org.quorate.ha.daemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
@@ -32,6 +33,7 @@ import org.quorate.ha.locks.LockStore;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.network.GuestProbes;
+import org.quorate.ha.sensor.HostSensors;
 import org.quorate.ha.sensor.Sensor;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -144,7 +146,9 @@ interface Host {
       return new StorageRounds.Look() {
         @Override
         public List<Sensor> sensors() {
-          return List.of(storages);
+          List<Sensor> all = new ArrayList<>(List.of(storages));
+          all.addAll(HostSensors.network(settings.run()));
+          return all;
         }
 
         @Override

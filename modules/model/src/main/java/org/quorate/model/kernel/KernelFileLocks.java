@@ -1,4 +1,4 @@
-package org.quorate.guest.process;
+package org.quorate.model.kernel;
 
 import java.io.IOException;
 import java.nio.file.Files;

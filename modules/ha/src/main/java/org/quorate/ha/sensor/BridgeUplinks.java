@@ -1,0 +1,206 @@
+package org.quorate.ha.sensor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.quorate.model.kernel.InterfaceStack;
+import org.quorate.model.kernel.Sysfs;
+
+/** Follows bridges down to their uplinks. An instance reads each interface once. */
+final class BridgeUplinks {
+  private static final Pattern GUEST_PORT =
+      Pattern.compile("(tap|veth|ifb|fwbr|fwln|fwpr)[0-9]+[ip][0-9]+");
+
+  /** The random names that LXC and Docker give to the ports of their containers. */
+  private static final Pattern FOREIGN_PORT = Pattern.compile("veth[0-9A-Za-z]{6,8}");
+
+  /** The alias of the bridges for guests' VLAN tags. The guests name the parent bridge. */
+  private static final String GENERATED = "quorate";
+
+  /** Twice the depth of a QinQ network on a bond; bounds the search in a mesh of bridges. */
+  private static final int DEPTH_MAX = 16;
+
+  private static final int IFF_UP = 1;
+
+  /**
+   * What lies below an interface.
+   *
+   * @param works whether any path has a carrier throughout
+   * @param faults of the other paths
+   * @param tunnels the interfaces whose carrier means nothing
+   * @param bridges those on the paths
+   */
+  record Uplink(boolean works, Set<String> faults, Set<String> tunnels, Set<String> bridges) {
+    private static final Uplink NONE = new Uplink(false, Set.of(), Set.of(), Set.of());
+    private static final Uplink WORKING = new Uplink(true, Set.of(), Set.of(), Set.of());
+
+    boolean exists() {
+      return works || !faults.isEmpty();
+    }
+
+    private Uplink or(Uplink other) {
+      return new Uplink(
+          works || other.works,
+          union(faults, other.faults),
+          union(tunnels, other.tunnels),
+          union(bridges, other.bridges));
+    }
+
+    private static Set<String> union(Set<String> some, Set<String> others) {
+      Set<String> all = new TreeSet<>(some);
+      all.addAll(others);
+      return all;
+    }
+  }
+
+  private enum Kind {
+    BRIDGE,
+    /** A bond or VLAN. */
+    STACKED,
+    /** A network card, or a veth that leaves this namespace. */
+    PORT,
+    /** A veth whose peer is in this namespace. */
+    PATCH,
+    /** Also dummy interfaces and those of Open vSwitch. */
+    TUNNEL,
+    IGNORED
+  }
+
+  /**
+   * @param fault empty if the interface is up and has a carrier
+   */
+  private record Link(Kind kind, List<String> below, String fault) {}
+
+  private final Path interfaces;
+  private final List<String> names;
+
+  /** Filled on first use. */
+  private final Map<String, Link> links = new HashMap<>();
+
+  /** The names by interface index; filled when the first veth is met. */
+  private final Map<String, String> indexed = new HashMap<>();
+
+  /**
+   * @param interfaces normally {@code /sys/class/net}
+   */
+  BridgeUplinks(Path interfaces) throws IOException {
+    this.interfaces = interfaces;
+    this.names = withoutGuests(Sysfs.list(interfaces));
+    if (names.isEmpty()) {
+      throw new IOException("cannot list the interfaces in " + interfaces);
+    }
+  }
+
+  private static List<String> withoutGuests(List<String> names) {
+    return names.stream().filter(GUEST_PORT.asMatchPredicate().negate()).toList();
+  }
+
+  List<String> bridges() {
+    return names.stream()
+        .filter(name -> Files.exists(interfaces.resolve(name, "bridge")))
+        .filter(name -> !read(name, "ifalias").equals(GENERATED))
+        .toList();
+  }
+
+  boolean hasOpenVswitch() {
+    return names.contains("ovs-system");
+  }
+
+  /** Without those of guests. */
+  List<String> ports(String bridge) {
+    return link(bridge).below();
+  }
+
+  Uplink of(String bridge) {
+    return follow(bridge, new HashSet<>());
+  }
+
+  /**
+   * Neither level suffices: guests give a bridge its carrier, a bond without link monitoring never
+   * loses it, and a bond below {@code min_links} has none although its ports do.
+   */
+  private Uplink follow(String name, Set<String> path) {
+    if (path.size() >= DEPTH_MAX || !path.add(name)) {
+      return Uplink.NONE;
+    }
+    Link link = link(name);
+    Uplink found =
+        switch (link.kind()) {
+          case BRIDGE -> new Uplink(false, Set.of(), Set.of(), Set.of(name));
+          case TUNNEL -> new Uplink(false, Set.of(), Set.of(name), Set.of());
+          case PORT -> Uplink.WORKING;
+          case STACKED, PATCH, IGNORED -> Uplink.NONE;
+        };
+    for (String lower : link.below()) {
+      found = found.or(follow(lower, path));
+    }
+    path.remove(name);
+    return found.works() && !link.fault().isEmpty()
+        ? new Uplink(false, Set.of(link.fault()), found.tunnels(), found.bridges())
+        : found;
+  }
+
+  private Link link(String name) {
+    return links.computeIfAbsent(name, this::inspect);
+  }
+
+  private Link inspect(String name) {
+    Path device = interfaces.resolve(name);
+    String flags = read(name, "flags");
+    if (!flags.matches("0x[0-9a-f]{1,8}") || Files.exists(device.resolve("tun_flags"))) {
+      return new Link(Kind.IGNORED, List.of(), "");
+    }
+    String down = (Long.decode(flags) & IFF_UP) == 0 ? name + " is down" : "";
+    if (Files.exists(device.resolve("bridge"))) {
+      return new Link(Kind.BRIDGE, withoutGuests(InterfaceStack.below(device)), down);
+    }
+    String fault =
+        down.isEmpty() && read(name, "carrier").equals("0") ? "no carrier on " + name : down;
+    return Files.exists(device.resolve("device"))
+        ? new Link(Kind.PORT, List.of(), fault)
+        : inspectVirtual(name, fault);
+  }
+
+  private Link inspectVirtual(String name, String fault) {
+    Path device = interfaces.resolve(name);
+    List<String> below = InterfaceStack.below(device);
+    if (InterfaceStack.isTunnel(device)
+        || (below.isEmpty() && read(name, "operstate").equals("unknown"))) {
+      return new Link(Kind.TUNNEL, List.of(), "");
+    }
+    if (!below.isEmpty()) {
+      return new Link(Kind.STACKED, below, fault);
+    }
+    Optional<String> peer = peer(name);
+    if (peer.isPresent()) {
+      String master = Sysfs.linked(interfaces.resolve(peer.get()), "master");
+      boolean bridged = !master.isEmpty() && Files.exists(interfaces.resolve(master, "bridge"));
+      return new Link(Kind.PATCH, bridged ? List.of(master) : List.of(), fault);
+    }
+    return new Link(
+        FOREIGN_PORT.matcher(name).matches() ? Kind.IGNORED : Kind.PORT, List.of(), fault);
+  }
+
+  /** Indexes repeat in other namespaces, so both ends must name each other. */
+  private Optional<String> peer(String name) {
+    if (indexed.isEmpty()) {
+      names.forEach(one -> indexed.put(read(one, "ifindex"), one));
+      indexed.remove("");
+    }
+    return Optional.ofNullable(indexed.get(read(name, "iflink")))
+        .filter(peer -> !peer.equals(name) && name.equals(indexed.get(read(peer, "iflink"))))
+        .filter(peer -> InterfaceStack.below(interfaces.resolve(peer)).isEmpty());
+  }
+
+  private String read(String name, String attribute) {
+    return Sysfs.read(interfaces.resolve(name), attribute);
+  }
+}

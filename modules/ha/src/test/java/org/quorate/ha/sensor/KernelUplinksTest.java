@@ -1,0 +1,119 @@
+package org.quorate.ha.sensor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.model.kernel.SystemCalls;
+import org.quorate.model.process.Program;
+import org.quorate.testing.Suite;
+
+/** Uplinks and probes on the real kernel. The suite gives the JVM a network of its own. */
+@Tag(Suite.CONTAINERS)
+@Isolated
+class KernelUplinksTest {
+  private static final Facility BRIDGE = Facility.uplink("upbr0");
+
+  @TempDir Path root;
+  private Sensor sensor;
+
+  private static void run(String script) throws Exception {
+    Program.Result result = Program.run(List.of("sh", "-ec", script), Duration.ofMinutes(1));
+    assertThat(result.exitCode()).as(result.errors()).isZero();
+  }
+
+  @BeforeEach
+  void connect() throws Exception {
+    for (String name : List.of("sys", "proc", "usr")) {
+      Files.createSymbolicLink(root.resolve(name), Path.of("/", name));
+    }
+    run(
+        """
+        ip netns add upswitch
+        ip link add upbr0 group 77 up type bridge mcast_snooping 0
+        ip link add up0 group 77 up master upbr0 type veth peer name port netns upswitch
+        ip link add veth977i0 group 77 up master upbr0 type veth peer name guest netns upswitch
+        ip -n upswitch link set port up
+        ip -n upswitch link set guest arp off up
+        """);
+    sensor = new UplinkSensor(root, root.resolve("run"), SystemCalls::bootMs, Runnable::run);
+    until(() -> assertThat(read().working()).contains(BRIDGE));
+  }
+
+  @AfterEach
+  void disconnect() throws Exception {
+    run("ip link delete group 77; ip netns delete upswitch");
+  }
+
+  private SensorReading read() throws Exception {
+    return sensor.read(ImpairmentSettings.REPORT_ONLY);
+  }
+
+  private static void until(ThrowingRunnable check) {
+    Awaitility.await().untilAsserted(check);
+  }
+
+  @Test
+  void aPortIsUnpluggedSetDownAndRemoved() throws Exception {
+    run("ip -n upswitch link set port down");
+    assertThat(read().faults()).containsEntry(BRIDGE, "no carrier on up0");
+    run("ip link set up0 down");
+    assertThat(read().faults()).containsEntry(BRIDGE, "up0 is down");
+    run("ip link delete up0");
+    assertThat(read().faults()).containsEntry(BRIDGE, "its uplink port was removed");
+  }
+
+  @Test
+  void aPatchedBridgeSharesTheUplinkAndATunnelIsNone() throws Exception {
+    run(
+        """
+        ip link add upbr1 group 77 up type bridge
+        ip link add ln_up group 77 up master upbr1 type veth peer name pr_up
+        ip link set pr_up master upbr0 up
+        ip link add upbr2 group 77 up type bridge
+        ip link add upvx group 77 up master upbr2 type vxlan id 7 dstport 4789
+        """);
+    Facility patched = Facility.uplink("upbr1");
+    until(
+        () ->
+            assertThat(read().working())
+                .contains(BRIDGE, patched)
+                .doesNotContain(Facility.uplink("upbr2")));
+    assertThat(read().notes()).singleElement().asString().contains("tunnels", "upbr2");
+    run("ip -n upswitch link set port down");
+    assertThat(read().faults()).containsOnlyKeys(BRIDGE, patched);
+  }
+
+  @Test
+  void aReloadLastsUntilTheHolderOfTheLockDies() throws Exception {
+    Path lock =
+        Files.createFile(Files.createDirectories(root.resolve("run/network")).resolve(".lock"));
+    Files.setLastModifiedTime(lock, FileTime.fromMillis(1000));
+    ReloadWatch watch = new ReloadWatch(root);
+    assertThat(watch.check(0)).isEqualTo(ReloadWatch.State.IDLE);
+    Process holder =
+        new ProcessBuilder("sh", "-c", "exec flock -F \"$0\" cat >\"$0\"", lock.toString()).start();
+    try {
+      until(() -> assertThat(watch.check(10_000)).isEqualTo(ReloadWatch.State.RELOADING));
+      assertThat(watch.check(ReloadWatch.RELOAD_MAX_MS)).isEqualTo(ReloadWatch.State.RELOADING);
+      assertThat(watch.check(2 * ReloadWatch.RELOAD_MAX_MS)).isEqualTo(ReloadWatch.State.OVERDUE);
+    } finally {
+      holder.destroyForcibly().waitFor();
+    }
+    assertThat(watch.check(2 * ReloadWatch.RELOAD_MAX_MS)).isEqualTo(ReloadWatch.State.IDLE);
+  }
+}

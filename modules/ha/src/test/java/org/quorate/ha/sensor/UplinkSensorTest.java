@@ -1,0 +1,129 @@
+package org.quorate.ha.sensor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+
+/** Uplinks in a mock sysfs: a VLAN network on a bridge on a bond. */
+class UplinkSensorTest {
+  private static final Facility BRIDGE = Facility.uplink("vmbr0");
+  private static final Facility VNET = Facility.uplink("vnet");
+
+  @TempDir Path root;
+  private MockHost host;
+  private Sensor sensor;
+  private long nowMs;
+
+  @BeforeEach
+  void build() throws IOException {
+    host = new MockHost(root);
+    host.link("eno1", "device");
+    host.link("eno2", "device");
+    host.link("veth100i0");
+    host.link("fwpr101p0");
+    host.link("veth1a2b3c4");
+    host.link("bond0", "lower_eno1", "lower_eno2");
+    host.link(
+        "vmbr0",
+        "bridge",
+        "lower_bond0",
+        "lower_veth100i0",
+        "lower_fwpr101p0",
+        "lower_veth1a2b3c4");
+    host.link("vmbr0.5", "lower_vmbr0");
+    host.link("vnet", "bridge", "lower_vmbr0.5");
+    restart();
+  }
+
+  private void restart() {
+    sensor = new UplinkSensor(root, root.resolve("run"), () -> nowMs, Runnable::run);
+  }
+
+  private SensorReading read() throws Exception {
+    return sensor.read(ImpairmentSettings.REPORT_ONLY);
+  }
+
+  @Test
+  void theLastPortOfABondTakesTheUplinkFromAllBridgesAboveIt() throws Exception {
+    host.carrier("eno1", false);
+    assertThat(read().working()).containsOnly(BRIDGE, VNET);
+    host.write("sys/class/net/eno2/flags", "0x1002");
+    assertThat(read().faults())
+        .containsOnlyKeys(BRIDGE, VNET)
+        .containsEntry(VNET, "eno2 is down, no carrier on eno1");
+  }
+
+  @Test
+  void aSparePortIsNoFaultButACablePulledBeforeARestartOrBootIs() throws Exception {
+    host.carrier("bond0", false);
+    assertThat(read()).isEqualTo(SensorReading.NOTHING);
+    host.carrier("bond0", true);
+    read();
+    host.carrier("bond0", false);
+    for (String lost : List.of("var/lib/quorate/ha-uplinks", "run/ha-uplinks")) {
+      host.delete(lost);
+      restart();
+      assertThat(read().faults()).containsEntry(BRIDGE, "no carrier on bond0");
+    }
+  }
+
+  @Test
+  void aRemovedPortIsAFaultUntilTheConfigurationAgrees() throws Exception {
+    read();
+    host.delete("sys/class/net/vmbr0/lower_bond0");
+    assertThat(read().faults()).containsOnlyKeys(BRIDGE, VNET);
+    host.write("etc/network/interfaces.d/sdn", "iface vnet\n bridge_ports vmbr0.5");
+    host.write("etc/network/interfaces", "iface vmbr0 inet manual\n bridge-ports bond0");
+    assertThat(read().faults()).containsOnlyKeys(BRIDGE, VNET);
+    host.write("etc/network/interfaces", "iface vmbr0 inet manual\n bridge-ports none");
+    assertThat(read()).isEqualTo(SensorReading.NOTHING);
+  }
+
+  @Test
+  void aDeletedBridgeIsAFaultOnlyIfItIsConfigured() throws Exception {
+    read();
+    host.write("etc/network/interfaces", "iface vmbr0\n bridge-ports bond0");
+    host.delete("sys/class/net/vmbr0/bridge");
+    host.delete("sys/class/net/vnet/bridge");
+    assertThat(read().faults()).containsOnlyKeys(BRIDGE);
+  }
+
+  @Test
+  void aReloadThatNobodyFinishesEnds() throws Exception {
+    host.write("etc/network/interfaces.before", "");
+    assertThat(read().reloading()).isTrue();
+    nowMs += ReloadWatch.TRIAL_MAX_MS;
+    assertThat(read().reloading()).isFalse();
+    assertThat(read().notes()).singleElement().asString().contains("has not finished");
+  }
+
+  @Test
+  void openVswitchIsNamedAsNotMonitored() throws Exception {
+    host.link("ovs-system");
+    assertThat(read().notes()).singleElement().asString().contains("Open vSwitch");
+  }
+
+  @Property(tries = 100)
+  void anyConfigurationIsRead(@ForAll String text) {
+    assertThat(
+            ConfiguredPorts.parse(
+                text
+                    + "\niface "
+                    + text
+                    + "\nbridge-ports "
+                    + text
+                    + " \niface last\nbridge-ports a \\\n b"))
+        .containsEntry("last", Set.of("a", "b"));
+  }
+}

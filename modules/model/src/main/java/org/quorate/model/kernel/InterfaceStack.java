@@ -1,0 +1,35 @@
+package org.quorate.model.kernel;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** How the network interfaces in {@code /sys/class/net} build on each other. */
+public final class InterfaceStack {
+  /** The kernel links a stacked interface to those below it with entries of this prefix. */
+  private static final String LOWER = "lower_";
+
+  /** The hardware types of Ethernet and InfiniBand, from {@code linux/if_arp.h}. */
+  private static final Set<String> WIRED = Set.of("1", "32");
+
+  private InterfaceStack() {}
+
+  /** The ports of a bridge or bond, or the parent of a VLAN. */
+  public static List<String> below(Path device) {
+    return Sysfs.list(device).stream()
+        .filter(entry -> entry.startsWith(LOWER))
+        .map(entry -> entry.substring(LOWER.length()))
+        .toList();
+  }
+
+  /** A tunnel's traffic takes another interface, which only the routes tell. */
+  public static boolean isTunnel(Path device) {
+    String type = Sysfs.read(device, "type");
+    return !(type.isEmpty() || WIRED.contains(type))
+        || Files.exists(device.resolve("tun_flags"))
+        || Sysfs.read(device, "uevent")
+            .lines()
+            .anyMatch(line -> line.matches("DEVTYPE=(vxlan|geneve)"));
+  }
+}
