@@ -60,6 +60,10 @@ class HaManagerTest {
               "/status/disarm-ha",
               Parameters.builder().required("resource-mode", Type.STRING, "How.").build()),
           method(Verb.POST, "/status/arm-ha", Parameters.none()),
+          method(
+              Verb.PUT,
+              "/quorate/impairments/options",
+              Parameters.builder().optional("storage-grace", Type.STRING, "Seconds.").build()),
           method(Verb.GET, "/quorate/why/{sid}", Parameters.none()),
           method(
               Verb.GET,
@@ -284,5 +288,44 @@ class HaManagerTest {
     Terminal wrong = terminal((verb, path, parameters) -> null);
     assertThat(wrong.run("quorate", "completion", "qem")).isEqualTo(255);
     assertThat(wrong.complained()).contains("unknown program 'qem'");
+  }
+
+  @Test
+  void impairmentsAreListedAndTheirOptionsAreReadUnlessOneIsGiven() {
+    Map<String, Object> guest = Map.of("sid", "vm:100", "outcome", "it stays", "remedy", "wait");
+    Map<String, Object> fault =
+        Map.of(
+            "kind",
+            "uplink",
+            "stage",
+            "confirmed",
+            "text",
+            "has no uplink",
+            "action",
+            "report",
+            "effect",
+            "none",
+            "guests",
+            List.of(guest));
+    Map<String, Object> node =
+        Map.of("node", "node1", "state", "impaired", "impairments", List.of(fault));
+    Terminal terminal =
+        terminal((verb, _, _) -> verb == Verb.GET ? Map.of("nodes", List.of(node)) : null);
+    for (String rest : List.of("", "options", "options --storage-grace 30", "release node2")) {
+      assertThat(terminal.run(("ha-manager impairments " + rest).split(" "))).as(rest).isZero();
+    }
+    assertThat(terminal.shown().lines())
+        .containsExactly(
+            "node1: impaired",
+            "  confirmed: has no uplink",
+            "    uplink=report: none",
+            "    vm:100: it stays; wait");
+    String path = HA + "/quorate/impairments";
+    assertThat(terminal.called)
+        .containsExactly(
+            "GET " + path + " {}",
+            "GET " + path + "/options {}",
+            "PUT " + path + "/options {storage-grace=30}",
+            "POST " + path + "/release/node2 {}");
   }
 }

@@ -17,9 +17,24 @@ public final class Placement {
    * @param requiredBytes what a target must have free: its configured memory
    * @param targets the nodes to which it can migrate
    * @param obstacle why it cannot, if there is no such node
+   * @param avoided the targets that are impaired, and used only if it fits on no other
    */
   public record Candidate(
-      int vmid, long memoryBytes, long requiredBytes, Set<String> targets, String obstacle) {}
+      int vmid,
+      long memoryBytes,
+      long requiredBytes,
+      Set<String> targets,
+      String obstacle,
+      Set<String> avoided) {
+    public Candidate(
+        int vmid, long memoryBytes, long requiredBytes, Set<String> targets, String obstacle) {
+      this(vmid, memoryBytes, requiredBytes, targets, obstacle, Set.of());
+    }
+
+    private boolean suits(Map.Entry<String, Long> free) {
+      return free.getValue() >= requiredBytes && !avoided.contains(free.getKey());
+    }
+  }
 
   private Placement() {}
 
@@ -39,7 +54,7 @@ public final class Placement {
       Optional<Map.Entry<String, Long>> best =
           free.entrySet().stream()
               .filter(node -> guest.targets().contains(node.getKey()))
-              .max(Map.Entry.comparingByValue());
+              .max(Comparator.comparing(guest::suits).thenComparing(Map.Entry.comparingByValue()));
       if (best.isEmpty()) {
         destinations.put(
             guest.vmid(),

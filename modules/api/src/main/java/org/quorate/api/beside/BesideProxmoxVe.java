@@ -15,6 +15,7 @@ import org.quorate.api.Method;
 import org.quorate.api.MethodTable;
 import org.quorate.api.ha.FencingMethods;
 import org.quorate.api.ha.HaFenceMethods;
+import org.quorate.api.ha.HaImpairmentMethods;
 import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.ha.HaMethods;
 import org.quorate.api.ha.HaProbeMethods;
@@ -28,6 +29,7 @@ import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.locks.EtcPveLocks;
+import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.fence.FenceAuditLog;
 import org.quorate.ha.manage.fence.FenceDeviceReports;
@@ -74,6 +76,8 @@ public final class BesideProxmoxVe {
                 new HaMethods(resources, cluster, evacuation),
                 new HaInsightMethods(resources, cluster, InstantSource.system(), evacuation),
                 new HaProbeMethods(resources, cluster),
+                new HaImpairmentMethods(
+                    resources, cluster, new CrmCommands(resources, cluster, evacuation)),
                 new HaFenceMethods(resources, devices),
                 new FencingMethods(
                     devices,

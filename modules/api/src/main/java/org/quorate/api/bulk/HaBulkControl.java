@@ -45,4 +45,10 @@ public record HaBulkControl(HaRequests ha, BooleanSupplier absent) implements Ha
   public boolean isAbsent() {
     return absent.getAsBoolean();
   }
+
+  @Override
+  public Optional<ImpairedTarget> impairment(ServiceId sid, NodeName target) throws IOException {
+    return ha.objection(sid, target)
+        .map(one -> new ImpairedTarget(one.text(), one.barred(), one.avoided()));
+  }
 }

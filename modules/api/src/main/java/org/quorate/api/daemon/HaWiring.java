@@ -20,6 +20,7 @@ import org.quorate.api.ha.CrmCommandMethods;
 import org.quorate.api.ha.FencingMethods;
 import org.quorate.api.ha.HaFenceMethods;
 import org.quorate.api.ha.HaGroupMethods;
+import org.quorate.api.ha.HaImpairmentMethods;
 import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.ha.HaMethods;
 import org.quorate.api.ha.HaProbeMethods;
@@ -132,6 +133,7 @@ final class HaWiring {
         new HaProbeMethods(resources, cluster),
         new HaStartOrderMethods(resources),
         new HaSiteMethods(resources),
+        new HaImpairmentMethods(resources, cluster, commands),
         new HaFenceMethods(resources, control),
         new FencingMethods(control, cluster, watchdogs, PowerCommands.Waits.DEFAULT, log),
         new WatchdogDrillMethods(new DrillRequests(run, SystemCalls::bootMs)));

@@ -62,6 +62,8 @@ public record GuestMigrateMethods(
           log -> {
             if (role == HaRole.NONE) {
               ha.warning(target).ifPresent(log::warn);
+              ha.objection(store.type().service(vmid), target)
+                  .ifPresent(objection -> log.warn(objection.warning()));
             }
             migration.run(log);
           });

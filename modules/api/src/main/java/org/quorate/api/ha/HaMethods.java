@@ -144,8 +144,9 @@ public final class HaMethods implements MethodSet {
             "impaired-storage",
             Type.oneOf("tell", "wait", "relocate"),
             "Action when the guest's node cannot reach a storage that holds the guest's disks:"
-                + " 'tell' (wait and log the problem; the default), 'wait' (only wait) or 'relocate'"
-                + " (restart the guest on another node)")
+                + " 'tell' (wait and log the problem), 'wait' (only wait) or 'relocate'"
+                + " (restart the guest on another node). Overrides the cluster's setting 'storage'"
+                + " of 'ha-manager impairments options', which is the default")
         .optional("group", Type.text(1, 64), "HA group (deprecated; use rules)")
         .optional("comment", Type.text(4096), "Comment");
   }

@@ -92,7 +92,7 @@ final class NoticeSources {
     add(OptionStore.DATACENTER, (_, file) -> OptionNotices.ofDatacenter(file.text()));
     add(
         ProfileFiles.QUORATE,
-        (path, file) -> OptionLines.notices(path, file.text(), KnownOptions.of("ha")));
+        (path, file) -> OptionLines.notices(path, file.text(), KnownOptions.of("ha impairments")));
     add(StorageConfig.PATH, (_, file) -> StorageNotices.of(file));
     add(
         "ceph.conf",

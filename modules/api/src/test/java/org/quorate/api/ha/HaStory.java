@@ -124,6 +124,7 @@ abstract class HaStory {
                     new PowerCommands.Waits(Duration.ZERO, Duration.ZERO),
                     (user, line) -> audit.add(user + " " + line)),
                 new HaSiteMethods(resources),
+                new HaImpairmentMethods(resources, cluster(), commands),
                 new HaRuleMethods(resources)),
             user -> Optional.of((path, privilege) -> false));
     api =

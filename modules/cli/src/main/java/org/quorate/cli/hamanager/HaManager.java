@@ -55,6 +55,7 @@ public final class HaManager implements Program {
     groups(program, session, arguments);
     program.addSubcommand("rules", RuleCommands.spec(session, arguments));
     program.addSubcommand("probe", ProbeCommands.spec(session, arguments));
+    program.addSubcommand("impairments", ImpairmentCommands.spec(session, arguments));
     program.addSubcommand("site", SiteCommands.spec(session, arguments));
     program.addSubcommand("order", OrderCommands.spec(session, arguments));
     program.addSubcommand("crm-command", CrmCommands.spec(session, arguments));
@@ -66,6 +67,7 @@ public final class HaManager implements Program {
     Commands.add(group, session, arguments, why(), forecast());
     group.addSubcommand("status", StatusCommand.spec(session));
     group.addSubcommand("probe", ProbeCommands.spec(session, arguments));
+    group.addSubcommand("impairments", ImpairmentCommands.spec(session, arguments));
     group.addSubcommand("order", OrderCommands.spec(session, arguments));
   }
 

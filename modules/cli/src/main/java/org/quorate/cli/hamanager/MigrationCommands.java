@@ -42,6 +42,9 @@ final class MigrationCommands {
               + ", which is on that node. Migrate that resource first, or change the rule"
               + " ('ha-manager rules list')");
     }
+    if (motion.get("warning") instanceof String warning) {
+      session.err().println("warning: " + warning);
+    }
     if (motion.get("comigrated-resources") instanceof List<?> followers) {
       session
           .out()

@@ -52,6 +52,7 @@ public final class ApiCommand {
   private @Nullable Caller caller;
   private Renderer renderer = (session, answer, parsed) -> TaskFollower.show(session, answer);
   private boolean outputFormat;
+  private boolean readsWithoutOptions;
   private boolean optionsOffered = true;
   private final List<String> offered = new ArrayList<>();
   private @Nullable String rest;
@@ -137,6 +138,12 @@ public final class ApiCommand {
     return this;
   }
 
+  /** Without any parameter, the command calls the path's GET method instead. */
+  public ApiCommand readingWithoutOptions() {
+    readsWithoutOptions = true;
+    return this;
+  }
+
   /** Sets the renderer and adds {@code --output-format}. */
   public ApiCommand show(Renderer text) {
     renderer = text;
@@ -213,7 +220,8 @@ public final class ApiCommand {
     if (caller != null) {
       return caller.call(given, fill(variables));
     }
-    Object answer = session.calls().call(verb, fill(variables), given);
+    Verb used = readsWithoutOptions && given.isEmpty() ? Verb.GET : verb;
+    Object answer = session.calls().call(used, fill(variables), given);
     return Options.format(parsed)
         .map(OutputFormat::renderer)
         .orElse(renderer)

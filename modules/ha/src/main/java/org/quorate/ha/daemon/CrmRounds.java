@@ -25,6 +25,7 @@ import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.crm.CrmReading;
 import org.quorate.ha.crm.CrmState;
 import org.quorate.ha.crm.PlacementReading;
+import org.quorate.ha.explain.ImpairmentEvents;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.ProfileFiles;
@@ -354,6 +355,7 @@ final class CrmRounds implements Rounds.Round {
     } else {
       LOG.info("{}", event);
     }
+    ImpairmentEvents.line(event).ifPresent(node.cluster()::log);
     if (event.event().equals("node_unresponsive")) {
       node.cluster()
           .log(

@@ -11,8 +11,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.lease.Lease;
 import org.quorate.ha.NodePresence;
-import org.quorate.ha.crm.EvacuationPlan;
-import org.quorate.ha.crm.EvacuationVerdict;
 import org.quorate.ha.order.StartWait;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.StartConstraints;
@@ -202,6 +200,7 @@ public final class Explainer {
       case STARTED -> started(config, record, ranking);
       case MIGRATE, RELOCATE, REQUEST_START_BALANCE -> {
         because.add("it is being migrated from " + node + " to " + record.target());
+        new EvacuationText(situation, sid, record).faultLeft().ifPresent(because::add);
         waitsFor.add("the LRM of " + node + " to complete the migration");
         next.add("it is started on " + record.target() + " after the migration");
         lost(node);
@@ -320,7 +319,7 @@ public final class Explainer {
       return;
     }
     if (facts.downtime().isPresent()) {
-      down(facts.downtime().get(), config, node);
+      down(facts.downtime().get(), config, record);
       return;
     }
     pin().ifPresent(pin -> because.add("it cannot fail over: " + pin));
@@ -334,7 +333,11 @@ public final class Explainer {
               + (config.maxRelocate() + 1)
               + " nodes tried)");
     }
-    if (pin().isEmpty()) {
+    EvacuationText impaired = new EvacuationText(situation, sid, record);
+    Optional<EvacuationText.Lines> departure = impaired.departure(obstacles);
+    Optional<EvacuationText.Lines> failback =
+        impaired.failback(config, ranking, facts.nowSeconds());
+    if (pin().isEmpty() && departure.isEmpty() && failback.isEmpty()) {
       because.add(placed(ranking, node));
     }
     Optional<NodeName> fenced = record.proof().flatMap(RecoveryProof::fencedNode);
@@ -346,7 +349,8 @@ public final class Explainer {
       because.add(
           "its previous node was fenced, so disk image locks left by that node do not prevent the start");
     }
-    impaired(node);
+    departure.ifPresent(this::add);
+    failback.ifPresent(this::add);
     if (!facts.waits().isEmpty()) {
       ordered(node);
     } else if (!record.running()) {
@@ -357,7 +361,7 @@ public final class Explainer {
       moves(better);
     }
     NodeName home = record.maintenanceNode();
-    if (home != null && !home.equals(node)) {
+    if (home != null && !home.equals(node) && failback.isEmpty()) {
       next.add("it returns to " + home + " when that node's maintenance ends");
     }
   }
@@ -374,7 +378,8 @@ public final class Explainer {
     }
   }
 
-  private void down(Downtime downtime, ServiceConfig config, NodeName node) {
+  private void down(Downtime downtime, ServiceConfig config, ServiceRecord record) {
+    NodeName node = record.node();
     because.add("it " + downtime.why());
     StartConstraints starts = situation.placement().starts();
     if (starts.awaited(sid, node).isPresent()) {
@@ -399,7 +404,7 @@ public final class Explainer {
               + node
               + " has held an HA lease for this guest");
     } else {
-      impaired(node);
+      new EvacuationText(situation, sid, record).departure(obstacles).ifPresent(this::add);
     }
   }
 
@@ -410,17 +415,9 @@ public final class Explainer {
         && guest.disks().stream().anyMatch(disk -> obstacle.contains("'" + disk.storage() + ":"));
   }
 
-  private void impaired(NodeName node) {
-    EvacuationVerdict verdict =
-        EvacuationPlan.of(situation.placement(), situation.status(), situation.services()).get(sid);
-    if (verdict != null) {
-      because.add("its node " + node + " " + verdict.cause().phrase());
-      next.add(
-          switch (verdict) {
-            case EvacuationVerdict.Leave leave -> "it is moved to " + leave.target();
-            case EvacuationVerdict.Stay stay -> "it stays, because " + stay.reason().text();
-          });
-    }
+  private void add(EvacuationText.Lines lines) {
+    because.addAll(lines.because());
+    next.addAll(lines.next());
   }
 
   private void ordered(NodeName node) {

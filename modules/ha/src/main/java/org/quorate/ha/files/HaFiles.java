@@ -201,6 +201,10 @@ public final class HaFiles {
       tree.directories("ha");
       tree.write(FENCE, after.text());
     }
+    ImpairmentLine impairments = new ImpairmentLine(tree.read(ProfileFiles.QUORATE).orElse(""));
+    if (impairments.entries().isEmpty()) {
+      tree.write(ProfileFiles.QUORATE, impairments.withRecommended().text());
+    }
   }
 
   /** The cluster's nodes, and former ones whose directory remains; any name without a cluster. */

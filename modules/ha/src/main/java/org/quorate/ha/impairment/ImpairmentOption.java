@@ -59,6 +59,26 @@ public enum ImpairmentOption {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  /** For the help of the API and the commands. */
+  public String description() {
+    return switch (this) {
+      case UPLINK -> "Action when a guest's bridge has lost its uplink";
+      case STORAGE -> "Action when a node cannot reach a guest's storage";
+      case HARDWARE -> "Action when a node's hardware is failing";
+      case QUARANTINE -> "Action when a node keeps failing";
+      case PRESSURE -> "Action on lasting CPU, memory or I/O pressure";
+      case UPLINK_GRACE -> "Grace period for a lost uplink, in seconds";
+      case STORAGE_GRACE -> "Grace period for an unreachable storage, in seconds";
+      case HARDWARE_GRACE -> "Grace period for failing hardware, in seconds";
+      case PRESSURE_GRACE -> "Grace period for pressure, in seconds";
+      case QUARANTINE_FAILURES -> "Failures within an hour that quarantine a node";
+      case QUARANTINE_TIME -> "Seconds without a failure that end a quarantine";
+      case MAX_NODES -> "Nodes that are evacuated at a time";
+      case OVERCOMMIT -> "Evacuate also to nodes whose memory is all assigned";
+      case UPLINK_PROBES -> "Addresses that answer while an uplink works";
+    };
+  }
+
   /** The value of an option that is not set. */
   public String fallback() {
     return fallback;

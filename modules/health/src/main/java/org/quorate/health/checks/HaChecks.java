@@ -225,6 +225,7 @@ public record HaChecks(
                   "quorum/margin",
                   "qdevice/*",
                   "storages/*",
+                  "impairments/uplink:*",
                   "ha/vm:*",
                   "ha/ct:*",
                   "ha/daemon:*",

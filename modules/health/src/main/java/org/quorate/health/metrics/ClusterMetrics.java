@@ -98,6 +98,7 @@ public record ClusterMetrics(
       backups(out, guests);
       replication(out, guests, shown);
       incidents(out);
+      new ImpairmentMetrics(out, shown).write(cluster);
     }
     return out.text();
   }

@@ -33,6 +33,7 @@ import org.quorate.health.checks.FencingChecks;
 import org.quorate.health.checks.FirewallCheck;
 import org.quorate.health.checks.HaChecks;
 import org.quorate.health.checks.HostChecks;
+import org.quorate.health.checks.ImpairmentCheck;
 import org.quorate.health.checks.LinkCheck;
 import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.checks.StorageChecks;
@@ -217,6 +218,7 @@ public final class HealthModule {
         new HealthCheck("watchdogs", REGULARLY, fencing::watchdogs),
         new HealthCheck("fence-devices", REGULARLY, fencing::fenceDevices),
         new HealthCheck("ha", REGULARLY, ha::ha),
+        new HealthCheck("impairments", REGULARLY, new ImpairmentCheck(cluster)::run),
         new HealthCheck("failover", RARELY, ha::failover),
         new HealthCheck("guests", REGULARLY, ha::guests),
         new HealthCheck("backups", REGULARLY, data::backups),

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.quorate.ceph.Health;
 import org.quorate.cluster.clock.ClockOffset;
 import org.quorate.cluster.link.InterfaceAddress;
@@ -35,6 +37,10 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaStatus;
@@ -105,6 +111,7 @@ final class TestCluster implements ClusterView, AutoCloseable {
       publish(id, PublishedStatus.GUESTS, id == 2 ? "{\"100\":{\"status\":\"running\"}}" : "{}");
       publish(id, WatchdogState.KEY, "standby, /dev/watchdog; profile fast");
       storages(id, NAS, 10);
+      impaired(id);
     }
     corosync("");
     write(
@@ -199,6 +206,17 @@ final class TestCluster implements ClusterView, AutoCloseable {
 
   void publish(int id, String key, String value) {
     values.put(name(id) + " " + key, value.getBytes(UTF_8));
+  }
+
+  /** Publishes a node's report, in which all else works. */
+  void impaired(int id, Impairment... impairments) {
+    Set<Facility> working =
+        new HashSet<>(Set.of(Facility.storage("nas"), Facility.uplink("vmbr0")));
+    Stream.of(impairments).map(Impairment::facility).forEach(working::remove);
+    publish(
+        id,
+        ImpairmentJson.KEY,
+        ImpairmentJson.text(ImpairmentReport.of(List.of(impairments), working)));
   }
 
   void unpublish(int id, String key) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -95,6 +97,7 @@ final class Destinations {
     context.evacuation().left(new NodeName(node)).stream()
         .filter(guest -> guest.managed() && guest.stays())
         .forEach(guest -> held.put(guest.sid().name(), guest.why()));
+    LiveImpairments impairments = new LiveImpairments(cluster.ha(), cluster.view());
     List<Placement.Candidate> candidates = new ArrayList<>();
     for (Map<String, Object> row : cluster.resources().guestRows()) {
       if (node.equals(row.get("node")) && "running".equals(row.get("status")) && !isBusy(row)) {
@@ -106,7 +109,9 @@ final class Destinations {
             why == null
                 ? ask(node, GuestType.ofRow(row), vmid, memory, required)
                 : Optional.of(new Placement.Candidate(vmid, memory, required, Set.of(), why));
-        candidate.ifPresent(candidates::add);
+        if (candidate.isPresent()) {
+          candidates.add(narrowed(candidate.get(), GuestType.ofRow(row), impairments));
+        }
       }
     }
     Map<Integer, UpdateFacts.Destination> destinations = Placement.of(candidates, free);
@@ -122,6 +127,28 @@ final class Destinations {
         });
     requireCertain(unplaced);
     return destinations;
+  }
+
+  /** Without the targets on which the guest would lose a storage or its network. */
+  private static Placement.Candidate narrowed(
+      Placement.Candidate guest, GuestType type, LiveImpairments impairments) throws IOException {
+    Set<String> targets = new HashSet<>(guest.targets());
+    Set<String> avoided = new HashSet<>();
+    String obstacle = guest.obstacle();
+    for (String target : guest.targets()) {
+      LiveImpairments.Objection objection =
+          impairments
+              .objection(type.service(new VmId(guest.vmid())), new NodeName(target))
+              .orElse(null);
+      if (objection != null && objection.barred()) {
+        targets.remove(target);
+        obstacle = objection.text();
+      } else if (objection != null && objection.avoided()) {
+        avoided.add(target);
+      }
+    }
+    return new Placement.Candidate(
+        guest.vmid(), guest.memoryBytes(), guest.requiredBytes(), targets, obstacle, avoided);
   }
 
   /** A guest without a destination may be shut down, so every node must have given a verdict. */

@@ -22,6 +22,19 @@ public interface HaControl {
   /** Requests the migration of a guest. */
   void migrate(ServiceId sid, NodeName target) throws IOException;
 
+  /**
+   * An impairment of a migration's target.
+   *
+   * @param barred the guest would lose a storage or its network there
+   * @param avoided the node is to be chosen only if no other will do
+   */
+  record ImpairedTarget(String text, boolean barred, boolean avoided) {}
+
+  /** Empty if no impairment of the node concerns the guest. */
+  default Optional<ImpairedTarget> impairment(ServiceId sid, NodeName target) throws IOException {
+    return Optional.empty();
+  }
+
   /** Whether the host is shutting down without quorate-ha, so that nothing stops HA's guests. */
   boolean isAbsent();
 }

@@ -86,8 +86,12 @@ final class NodeEvacuation {
         throw new Refused("this node cannot migrate guests of its type");
       }
       EvacuationDriver.Candidate guest = driver.candidate(leaving.vmid(), copies);
-      NodeName to = target.isPresent() ? target.get() : choose(driver, guest);
       ServiceId sid = leaving.service();
+      NodeName to =
+          target.isPresent() ? target.get() : choose(driver, guest, impaired(sid, driver));
+      ha.impairment(sid, to)
+          .filter(one -> target.isPresent() || one.avoided())
+          .ifPresent(one -> log.warn(leaving.label() + ": " + one.text()));
       if (ha.controls(sid)) {
         ha.migrate(sid, to);
         log.line(leaving.label() + ": requested HA migration to node '" + to + "'");
@@ -101,23 +105,45 @@ final class NodeEvacuation {
     }
   }
 
+  private Map<NodeName, HaControl.ImpairedTarget> impaired(ServiceId sid, EvacuationDriver driver)
+      throws IOException {
+    Map<NodeName, HaControl.ImpairedTarget> impaired = new HashMap<>();
+    for (NodeName node : driver.targets()) {
+      ha.impairment(sid, node).ifPresent(one -> impaired.put(node, one));
+    }
+    return impaired;
+  }
+
   /**
-   * Chooses the suitable node that has received the fewest guests; one that could not be checked
-   * only if there is no other.
+   * Chooses the suitable node that has received the fewest guests; one that is impaired or could
+   * not be checked only if there is no other.
    */
-  NodeName choose(EvacuationDriver driver, EvacuationDriver.Candidate guest) throws IOException {
+  NodeName choose(
+      EvacuationDriver driver,
+      EvacuationDriver.Candidate guest,
+      Map<NodeName, HaControl.ImpairedTarget> impairments)
+      throws IOException {
     List<NodeName> verified = new ArrayList<>();
     List<NodeName> unchecked = new ArrayList<>();
+    List<NodeName> avoided = new ArrayList<>();
     Map<NodeName, String> why = new LinkedHashMap<>();
     for (NodeName node : driver.targets()) {
+      HaControl.ImpairedTarget impaired = impairments.get(node);
+      if (impaired != null && impaired.barred()) {
+        why.put(node, impaired.text());
+        continue;
+      }
       MigrationVerdict verdict = guest.forecast(node);
       if (!verdict.refusals().isEmpty()) {
         why.put(node, verdict.refusals().getFirst());
+      } else if (impaired != null && impaired.avoided()) {
+        avoided.add(node);
       } else {
         (verdict.unknown().isEmpty() ? verified : unchecked).add(node);
       }
     }
-    List<NodeName> able = verified.isEmpty() ? unchecked : verified;
+    List<NodeName> able =
+        !verified.isEmpty() ? verified : unchecked.isEmpty() ? avoided : unchecked;
     synchronized (given) {
       NodeName chosen =
           able.stream()

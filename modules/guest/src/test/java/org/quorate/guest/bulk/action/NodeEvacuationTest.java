@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -23,6 +24,7 @@ class NodeEvacuationTest {
       MigrationVerdict.unanswered(new IOException("timed out"));
 
   private final NodeEvacuation evacuation = new NodeEvacuation(null, Map.of(), null, false);
+  private final Map<NodeName, HaControl.ImpairedTarget> impaired = new HashMap<>();
 
   /** One guest, and the verdicts of node0, node1 and so on. */
   private record Nodes(List<MigrationVerdict> verdicts)
@@ -50,7 +52,7 @@ class NodeEvacuationTest {
 
   private String choose(MigrationVerdict... verdicts) throws IOException {
     Nodes nodes = new Nodes(List.of(verdicts));
-    return evacuation.choose(nodes, nodes).value();
+    return evacuation.choose(nodes, nodes, impaired).value();
   }
 
   @Test
@@ -66,5 +68,14 @@ class NodeEvacuationTest {
     assertThatThrownBy(() -> choose(SILENT, REFUSES))
         .isInstanceOf(Refused.class)
         .hasMessageContainingAll("timed out", "no bridge");
+  }
+
+  @Test
+  void aQuarantinedNodeIsTheLastResortAndOneWithoutUplinkIsNone() throws IOException {
+    impaired.put(new NodeName("node0"), new HaControl.ImpairedTarget("no uplink", true, false));
+    impaired.put(new NodeName("node1"), new HaControl.ImpairedTarget("quarantined", false, true));
+    assertThat(choose(ALLOWS, ALLOWS, ALLOWS)).isEqualTo("node2");
+    assertThat(choose(ALLOWS, ALLOWS, REFUSES)).isEqualTo("node1");
+    assertThatThrownBy(() -> choose(ALLOWS)).hasMessageContaining("no uplink");
   }
 }

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.explain.ImpairmentText;
 import org.quorate.ha.files.ReplicaFiles;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.config.RearmTimer;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.live.LiveCluster;
+import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.ha.manage.report.ServiceObservation;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.status.Disarm;
@@ -160,6 +162,27 @@ public final class CrmCommands implements HaRequests {
                 + "' is in maintenance mode, and guests that are not managed by HA are not migrated"
                 + " automatically: migrate this guest before the node goes down")
         : Optional.empty();
+  }
+
+  @Override
+  public Optional<LiveImpairments.Objection> objection(ServiceId sid, NodeName target)
+      throws IOException {
+    return new LiveImpairments(resources.files(), cluster).objection(sid, target);
+  }
+
+  /** Ends a node's quarantine, and forgets its failures. */
+  public void release(NodeName node) throws IOException {
+    resources.refuseUnknown(node, "node");
+    LiveImpairments now = new LiveImpairments(resources.files(), cluster);
+    if (!now.ofNodes().quarantined().contains(node)) {
+      throw new Refused("node '" + node + "' is not quarantined: see 'ha-manager impairments'");
+    }
+    Optional<String> older = ImpairmentText.olderMaster(now.ofNodes(), now.status());
+    if (older.isPresent()) {
+      throw new Refused(
+          "cannot release node '%s': %s. Update the master first".formatted(node, older.get()));
+    }
+    resources.edits().queue("release-node " + node);
   }
 
   @Override

@@ -135,6 +135,7 @@ public final class HaGuestRules {
       throws IOException, InterruptedException {
     ServiceId sid = type.service(vmid);
     log.line("requesting HA to migrate " + sid + " to node '" + target + "'");
+    ha.objection(sid, target).ifPresent(objection -> log.warn(objection.warning()));
     ha.await(sid, new HaGoal.Settled(), Progress.SILENT);
     for (ServiceId other : ha.move(sid, target)) {
       log.line(other + " is also migrated, because of a positive affinity rule");

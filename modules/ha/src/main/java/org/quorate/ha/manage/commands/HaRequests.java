@@ -3,6 +3,7 @@ package org.quorate.ha.manage.commands;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
@@ -99,6 +100,12 @@ public interface HaRequests {
 
   /** A warning about migrating a guest that HA does not control to that node; empty = none. */
   default Optional<String> warning(NodeName target) throws IOException {
+    return Optional.empty();
+  }
+
+  /** The impairment of a migration's target that concerns the guest, with or without HA. */
+  default Optional<LiveImpairments.Objection> objection(ServiceId sid, NodeName target)
+      throws IOException {
     return Optional.empty();
   }
 

@@ -7,7 +7,9 @@ import java.util.function.Function;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.FenceFile;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ImpairmentLine;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
@@ -83,6 +85,10 @@ public final class HaConfigEditor {
 
   public void fence(Edit<FenceFile> edit) {
     edit(HaFiles.FENCE, Optional.empty(), FenceFile::new, FenceFile::text, edit);
+  }
+
+  void impairments(Optional<String> digest, Edit<ImpairmentLine> edit) {
+    edit(ProfileFiles.QUORATE, digest, ImpairmentLine::new, ImpairmentLine::text, edit);
   }
 
   void sites(Edit<Sites> edit) {

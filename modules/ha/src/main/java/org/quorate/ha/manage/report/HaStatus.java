@@ -118,7 +118,9 @@ public final class HaStatus {
     for (ClusterNode node : cluster.nodes()) {
       watchdog(node).ifPresent(rows::add);
     }
-    rows.addAll(services(status));
+    HaImpairments impairments = new HaImpairments(files, view, now);
+    rows.addAll(services(status, impairments));
+    rows.addAll(impairments.statusRows());
     rows.addAll(new ExtraStatusRows(view, now).rows(status));
     for (ClusterNode node : cluster.nodes()) {
       ledger(node.name()).ifPresent(rows::add);
@@ -302,7 +304,8 @@ public final class HaStatus {
     return CTIME.format(Instant.ofEpochSecond(seconds).atZone(zone));
   }
 
-  private List<Map<String, Object>> services(ManagerStatus status) throws IOException {
+  private List<Map<String, Object>> services(ManagerStatus status, HaImpairments impairments)
+      throws IOException {
     Resources resources = files.resources();
     Map<ServiceId, Section> sections = sections();
     Set<ServiceId> all = new TreeSet<>(status.services().keySet());
@@ -315,6 +318,9 @@ public final class HaStatus {
       Optional<Downtime> downtime =
           status.leavesAlone() ? Optional.empty() : downtimes.of(sid, record, config);
       rows.add(service(sid, record, sections.get(sid), config, status.leavesAlone(), downtime));
+      if (record != null) {
+        impairments.mark(sid, record.node(), rows.getLast());
+      }
       if (downtime.isPresent() && record != null) {
         reasons.add(down(sid, record.node(), downtime.get()));
       }

@@ -1,0 +1,181 @@
+package org.quorate.ha.explain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.quorate.ha.crm.EvacuationPlan;
+import org.quorate.ha.crm.EvacuationVerdict;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentAction;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentOption;
+import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.NodeFailures;
+import org.quorate.ha.placement.Ranking;
+import org.quorate.ha.rules.CompiledRules;
+import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.GuestType;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** Says what the nodes' impairments mean for one HA guest. "It" is the guest. */
+public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord record) {
+  private static final String OPTIONS = "ha-manager impairments options";
+
+  /** Sentences for the parts of an {@link Explanation} with the same names. */
+  record Lines(List<String> because, List<String> next) {}
+
+  private Impairments impairments() {
+    return situation.placement().impairments();
+  }
+
+  /**
+   * Whether and why the guest leaves its node; empty if no fault concerns it.
+   *
+   * @param obstacles what prevents its migration to a node
+   */
+  Optional<Lines> departure(Function<NodeName, List<String>> obstacles) {
+    EvacuationVerdict verdict =
+        EvacuationPlan.of(situation.placement(), situation.status(), situation.services()).get(sid);
+    if (verdict == null) {
+      return Optional.empty();
+    }
+    List<String> because = new ArrayList<>(List.of(cause(verdict.cause())));
+    if (impairments().of(sid, record.node()).noneMatch(verdict.cause()::equals)) {
+      because.add("it follows an affinity partner that is affected");
+    }
+    List<String> found =
+        verdict instanceof EvacuationVerdict.Leave(Impairment cause, NodeName target)
+                && cause.kind() != ImpairmentKind.STORAGE
+            ? obstacles.apply(target)
+            : List.of();
+    found.forEach(why -> because.add("it cannot migrate: " + why));
+    return Optional.of(
+        new Lines(
+            because,
+            found.isEmpty()
+                ? Stream.concat(Stream.of(outcome(verdict)), remedy(verdict).stream()).toList()
+                : List.of(
+                    "remove the obstacle, or restart it on another node with 'ha-manager relocate %s NODE'"
+                        .formatted(sid))));
+  }
+
+  /** The fault of the node that a move in progress leaves. */
+  Optional<String> faultLeft() {
+    return impairments()
+        .of(sid, record.node())
+        .filter(Impairment::isActive)
+        .findFirst()
+        .map(this::cause);
+  }
+
+  private String cause(Impairment one) {
+    return "its node " + record.node() + " " + one.phrase();
+  }
+
+  public String outcome(EvacuationVerdict verdict) {
+    return switch (verdict) {
+      case EvacuationVerdict.Stay stay -> "it stays, because " + stay.reason().text();
+      case EvacuationVerdict.Leave leave when leave.cause().kind() == ImpairmentKind.STORAGE ->
+          "it is restarted on another node, provided that its node can rule out a late write";
+      case EvacuationVerdict.Leave leave ->
+          ImpairmentText.olderMaster(impairments(), situation.status())
+              .map(why -> "it stays, because " + why)
+              .orElse(
+                  (GuestType.VM.matches(sid) ? "it migrates live to " : "it is restarted on ")
+                      + leave.target());
+    };
+  }
+
+  /** What would let a guest leave that stays. */
+  public Optional<String> remedy(EvacuationVerdict verdict) {
+    if (!(verdict
+        instanceof EvacuationVerdict.Stay(Impairment cause, EvacuationVerdict.Reason reason))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        switch (reason) {
+          case NOT_ENABLED -> enabling(cause.kind());
+          case DISARMED -> "arm HA with 'ha-manager crm-command arm-ha'";
+          case RELOADING, BUSY -> "HA decides again when that has ended";
+          case WIDESPREAD -> "check what the nodes share, such as a switch or a storage server";
+          case GRACE_PERIOD ->
+              "HA acts when the fault has been measured for %d s"
+                  .formatted(impairments().settings().graceSeconds(cause.kind()));
+          case NO_RELOCATION ->
+              "allow it to move with 'ha-manager set %s --max-relocate 1'".formatted(sid);
+          case LOCAL_DISKS -> "restore the connection to the storage";
+          case MOVED_TOO_OFTEN ->
+              "check the guest, then move it with 'ha-manager migrate %s NODE'".formatted(sid);
+          case NO_TARGET ->
+              "a target must be allowed by the rules, and report that the guest's storages and uplinks work";
+          case NO_MEMORY ->
+              "free memory on another node, or run '%s --overcommit 1'".formatted(OPTIONS);
+          case NODE_LIMIT ->
+              "wait, or raise the limit with '%s --max-nodes %d'"
+                  .formatted(
+                      OPTIONS, impairments().settings().number(ImpairmentOption.MAX_NODES) + 1);
+        });
+  }
+
+  private String enabling(ImpairmentKind kind) {
+    boolean storage = kind == ImpairmentKind.STORAGE;
+    return storage && impairments().policies().containsKey(sid)
+        ? "its own setting is 'impaired-storage %s'; enable the action with 'ha-manager set %s --impaired-storage relocate'"
+            .formatted(impairments().policy(sid).text(), sid)
+        : "enable the action with '%s --%s %s'"
+            .formatted(OPTIONS, kind.text(), storage ? "relocate" : "migrate");
+  }
+
+  /** Why the guest does not return to the nodes that it prefers; empty unless they are impaired. */
+  Optional<Lines> failback(ServiceConfig config, Ranking ranking, long nowSeconds) {
+    if (impairments().nodes().isEmpty() || !ranking.chosen().equals(Optional.of(record.node()))) {
+      return Optional.empty();
+    }
+    List<String> because = new ArrayList<>();
+    List<String> next = new ArrayList<>();
+    CompiledRules rules = situation.rules().compiled();
+    for (NodeName node : homes(config, rules)) {
+      Optional<String> why =
+          impairments()
+              .fault(sid, node, ImpairmentKind.STORAGE)
+              .map(Impairment::phrase)
+              .or(() -> situation.placement().eligibility().objection(sid, node, rules));
+      if (why.isEmpty()) {
+        continue;
+      }
+      because.add("it does not fail back, because node %s %s".formatted(node, why.get()));
+      NodeFailures failures =
+          NodeFailures.of(situation.status()).getOrDefault(node, NodeFailures.NONE);
+      next.add(
+          failures.isQuarantined()
+                  && impairments().action(sid, ImpairmentKind.QUARANTINE) != ImpairmentAction.REPORT
+              ? "node %s %s; end that with 'ha-manager impairments release %s'"
+                  .formatted(
+                      node,
+                      ImpairmentText.quarantine(failures, impairments().settings(), nowSeconds),
+                      node)
+              : "it fails back when %s has recovered and has been stable".formatted(node));
+    }
+    return because.isEmpty() ? Optional.empty() : Optional.of(new Lines(because, next));
+  }
+
+  /** The nodes that it would move to if none were impaired. */
+  private SortedSet<NodeName> homes(ServiceConfig config, CompiledRules rules) {
+    SortedSet<NodeName> online = situation.online();
+    online.removeIf(node -> situation.status().node(node) != NodeState.ONLINE);
+    SortedSet<NodeName> homes = new TreeSet<>(rules.preferred(sid, online));
+    if (!config.failback() || homes.contains(record.node())) {
+      homes.retainAll(Stream.ofNullable(record.maintenanceNode()).toList());
+    }
+    homes.remove(record.node());
+    return homes;
+  }
+}

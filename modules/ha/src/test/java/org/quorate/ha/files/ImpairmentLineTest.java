@@ -1,0 +1,29 @@
+package org.quorate.ha.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.quorate.ha.impairment.ImpairmentOption;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.model.config.GuestConfig;
+import org.quorate.testing.property.ForAll;
+import org.quorate.testing.property.Property;
+
+class ImpairmentLineTest {
+  @Property(tries = 200)
+  void anEditTakesEffectInAnyFileAndKeepsItsOtherLines(@ForAll String value, @ForAll String rest) {
+    ImpairmentLine edited =
+        new ImpairmentLine(
+                "ha: absorb=1\nimpairments: "
+                    + value
+                    + "\n"
+                    + rest
+                    + "\nimpairments: uplink=avoid\n[other]\n")
+            .with(Map.of(ImpairmentOption.UPLINK, "migrate"), List.of());
+    assertThat(ImpairmentSettings.parse(edited.value()).get(ImpairmentOption.UPLINK))
+        .isEqualTo("migrate");
+    assertThat(GuestConfig.parse(edited.text()).get("ha")).contains("absorb=1");
+    assertThat(edited.with(Map.of(), List.of("uplink")).entries()).doesNotContainKey("uplink");
+  }
+}

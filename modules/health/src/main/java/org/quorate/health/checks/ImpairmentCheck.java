@@ -1,0 +1,155 @@
+package org.quorate.health.checks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentAction;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.manage.report.HaImpairments;
+import org.quorate.ha.manage.report.ImpairmentOverview;
+import org.quorate.ha.manage.report.ImpairmentOverview.Fault;
+import org.quorate.ha.manage.report.ImpairmentOverview.NodeEntry;
+import org.quorate.health.CheckOutcome;
+import org.quorate.health.Finding;
+import org.quorate.health.HealthStatus;
+import org.quorate.health.Words;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/** The check {@code impairments}. Its summary names those that are no finding. */
+public record ImpairmentCheck(ClusterFacts cluster) {
+  public CheckOutcome run() throws IOException {
+    HaImpairments now = new HaImpairments(cluster.ha(), cluster.view(), cluster.clock().instant());
+    ImpairmentOverview overview = now.overview();
+    List<Finding> findings = new ArrayList<>();
+    List<NodeName> unchecked = new ArrayList<>();
+    for (NodeEntry entry : overview.nodes()) {
+      NodeName node = new NodeName(entry.node());
+      entry.impairments().stream()
+          .filter(fault -> isFinding(fault, now.settings()))
+          .forEach(fault -> findings.add(finding(node, fault)));
+      if (entry.monitored() == 0) {
+        unchecked.add(node);
+      }
+    }
+    if (!overview.problems().isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "impairments/settings",
+              "a setting for impairments is ignored: " + overview.problems().getFirst(),
+              "Correct or delete it with 'ha-manager impairments options'."));
+    }
+    if (!cluster.info().clustered() && !unchecked.isEmpty() && findings.isEmpty()) {
+      return CheckOutcome.unused("not monitored on this standalone node");
+    }
+    return CheckOutcome.of(summary(overview, now.settings()), findings).without(unchecked);
+  }
+
+  /** A confirmed fault that can no longer be measured is suspected again, but has not ended. */
+  private static boolean isFinding(Fault fault, ImpairmentSettings settings) {
+    Impairment one = fault.impairment();
+    boolean lasting =
+        one.stage() == Impairment.Stage.CONFIRMED
+            || (one.isActive() && one.seconds() > settings.graceSeconds(one.kind()));
+    return lasting
+        && switch (one.kind()) {
+          case UPLINK, HARDWARE -> true;
+          case STORAGE ->
+              !fault.guests().isEmpty(); // the check of storages reports the outage itself
+          case QUARANTINE, PRESSURE -> settings.action(one.kind()) != ImpairmentAction.REPORT;
+        };
+  }
+
+  private Finding finding(NodeName node, Fault fault) {
+    Impairment one = fault.impairment();
+    String id =
+        "impairments/%s:%s%s"
+            .formatted(fault.kind(), node, fault.name().isEmpty() ? "" : ":" + fault.name());
+    String title =
+        "node " + node + " " + one.fault() + (one.detail().isEmpty() ? "" : ": " + one.detail());
+    String remedy =
+        "%s. %s Run 'ha-manager impairments' for details."
+            .formatted(repair(node, one.kind()), Words.sentence(fault.effect()));
+    Finding finding =
+        switch (one.kind()) {
+          case UPLINK ->
+              Finding.of(
+                  fault.guests().isEmpty() ? HealthStatus.WARNING : HealthStatus.CRITICAL,
+                  id,
+                  title,
+                  remedy);
+          case HARDWARE -> Finding.warning(id, title, remedy);
+          case PRESSURE -> Finding.warning(id, title, remedy).notifiedAfter(Duration.ofMinutes(10));
+          // Its incident is notified.
+          case QUARANTINE ->
+              Finding.warning(id, "node " + node + " " + fault.text(), remedy).notNotified();
+          case STORAGE ->
+              Finding.critical(
+                      id,
+                      "guests on node %s cannot reach their disks on storage '%s'"
+                          .formatted(node, fault.name()),
+                      remedy)
+                  .about(Finding.STORAGE, fault.name())
+                  .causedBy("storages/" + fault.name())
+                  .notifiedAfter(Duration.ofMinutes(1));
+        };
+    Set<String> ids =
+        fault.guests().stream()
+            .map(guest -> ServiceId.parse(guest.sid()).name())
+            .collect(Collectors.toSet());
+    return finding
+        .about(Finding.NODE, node)
+        .causedBy(QuorumChecks.offlineOrSick(cluster.info(), node.value()))
+        .affecting(
+            "running guests that are affected",
+            cluster.guestsOn(node, row -> ids.contains(String.valueOf(row.get("vmid")))));
+  }
+
+  private static String repair(NodeName node, ImpairmentKind kind) {
+    return switch (kind) {
+      case UPLINK -> "Check the bridge's ports, their cables and the switch";
+      case STORAGE -> "Restore the connection to the storage";
+      case HARDWARE -> "Move the guests off the node, and replace the failing part";
+      case QUARANTINE ->
+          "Find the cause with 'quorate incidents', then run 'ha-manager impairments release %s'"
+              .formatted(node);
+      case PRESSURE -> "Move guests off the node, or reduce their load";
+    };
+  }
+
+  private String summary(ImpairmentOverview overview, ImpairmentSettings settings) {
+    Set<String> parts = new LinkedHashSet<>();
+    for (NodeEntry node : overview.nodes()) {
+      node.impairments()
+          .forEach(fault -> parts.add("node " + node.node() + " " + brief(fault.impairment())));
+    }
+    if (parts.isEmpty()) {
+      parts.add("no node reports an impairment");
+    }
+    if (overview.nodes().stream().anyMatch(node -> !node.notes().isEmpty())) {
+      parts.add("'ha-manager impairments' lists what is not monitored");
+    }
+    if (cluster.nodes().size() > 1
+        && Stream.of(ImpairmentKind.values())
+            .allMatch(kind -> settings.action(kind) == ImpairmentAction.REPORT)) {
+      parts.add(
+          "HA only reports impairments until you run 'ha-manager impairments options --recommended 1'");
+    }
+    return String.join("; ", parts);
+  }
+
+  /** A summary is also shown to those who may not see the storage. */
+  private static String brief(Impairment one) {
+    if (!one.isActive()) {
+      return "is recovering";
+    }
+    return one.kind() == ImpairmentKind.STORAGE ? "cannot reach a storage" : one.fault();
+  }
+}
