@@ -38,6 +38,10 @@ public record HaSettings(
     Duration shutdownMax,
     FencePolicy fencing) {
 
+  /** The root directory for hardware and pressure readings; tests inject them through another. */
+  static final Path SENSOR_ROOT =
+      Path.of("/").resolve(System.getenv().getOrDefault("QUORATE_SENSOR_ROOT", "").strip());
+
   public static final HaSettings DEFAULT =
       new HaSettings(
           Tree.ETC_PVE,

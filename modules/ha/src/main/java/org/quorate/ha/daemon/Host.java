@@ -148,6 +148,7 @@ interface Host {
         public List<Sensor> sensors() {
           List<Sensor> all = new ArrayList<>(List.of(storages));
           all.addAll(HostSensors.network(settings.run()));
+          all.addAll(HostSensors.machine(HaSettings.SENSOR_ROOT, settings.run()));
           return all;
         }
 

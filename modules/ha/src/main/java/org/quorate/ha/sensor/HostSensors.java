@@ -1,5 +1,6 @@
 package org.quorate.ha.sensor;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -17,6 +18,25 @@ public final class HostSensors {
     var diskWriter =
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("uplink-record").factory());
-    return List.of(new UplinkSensor(root, run, SystemCalls::bootMs, diskWriter));
+    return List.of(
+        new UplinkSensor(root, run, SystemCalls::bootMs, diskWriter),
+        new UplinkProbeSensor(root, run));
+  }
+
+  /**
+   * None in a container, which sees the hardware and pressure of a machine that is not its own.
+   *
+   * @param root the files and programs are taken from below it
+   */
+  public static List<Sensor> machine(Path root, Path run) {
+    if (Files.exists(root.resolve("run/systemd/container"))) {
+      return List.of();
+    }
+    return List.of(
+        new RootFileSystemSensor(root, run),
+        new MemoryErrorSensor(root),
+        new SmartSensor(root, SystemCalls::bootMs),
+        new BmcSensor(root),
+        new PressureSensor(root));
   }
 }

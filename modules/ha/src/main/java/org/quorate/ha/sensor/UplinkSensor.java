@@ -23,7 +23,7 @@ import org.quorate.ha.impairment.UplinkProbe;
  * Reports the bridges that had an uplink and have none now. It remembers them across reboots too,
  * because nothing else tells a cable that was pulled before the boot from a spare port.
  */
-public final class UplinkSensor implements Sensor {
+final class UplinkSensor implements Sensor {
   private static final String FILE = "ha-uplinks";
 
   private final Path root;
@@ -41,7 +41,7 @@ public final class UplinkSensor implements Sensor {
    * @param run the daemon's state for the current boot
    * @param diskWriter runs writes in order, so that a hung system disk delays no reading
    */
-  public UplinkSensor(Path root, Path run, LongSupplier monotonicMs, Executor diskWriter) {
+  UplinkSensor(Path root, Path run, LongSupplier monotonicMs, Executor diskWriter) {
     this.root = root;
     this.monotonicMs = monotonicMs;
     this.diskWriter = diskWriter;

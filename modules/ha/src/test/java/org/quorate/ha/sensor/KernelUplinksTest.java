@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -115,5 +117,28 @@ class KernelUplinksTest {
       holder.destroyForcibly().waitFor();
     }
     assertThat(watch.check(2 * ReloadWatch.RELOAD_MAX_MS)).isEqualTo(ReloadWatch.State.IDLE);
+  }
+
+  @Test
+  void probesNeedNoAddressOnTheBridgeAndFailOnlyAfterAnAnswer() throws Exception {
+    Sensor probes = new UplinkProbeSensor(root, root.resolve("run"));
+    ImpairmentSettings both =
+        ImpairmentSettings.parse("uplink-probes=upbr0@192.0.2.1;upbr0@2001:db8::1");
+    SensorReading never = probes.read(both);
+    assertThat(never.faults()).isEmpty();
+    assertThat(never.notes()).hasSize(2).first().asString().contains("has not answered");
+    run("for a in 192.0.2.1/24 2001:db8::1/64; do ip -n upswitch addr add $a dev port; done");
+    SensorReading works = SensorReading.of(Map.of(), Set.of(BRIDGE));
+    until(() -> assertThat(probes.read(both)).isEqualTo(works));
+    run("ip addr add 192.0.2.2/24 dev upbr0; ip -n upswitch -6 addr flush dev port");
+    assertThat(probes.read(both)).isEqualTo(works);
+    run("ip -n upswitch addr flush dev port");
+    Sensor restarted = new UplinkProbeSensor(root, root.resolve("run"));
+    assertThat(restarted.read(ImpairmentSettings.REPORT_ONLY)).isEqualTo(SensorReading.NOTHING);
+    assertThat(restarted.read(both).faults())
+        .containsEntry(BRIDGE, "no answer from 192.0.2.1, 2001:db8::1");
+    Files.delete(root.resolve("usr"));
+    assertThat(restarted.read(both).unknown()).containsOnly(BRIDGE);
+    assertThat(restarted.read(both).notes()).first().asString().contains("iputils-arping");
   }
 }

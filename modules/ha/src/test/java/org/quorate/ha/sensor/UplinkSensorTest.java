@@ -126,4 +126,16 @@ class UplinkSensorTest {
                     + " \niface last\nbridge-ports a \\\n b"))
         .containsEntry("last", Set.of("a", "b"));
   }
+
+  @Test
+  void aProbeNeedsAUnicastAddress() {
+    for (String bad :
+        "dead.beef 10.1 010.0.0.1 1.2.3.256 0.0.0.0 ::1 ff02::1 ::ffff:1.2.3.4 1:::2"
+            .split(" ", -1)) {
+      assertThat(ImpairmentSettings.parse("uplink-probes=vmbr0@" + bad).problems())
+          .as(bad)
+          .hasSize(1);
+    }
+    assertThat(ImpairmentSettings.parse("uplink-probes=a@192.0.2.1;b@fe80::1").probes()).hasSize(2);
+  }
 }

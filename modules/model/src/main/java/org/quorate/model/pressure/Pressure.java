@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 import org.quorate.model.io.ReadLimit;
 
 /**
- * The share of the last 10 seconds in which some, or all, tasks were stalled on CPU, I/O or memory.
+ * The share of the last 10 seconds, unless stated otherwise, in which some, or all, tasks were
+ * stalled on CPU, I/O or memory.
  *
  * <p>Source: the kernel's Documentation/accounting/psi.rst.
  *
@@ -36,6 +37,10 @@ public record Pressure(Map<String, Double> percentages) {
   private static final Pattern LINE =
       Pattern.compile("^(some|full) avg10=([0-9]{1,3}\\.[0-9]{1,6}) ", Pattern.MULTILINE);
 
+  private static final Pattern MINUTE_LINE =
+      Pattern.compile(
+          "^(some|full) avg10=\\S+ avg60=([0-9]{1,3}\\.[0-9]{1,6}) ", Pattern.MULTILINE);
+
   public Pressure {
     percentages = Collections.unmodifiableMap(new LinkedHashMap<>(percentages));
   }
@@ -47,6 +52,11 @@ public record Pressure(Map<String, Double> percentages) {
    */
   public static Pressure ofHost(Path proc) {
     return parse(resource -> text(proc.resolve("pressure").resolve(resource)));
+  }
+
+  /** Like {@link #ofHost}, for the last 60 seconds. */
+  public static Pressure ofHostLastMinute(Path proc) {
+    return parse(MINUTE_LINE, resource -> text(proc.resolve("pressure").resolve(resource)));
   }
 
   /**
@@ -65,9 +75,13 @@ public record Pressure(Map<String, Double> percentages) {
    * @param files the text of the file for {@code cpu}, {@code io} or {@code memory}
    */
   static Pressure parse(Function<String, String> files) {
+    return parse(LINE, files);
+  }
+
+  private static Pressure parse(Pattern average, Function<String, String> files) {
     Map<String, Double> values = new LinkedHashMap<>();
     for (String resource : RESOURCES) {
-      for (Matcher line = LINE.matcher(files.apply(resource)); line.find(); ) {
+      for (Matcher line = average.matcher(files.apply(resource)); line.find(); ) {
         double percent = Math.min(100, Double.parseDouble(line.group(2)));
         values.put("pressure" + resource + line.group(1), percent);
       }

@@ -1,0 +1,79 @@
+package org.quorate.ha.sensor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.model.Quoted;
+import org.quorate.model.process.Program;
+
+/** Reports the sensors of the host's own BMC that have crossed a critical threshold. */
+record BmcSensor(Path root) implements Sensor {
+  /** A BMC takes some tenths of a second for each sensor. */
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** The name, number and status in a line of {@code sdr elist}. */
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^([^|\\n]{1,64})\\| [0-9A-F]{2}h \\| (\\w+) *\\|");
+
+  /** Lower or upper; critical or non-recoverable. */
+  private static final Pattern CRITICAL = Pattern.compile("[lu]?[cn]r");
+
+  @Override
+  public String name() {
+    return "BMC sensors";
+  }
+
+  @Override
+  public Duration period() {
+    return Duration.ofSeconds(60);
+  }
+
+  @Override
+  public Duration timeout() {
+    return Duration.ofMinutes(3);
+  }
+
+  @Override
+  public SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException {
+    if (!Files.exists(root.resolve("dev/ipmi0"))) {
+      if (Files.exists(root.resolve("sys/bus/platform/devices/ipmi_bmc.0"))) {
+        throw new IOException("load the kernel module ipmi_devintf");
+      }
+      return SensorReading.NOTHING;
+    }
+    Path ipmitool = root.resolve("usr/bin/ipmitool");
+    if (!Files.isExecutable(ipmitool)) {
+      throw new IOException("install the package ipmitool");
+    }
+    Program.Result result =
+        Program.run(List.of(ipmitool.toString(), "-I", "open", "sdr", "elist", "full"), LIMIT);
+    Map<Facility, String> faults = faults(result.output());
+    if (faults.isEmpty() && (result.exitCode() != 0 || !ROW.matcher(result.output()).find())) {
+      throw new IOException("the BMC did not list them; check 'ipmitool sdr elist full'");
+    }
+    return SensorReading.of(faults, Set.of());
+  }
+
+  static Map<Facility, String> faults(String listing) {
+    Map<Facility, String> faults = new HashMap<>();
+    for (Matcher row = ROW.matcher(listing); row.find(); ) {
+      if (CRITICAL.matcher(row.group(2)).matches()) {
+        faults.put(
+            new Facility(ImpairmentKind.HARDWARE, "sensor " + Quoted.of(row.group(1).strip())),
+            "the BMC reports a critical value");
+      }
+    }
+    return faults;
+  }
+}

@@ -1,0 +1,50 @@
+package org.quorate.ha.sensor;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.model.kernel.Sysfs;
+
+/** Reports uncorrected memory errors. The kernel counts them from zero at each boot. */
+record MemoryErrorSensor(Path root) implements Sensor {
+  private static final Facility MEMORY = new Facility(ImpairmentKind.HARDWARE, "memory");
+
+  @Override
+  public String name() {
+    return "memory errors";
+  }
+
+  @Override
+  public Duration period() {
+    return Duration.ofSeconds(5);
+  }
+
+  @Override
+  public Duration timeout() {
+    return Duration.ofSeconds(30);
+  }
+
+  @Override
+  public SensorReading read(ImpairmentSettings settings) {
+    Path controllers = root.resolve("sys/devices/system/edac/mc");
+    List<String> evidence = new ArrayList<>();
+    for (String name : Sysfs.list(controllers)) {
+      if (KernelFigures.number(Sysfs.read(controllers.resolve(name), "ue_count")).orElse(0L) > 0) {
+        evidence.add("uncorrected errors on controller " + name);
+      }
+    }
+    if (KernelFigures.first(Sysfs.read(root, "proc/meminfo"), "HardwareCorrupted").orElse(0L) > 0) {
+      evidence.add("the kernel has retired corrupted pages");
+    }
+    return evidence.isEmpty()
+        ? SensorReading.NOTHING
+        : SensorReading.of(Map.of(MEMORY, String.join(", ", evidence)), Set.of());
+  }
+}

@@ -1,0 +1,155 @@
+package org.quorate.ha.sensor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.model.kernel.Sysfs;
+import org.quorate.model.process.Program;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Reports local disks that fail their SMART health check. The API's disk list is unfit for polling:
+ * it also queries SAN disks, and its scan for OSDs wakes disks in standby.
+ */
+final class SmartSensor implements Sensor {
+  /** The default of smartd. */
+  static final long INTERVAL_MS = 1_800_000;
+
+  /** A failure is read again within the default grace period. */
+  static final long RECHECK_MS = 60_000;
+
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** The exit code that smartctl(8) suggests for a disk in standby. */
+  private static final int STANDBY = 3;
+
+  private static final Pattern DISK = Pattern.compile("sd[a-z]+|nvme[0-9]+n[0-9]+");
+
+  /** The sysfs paths of iSCSI, Fibre Channel and USB disks. */
+  private static final Pattern EXTERNAL = Pattern.compile("/(session|rport-|usb)[0-9]");
+
+  private static final Set<String> EMULATED = Set.of("QEMU", "VMware", "Msft", "VBOX");
+
+  /**
+   * @param failed the last status that the disk gave
+   * @param silent whether the last query returned none, although the disk was awake
+   */
+  private record Status(boolean failed, boolean silent, long dueMs) {}
+
+  private final Path root;
+  private final Path smartctl;
+  private final LongSupplier monotonicMs;
+
+  /** By disk name; removed with the disk. */
+  private final Map<String, Status> disks = new TreeMap<>();
+
+  SmartSensor(Path root, LongSupplier monotonicMs) {
+    this.root = root;
+    this.smartctl = root.resolve("usr/sbin/smartctl");
+    this.monotonicMs = monotonicMs;
+  }
+
+  @Override
+  public String name() {
+    return "SMART";
+  }
+
+  @Override
+  public Duration period() {
+    return Duration.ofSeconds(10);
+  }
+
+  @Override
+  public Duration timeout() {
+    return Duration.ofMinutes(5);
+  }
+
+  @Override
+  public SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException {
+    List<String> present =
+        Sysfs.list(root.resolve("sys/block")).stream()
+            .filter(DISK.asMatchPredicate())
+            .filter(this::isLocal)
+            .toList();
+    disks.keySet().retainAll(present);
+    if (!present.isEmpty() && !Files.isExecutable(smartctl)) {
+      throw new IOException("install the package smartmontools");
+    }
+    Map<Facility, String> faults = new HashMap<>();
+    List<String> silent = new ArrayList<>();
+    for (String disk : present) {
+      Status status = disks.get(disk);
+      if (status == null || status.dueMs() <= monotonicMs.getAsLong()) {
+        status = query(disk, status != null && status.failed());
+        disks.put(disk, status);
+      }
+      if (status.failed()) {
+        faults.put(
+            new Facility(ImpairmentKind.HARDWARE, "disk " + disk),
+            "its SMART health check has failed");
+      } else if (status.silent()) {
+        silent.add(disk);
+      }
+    }
+    List<String> notes =
+        silent.isEmpty()
+            ? List.of()
+            : List.of(
+                "no SMART status for "
+                    + String.join(", ", silent)
+                    + ": check 'smartctl --health', or use the RAID controller's monitoring");
+    return new SensorReading(faults, Set.of(), Set.of(), false, notes);
+  }
+
+  private boolean isLocal(String name) {
+    Path disk = root.resolve("sys/block", name);
+    try {
+      return !EXTERNAL.matcher(disk.toRealPath().toString()).find()
+          && !Sysfs.read(disk, "size").equals("0")
+          && !EMULATED.contains(Sysfs.read(disk, "device/vendor"));
+    } catch (IOException removed) {
+      return false;
+    }
+  }
+
+  private Status query(String disk, boolean failedBefore) throws InterruptedException {
+    boolean failed = failedBefore;
+    boolean silent;
+    try {
+      Program.Result result =
+          Program.run(
+              List.of(
+                  smartctl.toString(),
+                  "--json",
+                  "--nocheck=standby," + STANDBY,
+                  "--health",
+                  root.resolve("dev", disk).toString()),
+              LIMIT);
+      JsonNode passed =
+          JsonMapper.shared().readTree(result.output()).path("smart_status").path("passed");
+      silent = !passed.isBoolean() && result.exitCode() != STANDBY;
+      if (passed.isBoolean()) {
+        failed = !passed.asBoolean();
+      }
+    } catch (IOException | JacksonException unreadable) {
+      silent = true;
+    }
+    return new Status(
+        failed, silent, monotonicMs.getAsLong() + (failed ? RECHECK_MS : INTERVAL_MS));
+  }
+}

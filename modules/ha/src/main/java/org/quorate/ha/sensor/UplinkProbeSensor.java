@@ -1,0 +1,107 @@
+package org.quorate.ha.sensor;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.UplinkProbe;
+
+/** Reports the bridges on which the configured addresses have all stopped answering. */
+final class UplinkProbeSensor implements Sensor {
+  private final NeighborQuery query;
+  private final SeenWorking answered;
+
+  /** The uplinks whose last conclusive reading was a fault; replaced by each reading. */
+  private Set<Facility> failing = Set.of();
+
+  UplinkProbeSensor(Path root, Path run) {
+    query = new NeighborQuery(root);
+    answered = new SeenWorking(run.resolve("ha-uplink-probes"));
+  }
+
+  @Override
+  public String name() {
+    return "uplink probes";
+  }
+
+  @Override
+  public Duration period() {
+    return Duration.ofSeconds(3);
+  }
+
+  @Override
+  public Duration timeout() {
+    return Duration.ofSeconds(15);
+  }
+
+  @Override
+  public SensorReading read(ImpairmentSettings settings) throws InterruptedException {
+    List<UplinkProbe> probes = settings.probes().stream().distinct().toList();
+    if (probes.isEmpty()) {
+      failing = Set.of();
+      return SensorReading.NOTHING; // keeps the file: the settings may not have been read yet
+    }
+    Set<String> known = new HashSet<>(answered.get());
+    known.retainAll(probes.stream().map(UplinkProbe::text).toList());
+    Map<Facility, String> faults = new HashMap<>();
+    Set<Facility> working = new HashSet<>();
+    Set<Facility> unknown = new HashSet<>();
+    List<String> notes = new ArrayList<>();
+    Iterator<Future<Boolean>> answers = ask(probes).iterator();
+    for (UplinkProbe probe : probes) {
+      Facility uplink = Facility.uplink(probe.bridge());
+      try {
+        if (answers.next().get()) {
+          known.add(probe.text());
+          working.add(uplink);
+        } else if (known.contains(probe.text())) {
+          faults.compute(
+              uplink,
+              (_, text) -> (text == null ? "no answer from " : text + ", ") + probe.address());
+        } else {
+          notes.add(withoutEffect(probe, "it has not answered since boot; check the address"));
+        }
+      } catch (ExecutionException failed) {
+        notes.add(
+            withoutEffect(
+                probe,
+                String.valueOf(
+                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage())));
+        if (known.contains(probe.text())) {
+          unknown.add(uplink);
+        }
+      }
+    }
+    answered.set(known);
+    faults.keySet().removeIf(uplink -> working.contains(uplink) || unknown.contains(uplink));
+    // A probe that cannot run keeps its own fault open, but does not overrule the carrier.
+    unknown.removeIf(uplink -> working.contains(uplink) || !failing.contains(uplink));
+    failing = new HashSet<>(faults.keySet());
+    failing.addAll(unknown);
+    return new SensorReading(faults, working, unknown, false, notes);
+  }
+
+  private List<Future<Boolean>> ask(List<UplinkProbe> probes) throws InterruptedException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      return threads.invokeAll(
+          probes.stream().<Callable<Boolean>>map(probe -> () -> query.answers(probe)).toList());
+    }
+  }
+
+  private static String withoutEffect(UplinkProbe probe, String why) {
+    return "uplink probe " + probe.text() + " has no effect: " + why;
+  }
+}
