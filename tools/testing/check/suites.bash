@@ -108,6 +108,11 @@ suite_container_network() {
   tagged container-network
 }
 
+suite_impairments() {
+  prepare lab containers
+  tagged impairments
+}
+
 suite_migration() {
   prepare lab
   tagged migration

@@ -17,8 +17,9 @@ import org.quorate.lab.plan.Network;
 import org.quorate.lab.report.LabFailure;
 
 /**
- * The state in which each step of {@link OutagesLabTest} begins: the heartbeat VM and the heartbeat
- * container run under HA on {@link #HOST}, and another HA VM on {@link #PEER}.
+ * The state in which each step of {@link OutagesLabTest} and {@link ImpairmentsLabTest} begins: the
+ * heartbeat VM and the heartbeat container run under HA on {@link #HOST}, and another HA VM on
+ * {@link #PEER}.
  */
 final class OutageCluster {
   static final LabNode PEER = new LabNode(1);

@@ -20,6 +20,9 @@ public final class Suite {
   /** Held guests through network outages and daemon restarts, in a lab. */
   public static final String OUTAGES = "outages";
 
+  /** Nodes that lose an uplink or a storage, keep failing, or report faults, in a lab. */
+  public static final String IMPAIRMENTS = "impairments";
+
   /** The real fence agents against simulated BMCs and PDUs on loopback. */
   public static final String FENCE_DEVICES = "fence-devices";
 
