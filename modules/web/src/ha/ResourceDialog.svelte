@@ -27,6 +27,8 @@
     rebalance: isOn(resource?.['auto-rebalance'], true),
     age: textOf(resource?.['max-replica-age']),
     storage: resource?.['impaired-storage'] ?? 'tell',
+    priority: textOf(resource?.priority),
+    expendable: isOn(resource?.expendable, false),
     comment: resource?.comment ?? '',
   });
   const form = $state(initial());
@@ -39,6 +41,8 @@
     'auto-rebalance': flag(from.rebalance),
     'max-replica-age': from.age,
     'impaired-storage': from.storage,
+    priority: from.priority,
+    expendable: flag(from.expendable),
     comment: from.comment,
   });
 
@@ -62,6 +66,8 @@
     <Field name="max_restart" label={t('Max. restart')} type="number" bind:value={form.restart} placeholder="1" hint={t('Attempts on the same node after a failed start.')} />
     <Field name="max_relocate" label={t('Max. relocate')} type="number" bind:value={form.relocate} placeholder="1" hint={t('Other nodes to try after that.')} />
   </div>
+  <Field name="priority" label={t('Priority')} type="number" bind:value={form.priority} placeholder="0" hint={t('From 0 to 1000. Guests with a higher value are placed and started first.')} />
+  <Check name="expendable" label={t('Expendable')} bind:checked={form.expendable} hint={t('If a failover lacks memory, HA may shut the guest down until there is room again.')} />
   <Check name="failback" label={t('Failback')} bind:checked={form.failback} hint={t('The guest returns to a node with a higher priority when that node is back.')} />
   <Check name="auto-rebalance" label={t('Automatic rebalancing')} bind:checked={form.rebalance} hint={t('The guest may be migrated to balance the load.')} />
   <div class="pair even">

@@ -60,6 +60,8 @@
     { id: 'node', label: t('Node'), text: row => statuses.get(`service:${row.sid}`)?.node ?? '' },
     { id: 'restart', label: t('Max. restart'), text: row => String(row.max_restart ?? 1), right: true },
     { id: 'relocate', label: t('Max. relocate'), text: row => String(row.max_relocate ?? 1), right: true },
+    { id: 'priority', label: t('Priority'), text: row => String(row.priority ?? 0), right: true, optional: true },
+    { id: 'expendable', label: t('Expendable'), text: row => yes(isOn(row.expendable, false)), optional: true },
     { id: 'failback', label: t('Failback'), text: row => yes(isOn(row.failback, true)), optional: true },
     { id: 'comment', label: t('Comment'), text: row => row.comment ?? '', optional: true },
   ];

@@ -13,6 +13,8 @@ export interface HaResource {
   'auto-rebalance'?: number;
   'max-replica-age'?: number;
   'impaired-storage'?: string;
+  priority?: number;
+  expendable?: number;
   group?: string;
   comment?: string;
   digest?: string;

@@ -10,7 +10,7 @@
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { moment } from '../ui/units';
-  import { language, n, t } from '../ui/words';
+  import { language, n, t, told } from '../ui/words';
   import { cause, findIncident, guestOutcome, outcome, span, type AffectedGuest, type FailedNode, type Incident } from './incident';
   import Holds from './Holds.svelte';
   import Phases from './Phases.svelte';
@@ -86,6 +86,7 @@
           <Table name="incident-guests" label={t('Guests')} rows={guests} key={row => String(row.vmid)} {columns} cells={{ guest, outcome: result }} />
           <p class="dim note">{t('The downtime includes the estimated detection time, but not the boot of the operating system.')}</p>
         {/if}
+        {#if incident.displaced?.length}<ul class="lines">{#each incident.displaced as row (row.sid)}<li><GuestLink sid={row.sid} /> {told(row.what)}</li>{/each}</ul>{/if}
         {#if incident.holds?.guests.length}<Holds holds={incident.holds.guests} />{/if}
         {#if counts.guests > guests.length}<p class="dim note">{n(counts.guests - guests.length, '{n} guest is hidden: you need VM.Audit.', '{n} guests are hidden: you need VM.Audit.')}</p>{/if}
       </Section>

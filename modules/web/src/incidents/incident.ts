@@ -64,6 +64,8 @@ export interface Incident {
   guests: AffectedGuest[];
   /** `seconds` is the longest hold of a guest that resumed; `only` says that no node or guest failed. */
   holds?: { nodes: string[]; resumed: number; stopped: number; seconds: number; only: number; guests: Hold[] };
+  /** Expendable guests that lacked memory. */
+  displaced?: { sid: string; what: string }[];
   /** The report. */
   text: string;
 }

@@ -17,7 +17,7 @@
   const NOTICES_MAX = 3;
 
   const rules = live<HaRule[]>(() => '/cluster/ha/rules', 60);
-  const urgent = $derived(forecast.quorate ? forecast.stranded.filter(row => row.ha).slice(0, NOTICES_MAX) : []);
+  const urgent = $derived(forecast.quorate ? forecast.stranded.filter(row => row.ha && !row.expendable).slice(0, NOTICES_MAX) : []);
   const others = $derived(forecast.stranded.filter(row => !urgent.includes(row)));
 
   const remediesOf = ({ sid }: Stranded) => remedies(forecast.causes[sid], guests.get(sid), (rules.data ?? []).some(rule => !rule.disable && split(rule.resources).includes(sid)));
@@ -75,7 +75,7 @@
       {#if others.length}{@render down()}{/if}
       {#if forecast.moves.length}
         <Section title={t('Resulting migrations')}>
-          <ul class="lines">{#each forecast.moves as row (row.sid)}<li><GuestLink sid={row.sid} name={row.name} /> {t('from {from} to {to}', { from: row.from, to: row.to })}</li>{/each}</ul>
+          <ul class="lines">{#each forecast.moves as row (row.sid)}<li><GuestLink sid={row.sid} name={row.name} /> {t('from {from} to {to}', { from: row.from, to: row.to })}<Problem text={row.why} /></li>{/each}</ul>
         </Section>
       {/if}
     </div>

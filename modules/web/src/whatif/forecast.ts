@@ -21,6 +21,8 @@ export interface Restart extends Named {
 
 export interface Stranded extends Named {
   ha: number;
+  /** It is down for lack of memory, as its settings allow. */
+  expendable?: number;
   why: string;
 }
 
@@ -47,7 +49,8 @@ export interface Forecast {
   seconds: number;
   restarts: Restart[];
   stranded: Stranded[];
-  moves: (Named & { to: string })[];
+  /** `why` is set for a guest that is shut down first. */
+  moves: (Named & { to: string; why?: string })[];
   warnings?: string[];
   'witness-away'?: number;
   targets: Target[];

@@ -55,7 +55,9 @@ story('resources are added, edited and removed, and HA is disarmed for a while',
   await menu('db-primary (102)', 'Edit…');
   await field('Max. restart').fill('');
   await field('Failback').uncheck();
-  await sends('Save', 'PUT /resources/vm:102', { failback: '0', delete: 'max_restart', digest });
+  await field('Priority').fill('10');
+  await field('Expendable').check();
+  await sends('Save', 'PUT /resources/vm:102', { failback: '0', priority: '10', expendable: '1', delete: 'max_restart', digest });
 
   await menu('web-01 (100)', 'Edit…');
   await field('Requested state').selectOption('stopped');

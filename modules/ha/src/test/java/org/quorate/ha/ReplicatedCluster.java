@@ -91,7 +91,9 @@ final class ReplicatedCluster implements AutoCloseable {
   }
 
   void configure(int vmid, String config) throws IOException {
-    write(configPath(vmid), "memory: 2048\n" + config.formatted(vmid));
+    write(
+        configPath(vmid),
+        (config.startsWith("memory:") ? "" : "memory: 2048\n") + config.formatted(vmid));
   }
 
   private String configPath(int vmid) {

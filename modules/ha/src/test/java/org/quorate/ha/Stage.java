@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.quorate.ha.crm.Crm;
 import org.quorate.ha.crm.CrmCommand;
@@ -80,6 +81,7 @@ final class Stage {
   final List<String> nodeChanges = new ArrayList<>();
   BiConsumer<String, String> crmChanges = (from, to) -> {};
   BiConsumer<String, String> lrmChanges = (from, to) -> {};
+  Consumer<HaEvent> events = _ -> {};
   ManagerStatus status = ManagerStatus.empty();
   long nowMs;
 
@@ -378,6 +380,7 @@ final class Stage {
   }
 
   private void tell(NodeName self, HaEvent event) {
+    events.accept(event);
     told.add(nowMs / 1000 + " " + self + " " + event);
     String change = event.fields().get("from") + " " + event.fields().get("to");
     if (event.event().equals("service_state")) {

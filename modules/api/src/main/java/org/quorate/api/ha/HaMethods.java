@@ -22,6 +22,7 @@ import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaRecords;
 import org.quorate.ha.manage.report.HaStatus;
+import org.quorate.ha.status.Importance;
 import org.quorate.model.ServiceId;
 
 /** {@code /cluster/ha}: resources, status, and the ledger of lost nodes. */
@@ -147,6 +148,14 @@ public final class HaMethods implements MethodSet {
                 + " 'tell' (wait and log the problem), 'wait' (only wait) or 'relocate'"
                 + " (restart the guest on another node). Overrides the cluster's setting 'storage'"
                 + " of 'ha-manager impairments options', which is the default")
+        .optional(
+            "priority",
+            Type.integer(0, Importance.PRIORITY_MAX),
+            "Guests with a higher priority are placed, migrated and started first (default: 0)")
+        .optional(
+            "expendable",
+            Type.BOOLEAN,
+            "Allow HA to shut the guest down, or leave it down, when a failover lacks memory (default: 0)")
         .optional("group", Type.text(1, 64), "HA group (deprecated; use rules)")
         .optional("comment", Type.text(4096), "Comment");
   }

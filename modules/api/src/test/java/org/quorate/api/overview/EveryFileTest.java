@@ -173,6 +173,7 @@ class EveryFileTest {
         sections(
             "ha/quorate-order.cfg", OrderRule.TYPE + ": first\n\tresources vm:100\n\tafter ct:101"),
         sections("ha/quorate-probes.cfg", "probe: vm:100\n\tcheck agent"),
+        sections("ha/quorate-priorities.cfg", "resource: vm:100\n\tpriority 1"),
         sections("ha/quorate-sites.cfg", "site: east\n\tnodes n1"),
         row(
             "ha/fence.cfg",

@@ -55,6 +55,7 @@ final class CommandQueue {
       case "disable-node-maintenance 2" -> disableMaintenance(new NodeName(words[1]));
       case "release-node 2" -> round.impairments.release(new NodeName(words[1]));
       case "disarm-ha 2" -> disarm(line, words[1]);
+      case "start 2" -> round.priorities.startByCommand(ServiceId.parse(words[1]));
       case "arm-ha 1" -> arm(line);
       default -> unparsable(line);
     }

@@ -28,6 +28,7 @@ import org.quorate.ha.placement.Preference;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.scheduling.Usage;
+import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
@@ -124,6 +125,7 @@ public final class EvacuationPlan {
                             emptying.add(record.node());
                           }
                         }));
+    concerned.sort(Map.Entry.comparingByKey(Importance.order(configs)));
     concerned.sort(Comparator.comparing(entry -> entry.getValue().kind()));
     for (Map.Entry<ServiceId, Impairment> entry : concerned) {
       if (!verdicts.containsKey(entry.getKey())) {

@@ -86,6 +86,7 @@ final class Manager {
         addAndRemoveServices();
       }
       round.scheduling.loadServices();
+      round.priorities.begin();
       round.rules.applyGroups();
       round.rules.compileIfChanged(nodeListChanged);
       new CommandQueue(round).process(round.takenCommandLines());
@@ -101,7 +102,9 @@ final class Manager {
         new Balancing(round).consider();
       }
       settle(deferred);
+      round.priorities.shutDownChosen();
       round.impairments.evacuate();
+      round.priorities.restartWaiting();
       return round.ended(true, false);
     }
 
@@ -143,7 +146,8 @@ final class Manager {
       boolean changed = true;
       for (int pass = 0; changed && pass < PASSES_MAX; pass++) {
         changed = false;
-        List<ServiceId> services = List.copyOf(only == null ? round.services.keySet() : only);
+        List<ServiceId> services =
+            round.priorities.ordered(only == null ? round.services.keySet() : only);
         for (ServiceId sid : services) {
           changed |= table.adoptIfMoved(sid);
         }

@@ -18,11 +18,13 @@ import org.quorate.ha.LockName;
 import org.quorate.ha.NodePresence;
 import org.quorate.ha.NodeReading;
 import org.quorate.ha.status.Disarm;
+import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
+import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
@@ -61,6 +63,7 @@ final class ManagerRound {
   final RoundRules rules;
   final RoundScheduling scheduling;
   final RoundImpairments impairments;
+  final RoundPriorities priorities;
 
   /**
    * The disarm request and its progress; null = armed. Commands and {@link Disarming} change it.
@@ -121,6 +124,7 @@ final class ManagerRound {
     this.rules = new RoundRules(this, memory.rules());
     this.scheduling = new RoundScheduling(this);
     this.impairments = new RoundImpairments(this, status);
+    this.priorities = new RoundPriorities(this, status);
     for (NodeName node : nodes.keySet()) {
       LrmStatus lrm = reading.lrmStatuses().get(node);
       if (lrm != null) {
@@ -156,6 +160,7 @@ final class ManagerRound {
   /** The status as of this point in the round. */
   ManagerStatus status() {
     impairments.store(extra);
+    priorities.store(extra);
     return new ManagerStatus(
         reading.self(), reading.wallSeconds(), nodes, services, maintenanceRequests, disarm, extra);
   }
@@ -315,6 +320,16 @@ final class ManagerRound {
     }
   }
 
+  /** Whether the service is requested to run. */
+  boolean isWanted(ServiceId sid) {
+    ServiceConfig config = configs.get(sid);
+    return config != null && config.requested() == RequestedState.STARTED;
+  }
+
+  Importance importance(ServiceId sid) {
+    return Importance.of(configs.get(sid));
+  }
+
   ServiceRecord record(ServiceId sid) {
     return Objects.requireNonNull(
         services.get(sid), "a service that is being processed must have a record");
@@ -361,6 +376,7 @@ final class ManagerRound {
     }
     put(sid, at == null ? after : after.withNode(at));
     scheduling.moved(sid);
+    priorities.changed();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("service", sid);
     fields.put("from", before.state().text());

@@ -109,6 +109,15 @@ final class RoundScheduling {
     return choice.node();
   }
 
+  /** The best of these nodes that the service may go to. */
+  Optional<NodeName> chooseAmong(ServiceId sid, Set<NodeName> nodes, Preference preference) {
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : selection(sid, rules(sid).within(Map.of(sid, nodes)))
+            .choose(sid, round.record(sid), true, preference)
+            .node();
+  }
+
   /** For a guest whose start is blocked on its node: another node that reported no obstacle. */
   private Optional<NodeName> nodeThatCanStart(ServiceId sid, ServiceRecord service) {
     Set<NodeName> ready =
@@ -117,9 +126,7 @@ final class RoundScheduling {
     if (ready.isEmpty() || config == null || config.maxRelocate() == 0) {
       return Optional.empty();
     }
-    return selection(sid, rules(sid).within(Map.of(sid, ready)))
-        .choose(sid, service, true, Preference.BEST_SCORE)
-        .node();
+    return chooseAmong(sid, ready, Preference.BEST_SCORE);
   }
 
   /** Whether the service is temporarily unable to go to the node. */

@@ -21,7 +21,8 @@ import org.quorate.model.ServiceId;
 
 /**
  * States of the services. <em>Lost</em>: the node is proven off, unresponsive, or offline for 60 s.
- * {@code TransitionsTest} reads this table:
+ * A service that waits for memory ({@link RoundPriorities}) is not <em>wanted started</em>. {@code
+ * TransitionsTest} reads this table:
  *
  * <pre>
  * | from                  | to                    | trigger                                                 |
@@ -42,7 +43,7 @@ import org.quorate.model.ServiceId;
  * | relocate              | error                 | done by a node that does not have it                    |
  * | relocate              | fence                 | source lost                                             |
  * | started               | fence                 | node lost                                               |
- * | started               | request_stop          | wanted stopped or disabled, or stop command             |
+ * | started               | request_stop          | wanted stopped or disabled, stop command, or preempted  |
  * | started               | migrate               | user command, or a better node (vm)                     |
  * | started               | relocate              | user command, or a better node (not vm)                 |
  * | started               | error                 | starting failed on 1 + max_relocate nodes, or fatally   |
@@ -53,7 +54,7 @@ import org.quorate.model.ServiceId;
  * | request_stop          | freeze                | its LRM restarts, or disarmed                           |
  * | stopped               | request_start         | wanted started                                          |
  * | stopped               | migrate               | user command                                            |
- * | stopped               | relocate              | user command                                            |
+ * | stopped               | relocate              | user command, or it waits for memory and a node has it  |
  * | stopped               | fence                 | node lost, not disabled                                 |
  * | stopped               | freeze                | its LRM restarts, or disarmed                           |
  * | fence                 | recovery              | node fenced (Fencing)                                   |
@@ -62,7 +63,7 @@ import org.quorate.model.ServiceId;
  * | fence                 | relocate              | the same (not vm)                                       |
  * | recovery              | started               | a node found; wanted started                            |
  * | recovery              | request_stop          | a node found; not wanted started                        |
- * | recovery              | stopped               | no node found; wanted disabled                          |
+ * | recovery              | stopped               | no node found and wanted disabled; or waits for memory  |
  * | freeze                | started               | its LRM is active again; wanted started                 |
  * | freeze                | request_stop          | its LRM is active again; not wanted started             |
  * | error                 | stopped               | wanted disabled                                         |
@@ -84,6 +85,9 @@ final class ServiceTable {
   }
 
   void step(ServiceId sid) {
+    if (round.priorities.isChosen(sid) || defersStopCommand(sid)) {
+      return;
+    }
     switch (round.record(sid).state()) {
       case REQUEST_START -> requestStart(sid);
       case REQUEST_START_BALANCE, MIGRATE, RELOCATE -> moving(sid);
@@ -103,6 +107,26 @@ final class ServiceTable {
         }
       }
     }
+  }
+
+  /**
+   * Applies a stop command to a guest that waits for memory, and would otherwise start again.
+   *
+   * @return true if the command must stay stored until the configuration's lock is free
+   */
+  private boolean defersStopCommand(ServiceId sid) {
+    ServiceRecord service = round.record(sid);
+    if (!round.priorities.keepsDown(sid)
+        || service.command().isEmpty()
+        || !service.command().getFirst().equals("stop")) {
+      return false;
+    }
+    if (round.reading.configLocked()) {
+      return true;
+    }
+    round.put(sid, service.withCommand(List.of()));
+    setRequestedStopped(sid);
+    return false;
   }
 
   void freezeWhileTheLrmRestarts(ServiceId sid) {
@@ -131,7 +155,7 @@ final class ServiceTable {
   }
 
   private ServiceState wanted(ServiceId sid) {
-    return requested(sid) == RequestedState.STARTED
+    return round.isWanted(sid) && !round.priorities.keepsDown(sid)
         ? ServiceState.STARTED
         : ServiceState.REQUEST_STOP;
   }
@@ -176,7 +200,10 @@ final class ServiceTable {
       return;
     }
     switch (result) {
-      case ExitCode.SUCCESS -> round.change(sid, wanted(sid), service.target(), null, null);
+      case ExitCode.SUCCESS -> {
+        round.priorities.arrived(sid, service.target());
+        round.change(sid, wanted(sid), service.target(), null, null);
+      }
       case ExitCode.WRONG_NODE -> {
         round.report(HaEvent.problem("migration_wrong_node", "service", sid));
         round.change(sid, ServiceState.ERROR);
@@ -194,7 +221,8 @@ final class ServiceTable {
           round.put(sid, round.record(sid).withMaintenanceNode(service.target()));
         }
         NodeName target = service.target();
-        if (target != null && round.isByQuorate(service.node())) {
+        if (target != null
+            && (round.isByQuorate(service.node()) || round.priorities.keepsDown(sid))) {
           round.failedMigrations = round.failedMigrations.with(sid, target, round.reading.nowMs());
         }
       }
@@ -225,7 +253,7 @@ final class ServiceTable {
     }
     if (nodes.isLost(round.record(sid)) && round.node(node) != NodeState.MAINTENANCE) {
       round.change(sid, ServiceState.FENCE);
-    } else if (requested == RequestedState.STARTED) {
+    } else if (wanted(sid) == ServiceState.STARTED) {
       round.change(sid, ServiceState.REQUEST_START, node, null, null);
     } else if (requested == RequestedState.IGNORED) {
       tellUnknownRequest(sid);
@@ -350,6 +378,10 @@ final class ServiceTable {
     round.report(
         HaEvent.of("stop_requested", "service", sid, "timeout", ManagerRound.seconds(timeout)));
     round.change(sid, ServiceState.REQUEST_STOP, null, null, timeout);
+    setRequestedStopped(sid);
+  }
+
+  private void setRequestedStopped(ServiceId sid) {
     round.commands.add(new CrmCommand.RequestState(sid, RequestedState.STOPPED));
     round.configs.computeIfPresent(
         sid, (same, config) -> config.withRequested(RequestedState.STOPPED));
@@ -407,6 +439,9 @@ final class ServiceTable {
     NodeName current = service.node();
     NodeName maintenance = service.maintenanceNode();
     Optional<NodeName> chosen = round.scheduling.choose(sid, preference);
+    if (preference == Preference.NONE && chosen.isPresent()) {
+      chosen = Optional.of(round.priorities.nodeOfStarted(sid, chosen.get()));
+    }
     boolean returns = chosen.isPresent() && chosen.get().equals(maintenance);
 
     if (chosen.isPresent() && !chosen.get().equals(current)) {
@@ -478,13 +513,18 @@ final class ServiceTable {
       }
       return;
     }
-    NodeName to = found.get();
+    NodeName to = round.priorities.recoveryNode(sid, found.get()).orElse(null);
+    if (to == null) {
+      return;
+    }
     round.report(HaEvent.of("recovery", "service", sid, "from", service.node(), "to", to));
     round.scheduling.reportReplica(sid, to);
     round.commands.add(new CrmCommand.MoveConfig(sid, config.home(), to));
     round.configs.put(sid, config.withHome(to));
     round.put(sid, service.withNode(to));
-    round.change(sid, wanted(sid), to, null, null);
+    round.change(
+        sid, round.priorities.keepsDown(sid) ? ServiceState.STOPPED : wanted(sid), to, null, null);
+    round.priorities.recovered(sid);
     boolean container = GuestType.CONTAINER.matches(sid);
     if (round.isProvenOff(service.node()) || round.isUnresponsive(service.node())) {
       Optional<NodeName> fenced = container ? Optional.of(service.node()) : Optional.empty();

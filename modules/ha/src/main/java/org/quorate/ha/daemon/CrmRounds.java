@@ -28,6 +28,7 @@ import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.explain.ImpairmentEvents;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.files.RecoveryBatch;
 import org.quorate.ha.files.Resources;
@@ -392,7 +393,7 @@ final class CrmRounds implements Rounds.Round {
   /** Whether a change of this file may matter to the CRM. */
   boolean concerns(String path) {
     return switch (path) {
-      case "", HaFiles.RESOURCES, HaFiles.COMMANDS, HaFiles.DATACENTER -> true;
+      case "", HaFiles.RESOURCES, PriorityFile.PATH, HaFiles.COMMANDS, HaFiles.DATACENTER -> true;
       case ProfileFiles.QUORATE, PlacementFiles.RULES, PlacementFiles.GROUPS -> true;
       case HaFiles.MANAGER_STATUS -> memory.state() != CrmState.MASTER;
       default ->

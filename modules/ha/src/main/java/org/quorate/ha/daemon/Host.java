@@ -14,6 +14,7 @@ import org.quorate.ha.LockName;
 import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.guestcalls.ApiGuests;
 import org.quorate.ha.guestcalls.ContainerFence;
@@ -184,6 +185,7 @@ interface Host {
                   ClusterLocks.path(LockName.MANAGER),
                   OrderFile.PATH,
                   ProbesFile.PATH,
+                  PriorityFile.PATH,
                   ProfileFiles.QUORATE),
               true,
               LOG::warn);

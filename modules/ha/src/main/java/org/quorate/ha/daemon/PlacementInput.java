@@ -27,6 +27,7 @@ import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
+import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.model.NodeName;
@@ -41,6 +42,9 @@ final class PlacementInput {
   private final NodeLoads loads;
   private final LogOnce once;
 
+  /** Whether a resource has a priority or is expendable; set by {@link #starts}. */
+  private boolean prioritized;
+
   PlacementInput(Node node, PlacementFiles placementFiles, LogOnce once) {
     this.node = node;
     this.placementFiles = placementFiles;
@@ -53,6 +57,7 @@ final class PlacementInput {
   StartConstraints starts(Reader reader, @Nullable Resources resources, List<NodeReading> nodes) {
     List<NodeName> up = names(nodes);
     Map<ServiceId, ServiceConfig> services = resources == null ? Map.of() : resources.managed();
+    prioritized = Importance.isUsed(services);
     Map<ServiceId, HostConstraints> ties =
         reader.read("the guests' disks", () -> tieFiles.read(services, home -> !up.contains(home)));
     return new StartConstraints(
@@ -85,7 +90,7 @@ final class PlacementInput {
                         (settings == null ? SchedulerSettings.DEFAULTS : settings).effectiveMode(),
                         names(nodes)),
                     placementFiles.hasGroups() ? versions(nodes) : Map.of(),
-                    replicas(nodes, !impairments.nodes().isEmpty())));
+                    replicas(nodes, prioritized || !impairments.nodes().isEmpty())));
     if (placement == null) {
       return PlacementReading.none();
     }
@@ -96,13 +101,14 @@ final class PlacementInput {
 
   /**
    * A failover is decided on a fresh reading of the lost node's guests, and with the nodes' memory
-   * in every scheduler mode. So is an evacuation.
+   * in every scheduler mode. So is an evacuation, and every placement by priority.
    */
-  private ReplicaPlacement replicas(List<NodeReading> nodes, boolean impaired) throws IOException {
+  private ReplicaPlacement replicas(List<NodeReading> nodes, boolean needsMemory)
+      throws IOException {
     List<NodeReading> down = nodes.stream().filter(other -> !other.up()).toList();
     down.forEach(lost -> replicaFiles.reread(lost.name()));
     ReplicaPlacement replicas = replicaFiles.read();
-    return !impaired && (down.isEmpty() || replicas.guests().isEmpty())
+    return !needsMemory && (down.isEmpty() || replicas.guests().isEmpty())
         ? replicas
         : replicas.with(loads.read(SchedulerMode.STATIC, names(nodes)).memory());
   }

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.crm.NodeReasons;
+import org.quorate.ha.status.Displacement;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -24,6 +25,7 @@ public final class DecisionText {
   /** States that a healthy service does not go through. */
   private static final Set<String> NOTABLE = Set.of("fence", "recovery", "error", "freeze");
 
+  private static final String WAITED_FOR_MEMORY = "had to wait for memory";
   private static final String RECOVERED = "recovered from ";
   private static final String FROM_REPLICA = "failed over to its replica on ";
 
@@ -51,6 +53,12 @@ public final class DecisionText {
   /** Whether the entry records a restart or relocation of a guest whose node did not fail. */
   public static boolean isRemedy(PastDecision past) {
     return REMEDY.matcher(past.sentence()).matches();
+  }
+
+  /** Whether the entry records that a guest was shut down or left down for lack of memory. */
+  public static boolean isDisplacement(PastDecision past) {
+    return past.sentence().startsWith(Displacement.SHUT_DOWN)
+        || past.sentence().equals(WAITED_FOR_MEMORY);
   }
 
   /** The history entry for the event; empty for routine events. */
@@ -112,6 +120,14 @@ public final class DecisionText {
               + " was ready (start order "
               + f.get("rule")
               + ")";
+      case "preemption" -> Displacement.SHUT_DOWN + f.get("for");
+      case "memory_returned" ->
+          "migrated to " + f.get("to") + ", so that " + f.get("for") + " could start again";
+      case "memory_wait" -> WAITED_FOR_MEMORY;
+      case "memory_available" -> "started again on " + f.get("at") + ", which had enough memory";
+      case "memory_wait_overridden" -> "started by a manual command, without enough memory";
+      case "memory_overcommitted" ->
+          "placed on " + f.get("at") + " although no node had enough memory";
       case "stop_requested" -> "stopped by a manual command";
       case "service_state" ->
           NOTABLE.contains(String.valueOf(f.get("to")))

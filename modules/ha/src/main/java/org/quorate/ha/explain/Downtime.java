@@ -3,6 +3,8 @@ package org.quorate.ha.explain;
 import java.util.Optional;
 import org.quorate.ha.NodePresence;
 import org.quorate.ha.placement.StartConstraints;
+import org.quorate.ha.status.Displacement;
+import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -79,6 +81,14 @@ public record Downtime(String state, String why) {
                   new Downtime("paused", (why.startsWith("paused") ? "is " : "is paused: ") + why));
     }
     return notRunning(sid, record, starts, observed);
+  }
+
+  /** Empty unless a lack of memory keeps down a guest that is requested to run. */
+  public static Optional<Downtime> ofMemory(
+      ServiceId sid, ManagerStatus status, ServiceConfig config) {
+    return config.requested() == RequestedState.STARTED
+        ? Displacement.whyDown(status, sid).map(why -> new Downtime("waiting", why))
+        : Optional.empty();
   }
 
   private static Optional<Downtime> notRunning(

@@ -16,12 +16,15 @@ import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Disarm;
+import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.GuestLock;
+import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.RecoveryProof;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -162,6 +165,13 @@ public final class Explainer {
   private List<String> rules() {
     List<String> rules = new ArrayList<>(NodeText.rules(situation, sid));
     rules.addAll(OrderText.of(situation.order(), sid));
+    Importance importance = Importance.of(situation.services().get(sid));
+    if (importance.priority() > 0) {
+      rules.add("its priority is " + importance.priority());
+    }
+    if (importance.expendable()) {
+      rules.add("it is expendable when a failover lacks memory");
+    }
     return rules;
   }
 
@@ -190,6 +200,11 @@ public final class Explainer {
     if (hold.isPresent()) {
       because.add("it " + hold.get().why());
       waitsFor.add("quorum and a new HA lease on " + node);
+      return;
+    }
+    Optional<Downtime> shortage = Downtime.ofMemory(sid, situation.status(), config);
+    if (shortage.isPresent()) {
+      lacksMemory(shortage.get(), record);
       return;
     }
     switch (record.state()) {
@@ -262,6 +277,21 @@ public final class Explainer {
                 + sid
                 + " --state disabled', then '--state started'");
       }
+    }
+  }
+
+  private void lacksMemory(Downtime downtime, ServiceRecord record) {
+    because.add("it " + downtime.why());
+    if (record.state() == ServiceState.STARTED) {
+      next.add("it starts when they have ended, or after " + Displacement.WAIT_SECONDS_MAX + " s");
+    } else {
+      waitsFor.add("an eligible node with enough free memory");
+      next.add("it starts automatically when there is room");
+      next.add(
+          "to start it without enough memory, run 'ha-manager set " + sid + " --state started'");
+    }
+    if (record.state() != ServiceState.RECOVERY) {
+      lost(record.node());
     }
   }
 
@@ -367,6 +397,10 @@ public final class Explainer {
   }
 
   private void moves(NodeName target) {
+    if (Displacement.of(situation.status(), sid).isPresent()) {
+      next.add("it moves to " + target + " when that node has enough free memory");
+      return;
+    }
     List<String> found = obstacles.apply(target);
     found.forEach(why -> because.add("it cannot migrate: " + why));
     if (found.isEmpty()) {

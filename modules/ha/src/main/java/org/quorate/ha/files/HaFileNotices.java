@@ -58,6 +58,8 @@ public final class HaFileNotices {
           KnownOptions.of("resources after ready timeout disable comment"),
           "probe",
           KnownOptions.of("check " + String.join(" ", ProbesFile.OPTIONAL)),
+          PriorityFile.TYPE,
+          KnownOptions.of(String.join(" ", PriorityFile.KEYS)),
           "site",
           KnownOptions.of("nodes comment"));
 
@@ -78,6 +80,7 @@ public final class HaFileNotices {
     readers.put(OrderFile.PATH, text -> OrderFile.parse(text).problems());
     readers.put(Sites.PATH, text -> Sites.parse(text).problems());
     readers.put(ProbesFile.PATH, text -> ProbesFile.parse(text).problems());
+    readers.put(PriorityFile.PATH, text -> List.of()); // reported with the resources
     readers.put(HaFiles.FENCE, text -> List.of()); // its problems depend on other files too
   }
 

@@ -17,6 +17,7 @@ import org.quorate.fencing.agent.FenceFile;
 import org.quorate.fencing.agent.FenceOptions;
 import org.quorate.ha.CommandBatch;
 import org.quorate.ha.lrm.ShutdownRequest;
+import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
@@ -64,7 +65,15 @@ public final class HaFiles {
   private static final Pattern GUEST_FILE = Pattern.compile("([1-9][0-9]{2,8})\\.conf");
 
   /** The source texts of {@link Resources}. */
-  private record ResourcesText(String text, Map<ServiceId, NodeName> homes, String held) {}
+  private record ResourcesText(
+      String text, Map<ServiceId, NodeName> homes, String held, String priorities, String order) {
+    Resources parse() {
+      Resources all = HeldStates.applied(Resources.read(text, homes), HeldStates.parse(held));
+      return priorities.isBlank()
+          ? all
+          : PriorityFile.parse(priorities).applied(all, OrderFile.parse(order).rules());
+    }
+  }
 
   private final Tree tree;
   private final boolean besideProxmoxVe;
@@ -154,13 +163,18 @@ public final class HaFiles {
 
   public Resources resources() throws IOException {
     Optional<String> text = tree.read(RESOURCES).filter(all -> !all.isBlank());
-    return text.isEmpty()
-        ? new Resources(Map.of(), List.of(), List.of())
-        : resources.of(
-            new ResourcesText(text.get(), homes(), heldStates(text.get())),
-            read ->
-                HeldStates.applied(
-                    Resources.read(read.text(), read.homes()), HeldStates.parse(read.held())));
+    if (text.isEmpty()) {
+      return new Resources(Map.of(), List.of(), List.of());
+    }
+    String priorities = tree.read(PriorityFile.PATH).orElse("");
+    String order = priorities.isBlank() ? "" : tree.read(OrderFile.PATH).orElse("");
+    return resources.of(
+        new ResourcesText(text.get(), homes(), heldStates(text.get()), priorities, order),
+        ResourcesText::parse);
+  }
+
+  public PriorityFile priorities() throws IOException {
+    return PriorityFile.parse(tree.read(PriorityFile.PATH).orElse(""));
   }
 
   private String heldStates(String resources) throws IOException {

@@ -20,8 +20,13 @@ import org.quorate.model.ServiceId;
  * @param open more failures might be tolerated, but were not simulated
  * @param broken the forecast for the first failing set with one more node; null = no simulated set
  *     failed
+ * @param displaced the expendable guests that a tolerated failure shuts down or leaves down
  */
-public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecast broken) {
+public record Capacity(
+    int nodes, boolean exact, boolean open, @Nullable Forecast broken, List<ServiceId> displaced) {
+  /** More guests are only counted, so that the sentence stays short. */
+  private static final int NAMED_MAX = 5;
+
   /** The maximum number of node sets simulated per set size. */
   private static final int SETS_MAX = 60;
 
@@ -38,18 +43,27 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
     List<NodeName> heaviest = heaviestFirst(situation);
     int sets = Math.clamp(WORK_MAX / Math.max(1, situation.services().size()), 1, SETS_MAX);
     boolean exact = true;
+    SortedSet<ServiceId> displaced = new TreeSet<>();
     int end = Math.min(most, heaviest.size() - 1);
     for (int lost = 1; lost <= end; lost++) {
       List<SortedSet<NodeName>> tried = new ArrayList<>();
       exact &= choose(heaviest, lost, sets, tried);
+      List<ServiceId> byFewer = List.copyOf(displaced);
       for (SortedSet<NodeName> set : tried) {
         Forecast forecast = forecasts.losing(set);
-        if (!forecast.everyHaGuestRuns()) {
-          return new Capacity(lost - 1, exact, false, forecast);
+        if (!forecast.isTolerated()) {
+          return new Capacity(lost - 1, exact, false, forecast, byFewer);
         }
+        forecast.stranded().stream()
+            .filter(Forecast.Stranded::displaced)
+            .forEach(guest -> displaced.add(guest.sid()));
+        forecast.moves().stream()
+            .filter(move -> move.roomFor().isPresent())
+            .forEach(move -> displaced.add(move.sid()));
       }
     }
-    return new Capacity(Math.max(0, end), exact, end < heaviest.size() - 1, null);
+    return new Capacity(
+        Math.max(0, end), exact, end < heaviest.size() - 1, null, List.copyOf(displaced));
   }
 
   private static List<NodeName> heaviestFirst(Situation situation) {
@@ -114,8 +128,17 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
                 + "tolerates "
                 + (open ? "at least " : "")
                 + (nodes == 1 ? "1 node failure" : nodes + " node failures")
-                + " with all HA guests recovered";
+                + (displaced.isEmpty()
+                    ? " with all HA guests recovered"
+                    : "; expendable guests may be shut down or stay down: " + displacedNames());
     return tolerated + (broken == null ? "" : "; " + beyond());
+  }
+
+  private String displacedNames() {
+    return String.join(", ", displaced.stream().limit(NAMED_MAX).map(ServiceId::toString).toList())
+        + (displaced.size() > NAMED_MAX
+            ? " and %d more".formatted(displaced.size() - NAMED_MAX)
+            : "");
   }
 
   /** What fails if one more node is lost; empty if nothing does. */
@@ -128,7 +151,7 @@ public record Capacity(int nodes, boolean exact, boolean open, @Nullable Forecas
       return "without " + lost + " there is no quorum";
     }
     return broken.stranded().stream()
-        .filter(Forecast.Stranded::highlyAvailable)
+        .filter(Forecast.Stranded::isLoss)
         .findFirst()
         .map(guest -> "without " + lost + ", " + guest.sid() + " cannot run (" + guest.why() + ")")
         .orElse("without " + lost + " the guest placement does not stabilize");

@@ -1,6 +1,7 @@
 package org.quorate.ha.forecast;
 
 import java.util.Map;
+import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -30,6 +31,10 @@ final class Convergence {
   }
 
   private static boolean waitsInVain(ForecastCluster world, ServiceId sid, ServiceRecord record) {
+    if (record.state() == ServiceState.STOPPED) {
+      return !world.lost.contains(record.node())
+          && Displacement.waiting(world.status, sid).isPresent();
+    }
     return record.state() == ServiceState.STARTED && world.waitsInVain(sid, record.node());
   }
 

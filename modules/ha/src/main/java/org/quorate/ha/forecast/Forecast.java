@@ -90,12 +90,33 @@ public record Forecast(
    *
    * @param why one sentence, with the remedy if there is one
    * @param highlyAvailable it is under HA management
+   * @param displaced it is expendable, and down for lack of memory
    */
   public record Stranded(
-      ServiceId sid, String name, NodeName from, boolean highlyAvailable, String why) {}
+      ServiceId sid,
+      String name,
+      NodeName from,
+      boolean highlyAvailable,
+      String why,
+      boolean displaced) {
+    public Stranded(
+        ServiceId sid, String name, NodeName from, boolean highlyAvailable, String why) {
+      this(sid, name, from, highlyAvailable, why, false);
+    }
 
-  /** A guest that migrates although its node has not failed. */
-  public record Move(ServiceId sid, String name, NodeName from, NodeName to) {}
+    /** Whether HA fails to do for it what its settings ask. */
+    public boolean isLoss() {
+      return highlyAvailable && !displaced;
+    }
+  }
+
+  /**
+   * A guest that moves although its node has not failed.
+   *
+   * @param roomFor the guest for which it is shut down first; empty if it migrates
+   */
+  public record Move(
+      ServiceId sid, String name, NodeName from, NodeName to, Optional<ServiceId> roomFor) {}
 
   public Forecast {
     restarts = List.copyOf(restarts);
@@ -107,6 +128,11 @@ public record Forecast(
   /** Whether the remaining nodes have quorum. */
   public boolean quorate() {
     return votes >= quorum;
+  }
+
+  /** Whether every HA guest is recovered, except expendable ones for which there is no memory. */
+  public boolean isTolerated() {
+    return quorate() && settled && stranded.stream().noneMatch(Stranded::isLoss);
   }
 
   /** Whether every HA guest that was running is recovered. */

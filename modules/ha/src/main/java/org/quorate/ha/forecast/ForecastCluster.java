@@ -118,6 +118,9 @@ final class ForecastCluster {
   /** The replica that each guest was recovered from since the loss. */
   final Map<ServiceId, Forecast.Replica> failovers = new HashMap<>();
 
+  /** The guests that were shut down since the loss, each with the guest that needed the room. */
+  final Map<ServiceId, ServiceId> preempted = new HashMap<>();
+
   /** The newer replicas that those recoveries skipped. */
   final Map<ServiceId, List<Forecast.PassedOver>> passedOver = new HashMap<>();
 
@@ -301,8 +304,13 @@ final class ForecastCluster {
     placement = placement.with(placement.replicas().afterFailover(sid, to));
   }
 
-  /** Records the manager's reports about skipped replicas. */
+  /** Records the manager's reports about skipped replicas and preempted guests. */
   void report(HaEvent event) {
+    if (event.event().equals("preemption")
+        && event.fields().get("service") instanceof ServiceId sid
+        && event.fields().get("for") instanceof ServiceId other) {
+      preempted.put(sid, other);
+    }
     if (event.event().equals(NodeReasons.REPLICA_PASSED_OVER)
         && event.fields().get("service") instanceof ServiceId sid
         && event.fields().get("at") instanceof NodeName node) {

@@ -36,16 +36,7 @@ public final class ForecastData {
     forecast.stranded().forEach(guest -> stranded.add(stranded(guest)));
     data.put("stranded", stranded);
     List<Object> moves = new ArrayList<>();
-    forecast
-        .moves()
-        .forEach(
-            move ->
-                moves.add(
-                    Map.of(
-                        "sid", move.sid().toString(),
-                        "name", move.name(),
-                        "from", move.from().value(),
-                        "to", move.to().value())));
+    forecast.moves().forEach(move -> moves.add(move(move)));
     data.put("moves", moves);
     data.put("text", ForecastText.of(data));
     return data;
@@ -81,6 +72,16 @@ public final class ForecastData {
     return row;
   }
 
+  private static Map<String, Object> move(Forecast.Move move) {
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("sid", move.sid().toString());
+    row.put("name", move.name());
+    row.put("from", move.from().value());
+    row.put("to", move.to().value());
+    move.roomFor().ifPresent(other -> row.put("why", ForecastText.shutDownFor(other)));
+    return row;
+  }
+
   private static Map<String, Object> replica(Forecast.Replica replica) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("replica-node", replica.node().value());
@@ -109,6 +110,9 @@ public final class ForecastData {
     row.put("from", guest.from().value());
     row.put("ha", guest.highlyAvailable() ? 1 : 0);
     row.put("why", guest.why());
+    if (guest.displaced()) {
+      row.put("expendable", 1);
+    }
     return row;
   }
 

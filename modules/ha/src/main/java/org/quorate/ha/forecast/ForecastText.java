@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.quorate.ha.placement.ReplicatedGuest;
+import org.quorate.model.ServiceId;
 
 /** A forecast as human-readable text. */
 public final class ForecastText {
@@ -44,6 +45,9 @@ public final class ForecastText {
       for (Object row : moves) {
         Map<?, ?> move = (Map<?, ?>) row;
         lines.add("    " + guest(move) + " from " + move.get("from") + " to " + move.get("to"));
+        if (move.containsKey("why")) {
+          lines.add("         " + move.get("why"));
+        }
       }
     }
     if (!stranded.isEmpty()) {
@@ -81,6 +85,10 @@ public final class ForecastText {
     return recovered
         + lacking
         + (isSet(forecast, "settled") ? "." : "; the guest placement does not stabilize.");
+  }
+
+  static String shutDownFor(ServiceId other) {
+    return "it is shut down to make room for " + other;
   }
 
   private static String count(long number, String what) {

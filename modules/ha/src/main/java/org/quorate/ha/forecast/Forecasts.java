@@ -15,6 +15,7 @@ import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.ha.explain.NodeText;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -191,9 +192,12 @@ public final class Forecasts {
       if (lost.contains(from)) {
         fromLostNode(sid, guest, from, to, runs);
       } else if (!runs && before.there(from).contains(sid)) {
-        stranded.add(new Forecast.Stranded(sid, guest.name(), from, true, why(sid)));
-      } else if (!to.equals(from) && place(calm(), sid, guest.home()).equals(from)) {
-        moves.add(new Forecast.Move(sid, guest.name(), from, to));
+        stranded.add(down(sid, guest, from));
+      } else if (after.preempted.containsKey(sid)
+          || (!to.equals(from) && place(calm(), sid, guest.home()).equals(from))) {
+        moves.add(
+            new Forecast.Move(
+                sid, guest.name(), from, to, Optional.ofNullable(after.preempted.get(sid))));
       }
     }
 
@@ -203,7 +207,7 @@ public final class Forecasts {
         return; // it did not run before either
       }
       if (!runs) {
-        stranded.add(new Forecast.Stranded(sid, guest.name(), from, true, why(sid)));
+        stranded.add(down(sid, guest, from));
         return;
       }
       List<ForecastCluster.GuestAction> all = starts.getOrDefault(sid, List.of());
@@ -222,6 +226,19 @@ public final class Forecasts {
               Optional.ofNullable(situation.probes().get(sid)),
               Optional.ofNullable(after.failovers.get(sid)),
               after.passedOver.getOrDefault(sid, List.of())));
+    }
+
+    private Forecast.Stranded down(ServiceId sid, Situation.Guest guest, NodeName from) {
+      Optional<String> memory =
+          Displacement.waiting(after.status, sid)
+              .map(
+                  entry ->
+                      entry
+                          .roomFor()
+                          .map(ForecastText::shutDownFor)
+                          .orElse("it is expendable and " + Displacement.WAITS));
+      return new Forecast.Stranded(
+          sid, guest.name(), from, true, memory.orElseGet(() -> why(sid)), memory.isPresent());
     }
 
     private List<Forecast.Wait> waits(ServiceId sid, long orderedMs) {

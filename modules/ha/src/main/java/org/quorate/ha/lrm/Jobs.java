@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,9 @@ import org.quorate.ha.Answers;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.JobAnswer;
 import org.quorate.ha.Question;
+import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.ExitCode;
+import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
@@ -113,6 +116,7 @@ final class Jobs {
           && !isLeftAlone(seen, service.state())
           && isOpen(service)
           && !waits(entry.getKey(), service)
+          && !awaitsMemory(service, seen)
           && !isInOtherHands(entry.getKey(), service)
           && !reading.held().contains(entry.getKey())
           && !running.containsKey(entry.getKey())) {
@@ -147,6 +151,18 @@ final class Jobs {
         && seen.leavesAlone()
         && state != ServiceState.MIGRATE
         && state != ServiceState.RELOCATE;
+  }
+
+  /** The wait also ends without the master, whose successor may not know the mark. */
+  private boolean awaitsMemory(ServiceRecord service, ManagerStatus seen) {
+    return service.isMarked(Displacement.AWAITS_MEMORY)
+        && seen.services().entrySet().stream()
+            .filter(other -> other.getValue().node().equals(reading.self()))
+            .anyMatch(
+                other ->
+                    Displacement.of(seen, other.getKey())
+                        .filter(entry -> entry.isAwaited(other.getValue(), reading.wallSeconds()))
+                        .isPresent());
   }
 
   /** The start order does not apply to a guest that is already running. */
@@ -228,7 +244,8 @@ final class Jobs {
   }
 
   /**
-   * Starts queued jobs while workers are free; the service that was skipped most often comes first.
+   * Starts queued jobs while workers are free; the most important service comes first, and among
+   * equals the one that was skipped most often.
    */
   void run(ManagerStatus seen) {
     queue.values().removeIf(this::lacksInput); // a later round queues them again
@@ -237,6 +254,11 @@ final class Jobs {
     waiting.sort(
         Comparator.comparingInt((Job job) -> -passedOver.getOrDefault(job.service(), 0))
             .thenComparing(Job::service));
+    Map<ServiceId, ServiceConfig> configs = reading.services();
+    if (configs != null && Importance.isUsed(configs)) {
+      waiting.sort(
+          Comparator.comparing(job -> importance(job, configs, seen), Importance.HIGHEST_FIRST));
+    }
     for (Job job : waiting) {
       if (!withinTheRound() && running.size() >= workers(job)) {
         passedOver.merge(job.service(), 1, Integer::sum);
@@ -251,6 +273,18 @@ final class Jobs {
         ended(job, code, seen);
       }
     }
+  }
+
+  /**
+   * A stop that makes room is as important as the guest that waits for it; other stops are equal.
+   */
+  private static Importance importance(
+      Job job, Map<ServiceId, ServiceConfig> configs, ManagerStatus seen) {
+    Optional<ServiceId> served =
+        job.command() == ServiceState.REQUEST_STOP
+            ? Displacement.waiting(seen, job.service()).flatMap(Displacement::roomFor)
+            : Optional.of(job.service());
+    return Importance.of(served.map(configs::get).orElse(null));
   }
 
   /** An order needs the guest's configuration and lock; the stops of a shutdown cannot wait. */

@@ -118,7 +118,7 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
   }
 
   /** Those of them on which it would be useless now; on the others it is only at risk. */
-  Set<NodeName> unusable(ServiceId sid, CompiledRules rules) {
+  public Set<NodeName> unusable(ServiceId sid, CompiledRules rules) {
     return avoided(sid, rules, one -> one.isActive() && !one.kind().concernsAllGuests());
   }
 

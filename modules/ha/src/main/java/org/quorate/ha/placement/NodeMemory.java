@@ -56,12 +56,17 @@ public record NodeMemory(
 
   /** Why a guest does not fit on a node whose other guests take {@code usedBytes}. */
   public static Optional<String> shortage(long neededBytes, long totalBytes, long usedBytes) {
-    long free = totalBytes - Math.min(HOST_BYTES_MAX, totalBytes / HOST_SHARE) - usedBytes;
+    long free = usableBytes(totalBytes) - usedBytes;
     return neededBytes <= free
         ? Optional.empty()
         : Optional.of(
             "not enough memory: it needs %s, %s are free"
                 .formatted(gib(neededBytes), gib(Math.max(0, free))));
+  }
+
+  /** The part of a node's memory that guests may use. */
+  public static long usableBytes(long totalBytes) {
+    return totalBytes - Math.min(HOST_BYTES_MAX, totalBytes / HOST_SHARE);
   }
 
   private static String gib(long bytes) {

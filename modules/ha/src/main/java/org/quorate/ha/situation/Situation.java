@@ -17,6 +17,7 @@ import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.scheduling.Demand;
+import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
@@ -150,7 +151,7 @@ public record Situation(
   }
 
   /** Returns a copy in which this service is requested to run. */
-  public Situation starting(ServiceId sid) {
+  public Situation starting(ServiceId sid, Importance importance) {
     Guest guest = guests.get(sid);
     if (guest == null) {
       return this;
@@ -158,7 +159,7 @@ public record Situation(
     Map<ServiceId, ServiceConfig> more = new TreeMap<>(services);
     ServiceConfig config =
         more.getOrDefault(sid, ServiceConfig.of(RequestedState.STARTED, guest.home()));
-    more.put(sid, config.withRequested(RequestedState.STARTED));
+    more.put(sid, config.withRequested(RequestedState.STARTED).with(importance));
     return with(status, more, placement);
   }
 

@@ -13,6 +13,7 @@ import org.quorate.model.NodeName;
  * @param maxRestart the number of start retries on one node
  * @param maxRelocate the number of other nodes tried after that
  * @param group the legacy group it belongs to; null = none
+ * @param importance including what it inherits from services that start after it
  */
 public record ServiceConfig(
     RequestedState requested,
@@ -21,7 +22,27 @@ public record ServiceConfig(
     boolean autoRebalance,
     int maxRestart,
     int maxRelocate,
-    @Nullable String group) {
+    @Nullable String group,
+    Importance importance) {
+  /** A service without a priority. */
+  public ServiceConfig(
+      RequestedState requested,
+      NodeName home,
+      boolean failback,
+      boolean autoRebalance,
+      int maxRestart,
+      int maxRelocate,
+      @Nullable String group) {
+    this(
+        requested,
+        home,
+        failback,
+        autoRebalance,
+        maxRestart,
+        maxRelocate,
+        group,
+        Importance.DEFAULT);
+  }
 
   /**
    * A service with Proxmox VE's defaults: failback, may be rebalanced, one restart and relocation.
@@ -32,24 +53,31 @@ public record ServiceConfig(
 
   public ServiceConfig withHome(NodeName node) {
     return new ServiceConfig(
-        requested, node, failback, autoRebalance, maxRestart, maxRelocate, group);
+        requested, node, failback, autoRebalance, maxRestart, maxRelocate, group, importance);
   }
 
   public ServiceConfig withRequested(RequestedState state) {
-    return new ServiceConfig(state, home, failback, autoRebalance, maxRestart, maxRelocate, group);
+    return new ServiceConfig(
+        state, home, failback, autoRebalance, maxRestart, maxRelocate, group, importance);
   }
 
   public ServiceConfig withFailback(boolean returns) {
     return new ServiceConfig(
-        requested, home, returns, autoRebalance, maxRestart, maxRelocate, group);
+        requested, home, returns, autoRebalance, maxRestart, maxRelocate, group, importance);
   }
 
   public ServiceConfig withAutoRebalance(boolean may) {
-    return new ServiceConfig(requested, home, failback, may, maxRestart, maxRelocate, group);
+    return new ServiceConfig(
+        requested, home, failback, may, maxRestart, maxRelocate, group, importance);
   }
 
   public ServiceConfig withoutGroup() {
     return new ServiceConfig(
-        requested, home, failback, autoRebalance, maxRestart, maxRelocate, null);
+        requested, home, failback, autoRebalance, maxRestart, maxRelocate, null, importance);
+  }
+
+  public ServiceConfig with(Importance other) {
+    return new ServiceConfig(
+        requested, home, failback, autoRebalance, maxRestart, maxRelocate, group, other);
   }
 }

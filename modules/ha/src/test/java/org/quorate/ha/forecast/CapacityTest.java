@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.situation.Cluster;
 import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.Importance;
 import org.quorate.model.InvalidInput;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
@@ -69,7 +70,7 @@ class CapacityTest {
     assertThat(promise.refuse()).isTrue();
     assertThat(promise.isKeptBy(of(cluster.now()))).isTrue();
     Cluster full = Cluster.of(3, 9).guests(6, 3, 3).plain(200, 1, 2, "shared");
-    assertThat(promise.objection(vm(200), of(full.now().starting(vm(200)))))
+    assertThat(promise.objection(vm(200), of(full.now().starting(vm(200), Importance.DEFAULT))))
         .hasValueSatisfying(
             sentence ->
                 assertThat(sentence)

@@ -26,6 +26,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.VmId;
 
 /** The {@link IncidentFacts} of one moment. A file that cannot be read ends the observation. */
 final class ObservedCluster implements IncidentFacts {
@@ -212,6 +213,23 @@ final class ObservedCluster implements IncidentFacts {
                       .orElse(""),
                   !runs && !current && cluster.members().contains(home));
             });
+  }
+
+  @Override
+  public List<Incident.DisplacedGuest> displaced(long lostMs) {
+    return decisions().stream()
+        .filter(
+            past ->
+                DecisionText.isDisplacement(past)
+                    && VmId.isValid(past.service().name())
+                    && past.wallSeconds() * 1000 + DECISION_SLACK_MS >= lostMs)
+        .map(
+            past ->
+                new Incident.DisplacedGuest(
+                    past.service().toString(),
+                    Integer.parseInt(past.service().name()),
+                    past.sentence()))
+        .toList();
   }
 
   /** The recent decisions of all nodes' HA daemons. */

@@ -19,6 +19,7 @@ import org.quorate.model.GuestType;
  * @param closed whether nothing more is recorded
  * @param quorumLoss empty if the cluster kept its quorum
  * @param holds those that have ended; release 0.3.0 ignores them
+ * @param displaced the expendable guests that its failovers had no memory for
  */
 public record Incident(
     int number,
@@ -28,7 +29,13 @@ public record Incident(
     boolean notified,
     boolean closed,
     Optional<QuorumLoss> quorumLoss,
-    List<Hold> holds) {
+    List<Hold> holds,
+    List<DisplacedGuest> displaced) {
+  /**
+   * @param what a phrase whose subject is the guest
+   */
+  public record DisplacedGuest(String sid, int vmid, String what) {}
+
   /**
    * The time for which a node held a guest.
    *
@@ -144,16 +151,18 @@ public record Incident(
     // Records of development builds before 0.3.0 lack it.
     quorumLoss = Objects.requireNonNullElse(quorumLoss, Optional.empty());
     holds = List.copyOf(Objects.requireNonNullElse(holds, List.of()));
+    displaced = List.copyOf(Objects.requireNonNullElse(displaced, List.of()));
   }
 
   static Incident suspected(long detectionMs) {
     return new Incident(
-        0, detectionMs, List.of(), List.of(), false, false, Optional.empty(), List.of());
+        0, detectionMs, List.of(), List.of(), false, false, Optional.empty(), List.of(), List.of());
   }
 
   Incident with(Hold hold) {
     List<Hold> all = Stream.concat(holds.stream(), Stream.of(hold)).toList();
-    return new Incident(number, detectionMs, nodes, guests, notified, closed, quorumLoss, all);
+    return new Incident(
+        number, detectionMs, nodes, guests, notified, closed, quorumLoss, all, displaced);
   }
 
   /** Whether a hold of that guest ended with its resume, later than that time. */

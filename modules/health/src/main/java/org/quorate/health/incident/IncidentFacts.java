@@ -68,4 +68,7 @@ public interface IncidentFacts {
 
   /** Empty if the guest no longer exists. Decisions before the time are ignored. */
   Optional<GuestStatus> guest(int vmid, long lostMs);
+
+  /** The guests that HA has shut down or left down for lack of memory since that time. */
+  List<Incident.DisplacedGuest> displaced(long lostMs);
 }

@@ -194,12 +194,21 @@ public record IncidentText(Incident incident, ZoneId zone) {
     if (!onlyLeases()) {
       appendLoss(text, shown);
     }
+    if (!displaced(shown).isEmpty()) {
+      text.append("\nExpendable guests:\n");
+      displaced(shown)
+          .forEach(guest -> text.append("  %s %s\n".formatted(guest.sid(), guest.what())));
+    }
     List<Incident.Hold> holds = holds(shown);
     if (!holds.isEmpty()) {
       text.append("\nHeld guests:\n");
       holds.forEach(hold -> text.append("  ").append(line(hold)).append('\n'));
     }
     return text.toString();
+  }
+
+  private List<Incident.DisplacedGuest> displaced(IntPredicate shown) {
+    return incident.displaced().stream().filter(guest -> shown.test(guest.vmid())).toList();
   }
 
   private List<Incident.Hold> holds(IntPredicate shown) {
@@ -367,6 +376,9 @@ public record IncidentText(Incident incident, ZoneId zone) {
               incident.harmless() ? 1 : 0,
               "guests",
               holds(shown).stream().map(IncidentText::row).toList()));
+    }
+    if (!incident.displaced().isEmpty()) {
+      data.put("displaced", displaced(shown));
     }
     data.put("text", text(shown));
     return data;

@@ -166,7 +166,8 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             false,
             false,
             incident.quorumLoss(),
-            incident.holds()));
+            incident.holds(),
+            incident.displaced()));
   }
 
   /** Empty if it turns out to be no incident. */
@@ -223,7 +224,15 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
           ? Optional.empty()
           : Optional.of(
               new Incident(
-                  0, detectionMs, nodes, guests, false, false, Optional.empty(), List.of()));
+                  0,
+                  detectionMs,
+                  nodes,
+                  guests,
+                  false,
+                  false,
+                  Optional.empty(),
+                  List.of(),
+                  List.of()));
     }
     boolean settled =
         nowMs - Math.max(lostMs, before.regainedMs()) >= SETTLED_MS
@@ -245,7 +254,25 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             notified,
             closed,
             before.quorumLoss(),
-            before.holds()));
+            before.holds(),
+            displaced(before, facts, lostMs)));
+  }
+
+  /**
+   * The history of decisions is short, so entries are kept. Those after its failovers belong to
+   * another incident.
+   */
+  private static List<Incident.DisplacedGuest> displaced(
+      Incident incident, IncidentFacts facts, long lostMs) {
+    Map<Integer, Incident.DisplacedGuest> all = new TreeMap<>();
+    incident.displaced().forEach(guest -> all.put(guest.vmid(), guest));
+    if (!incident.notified()
+        || incident.guests().stream()
+            .anyMatch(
+                guest -> guest.managed() && guest.isAwaited() && !all.containsKey(guest.vmid()))) {
+      facts.displaced(lostMs).forEach(guest -> all.putIfAbsent(guest.vmid(), guest));
+    }
+    return List.copyOf(all.values());
   }
 
   /** The limit counts from the first hold's end, or a flapping link would never be notified. */
@@ -402,6 +429,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
   private static int entries(Incident incident) {
     return incident.guests().size()
         + incident.holds().size()
+        + incident.displaced().size()
         + incident.nodes().stream().mapToInt(node -> node.evidence().size()).sum();
   }
 }

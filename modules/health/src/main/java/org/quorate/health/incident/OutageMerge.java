@@ -59,7 +59,8 @@ final class OutageMerge {
             false,
             Optional.of(
                 new Incident.QuorumLoss(outage.witness(), outage.lostMs(), outage.regainedMs())),
-            incident.holds()));
+            incident.holds(),
+            incident.displaced()));
     return next;
   }
 

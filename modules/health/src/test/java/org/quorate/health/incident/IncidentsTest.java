@@ -32,6 +32,12 @@ class IncidentsTest implements IncidentFacts {
   private Incidents state = Incidents.NONE;
   private long nowMs = START_MS;
   private long voteWaitMs;
+  private final List<Incident.DisplacedGuest> displaced = new ArrayList<>();
+
+  @Override
+  public List<Incident.DisplacedGuest> displaced(long lostMs) {
+    return displaced;
+  }
 
   @Override
   public Map<String, Presence> nodes() {
@@ -139,6 +145,26 @@ class IncidentsTest implements IncidentFacts {
 
     assertThat(text().phases()).containsEntry("detection", 15_000L);
     assertThat(text().title()).endsWith("within 20.0 s");
+  }
+
+  @Test
+  void anIncidentKeepsTheGuestsThatWereShutDownForItsFailover() {
+    lose("node2", 100);
+    pass(3);
+    fence("node2");
+    displaced.add(
+        new Incident.DisplacedGuest("ct:150", 150, "was shut down to make room for vm:100"));
+    pass(2);
+    displaced.clear();
+    recover(100, "node1", "");
+    pass(5);
+    displaced.add(new Incident.DisplacedGuest("ct:151", 151, "had to wait for memory"));
+    pass(1);
+
+    assertThat(text().text(_ -> true))
+        .contains("ct:150 was shut down to make room for vm:100")
+        .doesNotContain("ct:151");
+    assertThat(text().data(vmid -> vmid == 100).toString()).doesNotContain("ct:150");
   }
 
   @Test

@@ -118,7 +118,7 @@ record RequestProgress(Outcome outcome, String text, Duration after) {
         switch (record.state()) {
           case REQUEST_START, REQUEST_START_BALANCE, REQUEST_STOP -> true;
           case STARTED -> !wanted;
-          case STOPPED -> wanted;
+          case STOPPED -> wanted && seen.node().obstacle().isEmpty();
           case MIGRATE, RELOCATE, FENCE, RECOVERY, FREEZE, ERROR -> false;
         };
     return changing ? underWay(record, seen) : done("it is in state " + record.state().text());
@@ -140,7 +140,8 @@ record RequestProgress(Outcome outcome, String text, Duration after) {
       case FENCE -> deferred(node + " must be fenced first", ROUND);
       case RECOVERY -> deferred("it is waiting for a node to fail over to", ROUND);
       case FREEZE -> deferred("it is frozen until the HA manager of " + node + " is back", ROUND);
-      case REQUEST_START, STOPPED, ERROR -> unanswered();
+      case REQUEST_START, ERROR -> unanswered();
+      case STOPPED -> unanswered().unless(startDelay(seen));
       case STARTED -> record.running() ? confirmed(record, seen) : starting(record, seen);
       case REQUEST_STOP -> job(record, seen, "stopping on " + node);
       case MIGRATE, RELOCATE, REQUEST_START_BALANCE ->

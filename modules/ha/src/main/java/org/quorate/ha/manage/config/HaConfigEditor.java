@@ -2,13 +2,16 @@ package org.quorate.ha.manage.config;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.FenceFile;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ImpairmentLine;
 import org.quorate.ha.files.PlacementFiles;
+import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.order.OrderFile;
@@ -50,21 +53,39 @@ public final class HaConfigEditor {
    * Edits both files, or neither if the edit is refused. The rules are written first, so repeating
    * an interrupted edit completes it.
    *
-   * @param digest of the resources
+   * @param digest of the resources and their priorities
    */
   void placement(Optional<String> digest, Edit<Placement> edit) {
+    placement(digest, edit, same -> same);
+  }
+
+  /**
+   * Also edits the priorities. A resource that is added or removed loses its former entry there.
+   */
+  void placement(Optional<String> digest, Edit<Placement> edit, Edit<PriorityFile> prioritize) {
     locked(
         () -> {
           Tree tree = files.tree();
           SectionConfig resources = SectionConfig.parse(tree.read(HaFiles.RESOURCES).orElse(""));
           RulesFile rules = RulesFile.parse(tree.read(RulesFile.PATH).orElse(""));
-          TextDigest.require(digest, resources.text());
+          PriorityFile priorities = files.priorities();
+          TextDigest.require(digest, resources.text() + priorities.text());
           Placement after = edit.of(new Placement(resources, rules));
+          Set<String> had = ids(resources);
+          Set<String> has = ids(after.resources());
+          PriorityFile kept = priorities.without(sid -> had.contains(sid) != has.contains(sid));
+          write(PriorityFile.PATH, priorities.text(), prioritize.of(kept).text());
           new PlacementFiles(files).keepEmptied(rules, after.rules());
           write(RulesFile.PATH, rules.text(), after.rules().text());
           write(HaFiles.RESOURCES, resources.text(), after.resources().text());
           return after;
         });
+  }
+
+  private static Set<String> ids(SectionConfig resources) {
+    return resources.sections().stream()
+        .map(section -> section.type() + ":" + section.id())
+        .collect(Collectors.toSet());
   }
 
   void groups(Optional<String> digest, Edit<SectionConfig> edit) {

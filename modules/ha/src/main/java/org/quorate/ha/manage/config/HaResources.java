@@ -14,11 +14,13 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.ContainerSupport;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.manage.live.AdmissionControl;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
+import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -39,9 +41,15 @@ import org.quorate.model.tree.Tree;
 public final class HaResources {
   /** Properties that are numbers or flags; written and returned as numbers. */
   private static final Set<String> NUMBERS =
-      Set.of("max_restart", "max_relocate", "failback", "auto-rebalance", "max-replica-age");
+      Set.of(
+          "max_restart",
+          "max_relocate",
+          "failback",
+          "auto-rebalance",
+          "max-replica-age",
+          "priority");
 
-  private static final Set<String> FLAGS = Set.of("failback", "auto-rebalance");
+  private static final Set<String> FLAGS = Set.of("failback", "auto-rebalance", "expendable");
 
   private static final String STATE = "state";
   private static final String GROUP = HaGroups.TYPE;
@@ -56,6 +64,8 @@ public final class HaResources {
           "auto-rebalance",
           "max-replica-age",
           "impaired-storage",
+          "priority",
+          "expendable",
           "comment",
           GROUP);
 
@@ -114,11 +124,12 @@ public final class HaResources {
 
   public List<Map<String, Object>> list(Optional<String> type) throws IOException {
     SectionConfig config = files.resourcesConfig();
-    String digest = TextDigest.of(config.text());
+    PriorityFile priorities = files.priorities();
+    String digest = TextDigest.of(config.text() + priorities.text());
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Section section : config.sections()) {
       if (type.isEmpty() || type.get().equals(section.type())) {
-        rows.add(row(section, digest));
+        rows.add(row(section, priorities, digest));
       }
     }
     return rows;
@@ -126,15 +137,19 @@ public final class HaResources {
 
   public Map<String, Object> one(ServiceId sid) throws IOException {
     SectionConfig config = files.resourcesConfig();
-    return row(find(config, sid), TextDigest.of(config.text()));
+    PriorityFile priorities = files.priorities();
+    return row(find(config, sid), priorities, TextDigest.of(config.text() + priorities.text()));
   }
 
-  private static Map<String, Object> row(Section section, String digest) {
+  private static Map<String, Object> row(Section section, PriorityFile priorities, String digest) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("sid", section.type() + ":" + section.id());
     row.put("type", section.type());
     row.put("state", "started");
     section.properties().forEach((key, value) -> row.put(key, typed(key, value)));
+    priorities
+        .properties(section.type() + ":" + section.id())
+        .forEach((key, value) -> row.put(key, typed(key, value)));
     row.put("digest", digest);
     return row;
   }
@@ -149,7 +164,7 @@ public final class HaResources {
   public void add(ServiceId sid, Map<String, String> properties) {
     if (RequestedState.parse(properties.getOrDefault(STATE, "started")) == RequestedState.STARTED) {
       refuseTemplate(sid);
-      admission.admit(sid);
+      admit(sid, properties, List.of());
     }
     edits.placement(
         Optional.empty(),
@@ -164,7 +179,8 @@ public final class HaResources {
           Section section = with(Section.of(sid.type(), sid.name()), groups.written(properties));
           return new HaConfigEditor.Placement(
               config.with(section), regrouped(before.rules(), sid, properties, List.of()));
-        });
+        },
+        priorities -> priorities.with(sid, properties, List.of()));
   }
 
   public void change(
@@ -175,7 +191,7 @@ public final class HaResources {
     }
     if (state.isPresent() && state.get() == RequestedState.STARTED && !isWanted(sid)) {
       refuseTemplate(sid);
-      admission.admit(sid);
+      admit(sid, properties, delete);
     }
     edits.placement(
         digest,
@@ -189,7 +205,28 @@ public final class HaResources {
           }
           return new HaConfigEditor.Placement(
               before.resources().with(section), regrouped(before.rules(), sid, properties, delete));
-        });
+        },
+        priorities -> priorities.with(sid, properties, delete));
+    if (state.equals(Optional.of(RequestedState.STARTED)) && waitsForMemory(sid)) {
+      edits.queue("start " + sid); // the file requests that already
+    }
+  }
+
+  private boolean waitsForMemory(ServiceId sid) {
+    try {
+      return Displacement.waiting(files.managerStatus(), sid).isPresent();
+    } catch (IOException unreadable) {
+      throw new Refused(String.valueOf(unreadable.getMessage()));
+    }
+  }
+
+  /** Checks the failover capacity, with the importance that the guest has after the edit. */
+  private void admit(ServiceId sid, Map<String, String> properties, List<String> delete) {
+    try {
+      admission.admit(sid, files.priorities().with(sid, properties, delete).of(sid));
+    } catch (IOException unreadable) {
+      throw new Refused(String.valueOf(unreadable.getMessage()));
+    }
   }
 
   /** In any other state HA only keeps a template's configuration on a node that is up. */
@@ -319,12 +356,13 @@ public final class HaResources {
       left.add("the HA start order");
     }
     boolean ruled = !rules().without(sid).equals(rules());
-    if (ruled || configured(sid)) {
+    if (ruled || configured(sid) || !files.priorities().properties(sid.toString()).isEmpty()) {
       edits.placement(
           Optional.empty(),
           before ->
               new HaConfigEditor.Placement(
-                  without(before.resources(), sid), before.rules().without(sid)));
+                  without(before.resources(), sid), before.rules().without(sid)),
+          priorities -> priorities.without(sid.toString()::equals));
       left.add(ruled ? "the HA resources and rules" : "HA's resources");
     }
     return left;
@@ -429,7 +467,9 @@ public final class HaResources {
       String key = property.getKey();
       String value = property.getValue();
       boolean isOldName = key.equals(STATE) && value.equals("enabled");
-      changed = changed.with(key, isOldName ? "started" : value);
+      if (!PriorityFile.KEYS.contains(key)) {
+        changed = changed.with(key, isOldName ? "started" : value);
+      }
     }
     return changed;
   }

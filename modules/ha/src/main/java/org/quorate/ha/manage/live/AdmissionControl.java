@@ -15,6 +15,7 @@ import org.quorate.ha.forecast.FailoverTarget;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastData;
 import org.quorate.ha.situation.Situation;
+import org.quorate.ha.status.Importance;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -140,7 +141,7 @@ public final class AdmissionControl {
    * @throws Refused if the start violates the configured failover capacity and violations are
    *     refused
    */
-  public void admit(ServiceId sid) {
+  public void admit(ServiceId sid, Importance importance) {
     Optional<String> objection;
     FailoverTarget promise;
     try {
@@ -148,7 +149,9 @@ public final class AdmissionControl {
       if (promise.nodes() == 0) {
         return;
       }
-      objection = promise.objection(sid, Capacity.of(situation().starting(sid), promise.nodes()));
+      objection =
+          promise.objection(
+              sid, Capacity.of(situation().starting(sid, importance), promise.nodes()));
     } catch (IOException | InvalidInput unknown) {
       LOG.warn("skipping the failover capacity check for {}: {}", sid, unknown.getMessage());
       return;

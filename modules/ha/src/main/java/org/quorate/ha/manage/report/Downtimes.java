@@ -16,6 +16,7 @@ import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.placement.HostConstraints;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.LrmStatus;
+import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
@@ -51,9 +52,9 @@ final class Downtimes {
             node -> live.starts(node.name()).ifPresent(report -> reports.put(node.name(), report)));
   }
 
-  Optional<Downtime> of(
-      ServiceId sid, @Nullable ServiceRecord record, @Nullable ServiceConfig config)
+  Optional<Downtime> of(ServiceId sid, ManagerStatus status, @Nullable ServiceConfig config)
       throws IOException {
+    ServiceRecord record = status.services().get(sid);
     if (record == null || config == null) {
       return Optional.empty();
     }
@@ -78,7 +79,8 @@ final class Downtimes {
             state
                 .filter(guest -> !guest.executes())
                 .map(guest -> guest.reason().orElse("QEMU reports '" + guest.qmpStatus() + "'")));
-    return Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed);
+    return Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed)
+        .or(() -> Downtime.ofMemory(sid, status, config));
   }
 
   boolean isSilent(NodeName node) throws IOException {

@@ -87,7 +87,7 @@ public final class HaInsights {
             lock(situation, sid),
             now(),
             new Downtimes(files, cluster, clock.instant())
-                .of(sid, situation.status().services().get(sid), situation.services().get(sid)),
+                .of(sid, situation.status(), situation.services().get(sid)),
             Optional.of(HaStatus.OUTDATED).filter(_ -> HaStatus.mayBeOutdated(cluster)));
     Explanation explanation =
         Explainer.of(situation, sid, facts, target -> obstacles(evacuation, sid, target));

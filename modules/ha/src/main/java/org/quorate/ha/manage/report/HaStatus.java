@@ -316,7 +316,7 @@ public final class HaStatus {
       ServiceRecord record = status.services().get(sid);
       ServiceConfig config = resources.managed().get(sid);
       Optional<Downtime> downtime =
-          status.leavesAlone() ? Optional.empty() : downtimes.of(sid, record, config);
+          status.leavesAlone() ? Optional.empty() : downtimes.of(sid, status, config);
       rows.add(service(sid, record, sections.get(sid), config, status.leavesAlone(), downtime));
       if (record != null) {
         impairments.mark(sid, record.node(), rows.getLast());

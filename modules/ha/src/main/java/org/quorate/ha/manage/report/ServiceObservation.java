@@ -12,6 +12,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.status.Disarm;
+import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -117,6 +118,7 @@ public record ServiceObservation(
             .map(wait -> wait.sentence(now.toEpochMilli()))
             .findFirst(),
         Optional.ofNullable(starts.obstacles().get(sid))
-            .filter(_ -> starts.waiting().contains(sid)));
+            .filter(_ -> starts.waiting().contains(sid))
+            .or(() -> Displacement.waiting(status, sid).map(_ -> "it " + Displacement.WAITS)));
   }
 }
