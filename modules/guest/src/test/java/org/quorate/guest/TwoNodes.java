@@ -29,6 +29,7 @@ import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.vm.Guests;
@@ -63,6 +64,7 @@ public abstract class TwoNodes {
   public final Set<NodeName> offline = new HashSet<>();
   public boolean quorate = true;
   public boolean singlePassNodes;
+  public final LoopbackRoutes routes = new LoopbackRoutes();
   public final AtomicReference<TargetNode> way = new AtomicReference<>();
   public volatile Function<Guests, ReplicaHost> replicaWay = DirectReplicas::new;
   public final List<String> log = new ArrayList<>();
@@ -133,7 +135,13 @@ public abstract class TwoNodes {
 
           @Override
           public Optional<String> address(NodeName of) {
-            return Optional.of("127.0.0.1");
+            return routes.address();
+          }
+
+          @Override
+          public TransferRoute route(
+              NodeName to, Optional<String> network, TransferRoute.Purpose purpose, Progress task) {
+            return routes.route();
           }
 
           @Override
@@ -193,8 +201,8 @@ public abstract class TwoNodes {
     }
 
     @Override
-    public int openDisks(Migration migration) throws IOException {
-      return surely(() -> there.liveMigration().openDisks(migration));
+    public int openDisks(Migration migration, Optional<String> network) throws IOException {
+      return surely(() -> there.liveMigration().openDisks(migration, network));
     }
 
     @Override
@@ -258,8 +266,8 @@ public abstract class TwoNodes {
     }
 
     @Override
-    public int openDisks(Migration migration) throws IOException {
-      return way.openDisks(migration);
+    public int openDisks(Migration migration, Optional<String> network) throws IOException {
+      return way.openDisks(migration, network);
     }
 
     @Override

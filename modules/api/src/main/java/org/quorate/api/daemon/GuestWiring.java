@@ -53,7 +53,12 @@ final class GuestWiring {
         new Guests(
             settings,
             storages,
-            new MigrationCluster(node.cluster(), node.https(), quorum, node.https().streams()),
+            new MigrationCluster(
+                node.cluster(),
+                node.https(),
+                quorum,
+                node.https().streams(),
+                node.https().routes()),
             quorum,
             node.journal());
     guests.crashes().reportTo(new CrashReporter(node.tasks(), node.clusterLog()::error));

@@ -19,11 +19,13 @@ import org.quorate.api.console.ConsoleBackend;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.console.NodeConsoles;
 import org.quorate.api.forward.HttpsNodes;
+import org.quorate.api.forward.PublishedTopology;
 import org.quorate.api.rest.RestServer;
 import org.quorate.cluster.pki.CertificateAuthorityRenewal;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.pki.OwnKeys;
+import org.quorate.cluster.route.NodeRoutes;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -33,6 +35,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.tree.Mount;
+import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,17 +51,28 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   private final ClusterView cluster;
   private final ClusterKeys keys;
   private final OwnKeys ownKeys;
+  private final NodeRoutes routes;
   private final Semaphore changed = new Semaphore(0);
   private volatile @Nullable HttpsNodes others;
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable RestServer server;
   private String lastTrouble = "";
 
-  HttpsEndpoint(ApiSettings settings, ClusterView cluster) throws IOException {
+  HttpsEndpoint(ApiSettings settings, ClusterView cluster, Tree tree) throws IOException {
     this.settings = settings;
     this.cluster = cluster;
     keys = new ClusterKeys(settings.etcPve());
     ownKeys = new OwnKeys(keys, cluster, settings.node(), HostAddresses.now());
+    routes =
+        new NodeRoutes(
+            settings.node(),
+            new PublishedTopology(cluster, tree),
+            ApiSettings.PORT,
+            NodeRoutes.Timing.DEFAULT);
+  }
+
+  NodeRoutes routes() {
+    return routes;
   }
 
   /** Signals a change below /etc/pve that may affect a key. */
@@ -193,7 +207,7 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     if (loaded == null) {
       loaded = NodeTls.load(keys, settings.node());
       tls = loaded;
-      others = new HttpsNodes(loaded, this::address);
+      others = new HttpsNodes(loaded, this::address, routes::forCall);
     } else if (loaded.reload()) {
       LOG.info("loaded a new certificate");
       HttpsNodes nodes = others;

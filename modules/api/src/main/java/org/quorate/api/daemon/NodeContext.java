@@ -62,7 +62,7 @@ record NodeContext(
         cluster,
         tree,
         locks::hold,
-        new HttpsEndpoint(settings, cluster),
+        new HttpsEndpoint(settings, cluster, tree),
         tasks,
         new Scheduler(clock),
         Journal.ofNode(settings.state(), settings.run(), tasks::report));

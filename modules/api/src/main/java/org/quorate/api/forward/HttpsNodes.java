@@ -32,6 +32,8 @@ import org.quorate.api.Upload;
 import org.quorate.api.Verb;
 import org.quorate.api.console.ConsoleBackend;
 import org.quorate.cluster.pki.NodeTls;
+import org.quorate.cluster.route.NodeRoutes;
+import org.quorate.cluster.route.SharedNetwork;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -45,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class HttpsNodes implements NodeForwarder {
   /** A dead node's address answers nothing; an administrator should not wait longer for that. */
-  static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration CONNECT_TIMEOUT = NodeRoutes.Timing.DEFAULT.limit();
 
   /** The longest that synchronous methods take (allocating disks on slow storage). */
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
@@ -67,12 +69,25 @@ public final class HttpsNodes implements NodeForwarder {
     }
   }
 
+  /** See {@link NodeRoutes#forCall}. */
+  @FunctionalInterface
+  public interface Fallback {
+    Optional<SharedNetwork> to(NodeName node) throws ConnectException, InterruptedException;
+  }
+
   private final NodeTls tls;
+  private final Fallback fallback;
   private final Function<NodeName, Optional<Address>> addresses;
   private final NodeConnections connections = new NodeConnections(this::client);
 
   public HttpsNodes(NodeTls tls, Function<NodeName, Optional<Address>> addresses) {
+    this(tls, addresses, _ -> Optional.empty());
+  }
+
+  public HttpsNodes(
+      NodeTls tls, Function<NodeName, Optional<Address>> addresses, Fallback fallback) {
     this.tls = tls;
+    this.fallback = fallback;
     this.addresses = addresses;
   }
 
@@ -104,7 +119,7 @@ public final class HttpsNodes implements NodeForwarder {
                         "hostname lookup '"
                             + node
                             + "' failed: no such cluster node, see 'pvecm nodes'"));
-    HttpResponse<byte[]> response = send(node, http(address, request));
+    HttpResponse<byte[]> response = send(node, address, request);
     if (response.headers().firstValue("Content-Type").filter(PlainText.TYPE::equals).isPresent()) {
       return new PlainText(new String(response.body(), StandardCharsets.UTF_8));
     }
@@ -130,12 +145,15 @@ public final class HttpsNodes implements NodeForwarder {
   public ConsoleBackend console(NodeName node, Request request) throws IOException {
     Address address =
         addresses.apply(node).orElseThrow(() -> new IOException("no such node '" + node + "'"));
-    URI page = address.uri(encoded(request.path()) + "?" + form(request.parameters()));
+
     WebSocket.Builder builder =
         connections.forConsole(node).newWebSocketBuilder().connectTimeout(CONNECT_TIMEOUT);
     identity(request).forEach(builder::header);
     RemoteConsole console = new RemoteConsole();
     try {
+      URI page =
+          reachable(node, address, request)
+              .uri(encoded(request.path()) + "?" + form(request.parameters()));
       return console.with(
           builder
               .buildAsync(URI.create("wss" + page.toString().substring("https".length())), console)
@@ -259,9 +277,12 @@ public final class HttpsNodes implements NodeForwarder {
     return String.join("&", pairs);
   }
 
-  private HttpResponse<byte[]> send(NodeName node, HttpRequest request) {
+  private HttpResponse<byte[]> send(NodeName node, Address usual, Request request) {
     try {
-      return connections.forRequest(node).send(request, HttpResponse.BodyHandlers.ofByteArray());
+      // Taken first, so that the request is aborted if the node leaves while its address is tested.
+      HttpClient client = connections.forRequest(node);
+      return client.send(
+          http(reachable(node, usual, request), request), HttpResponse.BodyHandlers.ofByteArray());
     } catch (HttpConnectTimeoutException e) {
       throw new ApiException(CONNECT_FAILED, node + ": Connection timed out");
     } catch (HttpTimeoutException e) {
@@ -281,6 +302,17 @@ public final class HttpsNodes implements NodeForwarder {
       Thread.currentThread().interrupt();
       throw new ApiException(ANSWER_FAILED, node + ": interrupted");
     }
+  }
+
+  private Address reachable(NodeName node, Address usual, Request request)
+      throws ConnectException, InterruptedException {
+    Optional<SharedNetwork> network = fallback.to(node);
+    if (request.upload() != null && network.filter(SharedNetwork::carriesCorosync).isPresent()) {
+      throw new ConnectException(
+          "unreachable at %s, and uploads are not sent over a Corosync link: repair that network first"
+              .formatted(usual.host()));
+    }
+    return network.map(other -> new Address(other.host(), usual.port())).orElse(usual);
   }
 
   private HttpClient client(NodeName node) {

@@ -7,16 +7,22 @@ import java.util.function.Predicate;
 import org.quorate.api.NodeForwarder;
 import org.quorate.api.lxcnodes.RemoteContainerTarget;
 import org.quorate.api.replication.RemoteReplicas;
+import org.quorate.cluster.route.FallbackTransfers;
+import org.quorate.cluster.route.NodeRoutes;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.guest.blocks.Exports;
+import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.stream.StreamTls;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.tree.Quorum;
 
@@ -28,9 +34,17 @@ public final class MigrationCluster implements Cluster {
   private final NodeForwarder others;
   private final Quorum quorum;
   private final StreamTls streams;
+  private final NodeRoutes routes;
+  private final FallbackTransfers transfers;
 
   public MigrationCluster(
-      ClusterView cluster, NodeForwarder others, Quorum quorum, StreamTls streams) {
+      ClusterView cluster,
+      NodeForwarder others,
+      Quorum quorum,
+      StreamTls streams,
+      NodeRoutes routes) {
+    this.routes = routes;
+    this.transfers = new FallbackTransfers(routes);
     this.streams = streams;
     this.cluster = cluster;
     this.others = others;
@@ -75,6 +89,29 @@ public final class MigrationCluster implements Cluster {
   @Override
   public boolean migratesInSinglePass(NodeName node) {
     return cluster.published(node, PublishedStatus.SINGLE_PASS).isPresent();
+  }
+
+  @Override
+  public TransferRoute route(
+      NodeName node, Optional<String> network, TransferRoute.Purpose purpose, Progress log)
+      throws InterruptedException {
+    return transfers
+        .admit(node, network, purpose == TransferRoute.Purpose.MIGRATION, log)
+        .map(
+            to ->
+                new TransferRoute(
+                    Optional.of(Cidr.parse(to.network().hostOnly().toString())),
+                    to.configured(),
+                    to.bytesPerSecond(),
+                    to.release()))
+        .orElse(TransferRoute.USUAL);
+  }
+
+  /** The last port is the least likely to belong to a transfer. */
+  @Override
+  public void requireVolumePorts(NodeName node, Optional<String> network)
+      throws InterruptedException {
+    routes.requireReachable(node, network, Exports.LAST_PORT);
   }
 
   @Override

@@ -100,8 +100,11 @@ final class MigrationTargetMethods {
             Verb.POST,
             INCOMING + "/open",
             "Export the target volumes to the source node over NBD; used between nodes.",
-            identified().required("source", Type.NODE, "Source node"),
-            call -> Map.of("port", migrations.openDisks(migration(call)))),
+            identified()
+                .required("source", Type.NODE, "Source node")
+                .optional("network", Type.text(64), "Network (CIDR) to listen on"),
+            call ->
+                Map.of("port", migrations.openDisks(migration(call), call.optional("network")))),
         method(
             Verb.GET,
             INCOMING + "/zeroed",

@@ -236,9 +236,11 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   @Override
-  public int openDisks(Migration migration) throws IOException {
-    Map<?, ?> answer =
-        ask(Verb.POST, "/open", migration, Map.of("source", migration.source().value()));
+  public int openDisks(Migration migration, Optional<String> network) throws IOException {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    parameters.put("source", migration.source().value());
+    network.ifPresent(cidr -> parameters.put("network", cidr));
+    Map<?, ?> answer = ask(Verb.POST, "/open", migration, parameters);
     if (answer.get("port") instanceof Number port) {
       return port.intValue();
     }

@@ -11,6 +11,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.backup.BackupMethods;
 import org.quorate.api.console.ConsoleTickets;
+import org.quorate.api.forward.FakeTopology;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.ha.HaInsightMethods;
 import org.quorate.api.lxc.ContainerMethods;
@@ -23,6 +24,7 @@ import org.quorate.api.replication.ReplicaHostMethods;
 import org.quorate.api.replication.ReplicationMethods;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
+import org.quorate.cluster.route.NodeRoutes;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -88,7 +90,16 @@ record NodeApi(
     NodeTls tls = NodeTls.load(new ClusterKeys(etcPve), node);
     StreamTls streams = StreamTls.of(tls::serving, tls::asking);
     Guests guests =
-        new Guests(settings, storages, new MigrationCluster(view, daemon, quorum, streams), quorum);
+        new Guests(
+            settings,
+            storages,
+            new MigrationCluster(
+                view,
+                daemon,
+                quorum,
+                streams,
+                new NodeRoutes(settings.node(), new FakeTopology(), 0, NodeRoutes.Timing.DEFAULT)),
+            quorum);
     HaApi ha = HaApi.of(daemon.node(), cluster, view, guests);
     Tree tree = new Tree(etcPve, Tree.LIMIT);
     FileLock lock = cluster.fileLock();

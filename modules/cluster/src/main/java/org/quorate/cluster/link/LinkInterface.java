@@ -12,23 +12,34 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 import org.quorate.model.kernel.InterfaceStack;
+import org.quorate.model.kernel.Sysfs;
 
 /**
  * An address of a node that a Corosync link uses or could use. Nodes publish it as JSON.
  *
  * @param devices the interfaces and bonds that carry its traffic; empty if they are unknown
  * @param links the numbers of the links that use it
+ * @param speedMbit of the slowest physical interface below it; 0 if that is unknown
  */
-public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<Integer> links) {
+public record LinkInterface(
+    InterfaceAddress address, Set<String> devices, Set<Integer> links, int speedMbit) {
+  private static final Path INTERFACES = Path.of("/sys/class/net");
+
   private static final Pattern GUEST_PORT = Pattern.compile("(tap|veth|fwpr|vnet).*");
 
   public LinkInterface {
     devices = Set.copyOf(devices);
     links = Set.copyOf(links);
+  }
+
+  /** One of unknown speed. */
+  public LinkInterface(InterfaceAddress address, Set<String> devices, Set<Integer> links) {
+    this(address, devices, links, 0);
   }
 
   /** Reads this host's, without those on bridges that connect only guests. */
@@ -38,11 +49,29 @@ public record LinkInterface(InterfaceAddress address, Set<String> devices, Set<I
     for (InterfaceAddress address : HostNetwork.OF_THIS_HOST.addresses()) {
       NetworkInterface holder =
           NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address.text()));
-      devices.put(
-          address,
-          holder == null ? Set.of() : devicesBelow(Path.of("/sys/class/net"), holder.getName()));
+      devices.put(address, holder == null ? Set.of() : devicesBelow(INTERFACES, holder.getName()));
     }
-    return of(conf, self, devices);
+    return of(conf, self, devices).stream()
+        .map(
+            one ->
+                new LinkInterface(
+                    one.address, one.devices, one.links, slowestMbit(INTERFACES, one.devices)))
+        .toList();
+  }
+
+  /** A bond reports the sum of its ports, but a connection uses only one of them. */
+  static int slowestMbit(Path interfaces, Set<String> devices) {
+    return devices.stream()
+        .flatMap(
+            name -> {
+              String ports = Sysfs.read(interfaces.resolve(name), "bonding/slaves");
+              return Stream.of((ports.isEmpty() ? name : ports).split(" "));
+            })
+        .map(name -> Sysfs.read(interfaces.resolve(name), "speed"))
+        .filter(speed -> speed.matches("[1-9][0-9]{0,6}"))
+        .mapToInt(Integer::parseInt)
+        .min()
+        .orElse(0);
   }
 
   static List<LinkInterface> of(

@@ -153,4 +153,16 @@ class LinkAdviceTest {
           .isEmpty();
     }
   }
+
+  @Test
+  void aBondIsAsFastAsItsSlowestConnectedPort(@TempDir Path net) throws IOException {
+    for (var speed : Map.of("bond0", "11000", "a", "10000", "b", "1000", "c", "-1").entrySet()) {
+      Files.writeString(
+          Files.createDirectory(net.resolve(speed.getKey())).resolve("speed"), speed.getValue());
+    }
+    Files.writeString(
+        Files.createDirectory(net.resolve("bond0/bonding")).resolve("slaves"), "a b c\n");
+    assertThat(LinkInterface.slowestMbit(net, Set.of("bond0"))).isEqualTo(1000);
+    assertThat(LinkInterface.slowestMbit(net, Set.of("c"))).isZero();
+  }
 }

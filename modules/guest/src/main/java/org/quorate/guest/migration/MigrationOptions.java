@@ -115,6 +115,12 @@ public record MigrationOptions(
         postCopy);
   }
 
+  /** A copy with another network and bandwidth limit. */
+  public MigrationOptions over(Optional<String> cidr, long limit) {
+    return new MigrationOptions(
+        limit, downtimeMs, cidr, localDisks, storages, compressed, converges, encrypted, postCopy);
+  }
+
   /** A copy with post-copy enabled. */
   public MigrationOptions withPostCopy() {
     if (localDisks || compressed) {

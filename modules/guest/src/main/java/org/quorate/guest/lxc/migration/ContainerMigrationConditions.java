@@ -87,7 +87,15 @@ public record ContainerMigrationConditions(
     VmId vmid = request.vmid();
     VolumeRoute route =
         route(vmid, config, request.target(), request.options().storages(), noCopies(request.ha()));
-    List<String> reasons = verdict(vmid, config, request.target(), route).all();
+    // HA moves only the file of a stopped container, which needs no answer from the target.
+    // The release that introduced the single pass also introduced containers.
+    boolean movesFile =
+        request.ha() == MigrationRequest.HaRole.CALLER
+            && !route.sendsData()
+            && !processes.isRunning(vmid)
+            && cluster.migratesInSinglePass(request.target());
+    List<String> reasons =
+        movesFile ? route.obstacles() : verdict(vmid, config, request.target(), route).all();
     if (!reasons.isEmpty()) {
       throw new Refused(
           "cannot migrate CT %s to node '%s': %s"

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.ConfigLock;
@@ -13,6 +14,8 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.files.DepartureRecords;
+import org.quorate.guest.migration.nodes.Cidr;
+import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.model.InvalidInput;
@@ -39,17 +42,27 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
    * @param replicated whether the target's replica becomes the guest's volumes
    * @param adopted whether the target records the migration, and unlocks the guest at its end
    */
-  public record Route(Collection<VolumeId> copied, boolean replicated, boolean adopted) {}
+  public record Route(Collection<VolumeId> copied, boolean replicated, boolean adopted) {
+    boolean sendsVolumes() {
+      return replicated || !copied.isEmpty();
+    }
+  }
 
   protected final SourceNode<C> node;
   protected final VmId vmid;
   protected final NodeName there;
   protected final Migration migration;
-  protected final MigrationOptions options;
+
   protected final Progress progress;
   private final Departures<C> departures;
-  private final ReplicaHandOver replica;
+
   private final String guest;
+
+  /** As requested, until they are adapted to {@link #network}. */
+  protected MigrationOptions options;
+
+  /** Chosen once it is known that volumes are sent. */
+  private TransferRoute network = TransferRoute.USUAL;
 
   /** The guest's lock; null while this migration does not hold it. */
   private GuestLocks.@Nullable Held held;
@@ -68,9 +81,16 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
     this.progress = progress;
     this.migration = new Migration(vmid, MigrationId.of(RANDOM.nextLong()), node.name());
     this.guest = node.store().type().label(vmid);
-    this.replica =
-        node.replicaHandOvers()
-            .create(vmid, there, () -> node.cluster().replicas(there), options, progress);
+  }
+
+  /** See {@link TransferRoute#fallback}. */
+  protected final Optional<Cidr> fallback() {
+    return network.fallback();
+  }
+
+  private ReplicaHandOver replica() {
+    return node.replicaHandOvers()
+        .create(vmid, there, () -> node.cluster().replicas(there), options, progress);
   }
 
   /** Whether the guest runs, and this migration shuts it down. */
@@ -120,6 +140,7 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
         move(config, route(config), running);
       }
     } finally {
+      network.close();
       unlock();
     }
     progress.line("migrated " + guest + " to node '" + there + "'");
@@ -134,6 +155,14 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
     }
     for (VolumeId volume : route.copied()) {
       node.storages().requireExclusive("migrate", volume, vmid);
+    }
+    if (route.sendsVolumes()) {
+      network =
+          node.cluster().route(there, options.network(), TransferRoute.Purpose.MIGRATION, progress);
+      options = network.applyTo(options);
+      if (running) { // the target's API may answer on another network than its volumes use
+        node.cluster().requireVolumePorts(there, options.network());
+      }
     }
     try (RunningOperation operation =
         node.journal().begin(DepartureRecords.of(migration, there, config, route.copied()))) {
@@ -174,7 +203,7 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
   private void catchUp() throws IOException, InterruptedException {
     progress.line("syncing the replica on node '" + there + "' while " + guest + " runs");
     try {
-      replica.catchUp(this::isTargetOnline);
+      replica().catchUp(this::isTargetOnline);
     } catch (IOException | Refused failed) {
       var responds = node.cluster().replicas(there).holding(vmid);
       progress.line("all changes will be sent after the shutdown: " + failed.getMessage());
@@ -185,6 +214,7 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
       throws IOException, InterruptedException {
     if (route.replicated()) {
       progress.line("syncing the " + config.type().label() + "'s replica on node '" + there + "'");
+      ReplicaHandOver replica = replica();
       replica.finish(this::isTargetOnline, false);
       new LeftReplica(node, vmid).note(replica.left());
     }

@@ -27,6 +27,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
+import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.migration.qmp.SendingQemu;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
@@ -104,10 +105,13 @@ public final class LiveMigration {
    * @throws IOException the guest was not migrated, or is not known to run; the message says which
    */
   public void migrate(
-      VmId vmid, NodeName target, MigrationOptions wanted, boolean ignoreLock, Progress progress)
+      VmId vmid, NodeName target, MigrationOptions requested, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
-    try (GuestLocks.Held held = locker.lock(vmid)) {
+    try (TransferRoute route =
+            cluster.route(target, requested.network(), TransferRoute.Purpose.MIGRATION, progress);
+        GuestLocks.Held held = locker.lock(vmid)) {
+      MigrationOptions wanted = route.applyTo(requested);
       conditions.checkHere(vmid, target, ignoreLock, wanted);
       VmConfig config = store.require(vmid);
       boolean replicated = conditions.syncsReplica(vmid, config, target);
@@ -218,8 +222,9 @@ public final class LiveMigration {
   }
 
   /** As {@link org.quorate.guest.migration.nodes.TargetNode#openDisks}, on the target. */
-  public int openDisks(Migration migration) throws IOException, InterruptedException {
-    return preparation.openDisks(migration);
+  public int openDisks(Migration migration, Optional<String> network)
+      throws IOException, InterruptedException {
+    return preparation.openDisks(migration, network);
   }
 
   /** As {@link org.quorate.guest.migration.nodes.TargetNode#zeroedDisks}, on the target. */

@@ -189,7 +189,7 @@ final class OutgoingMemory {
         disks.copy(
             new Mirrors.Peer(
                 to.address(),
-                target.openDisks(migration),
+                target.openDisks(migration, Optional.empty()),
                 there.value(),
                 target.zeroedDisks(migration)),
             options.bytesPerSecond(),

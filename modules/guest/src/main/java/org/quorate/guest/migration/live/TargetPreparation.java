@@ -114,13 +114,13 @@ public final class TargetPreparation {
   }
 
   /** Exports the disks to the source and returns the port. */
-  int openDisks(Migration migration) throws IOException, InterruptedException {
+  int openDisks(Migration migration, Optional<String> network)
+      throws IOException, InterruptedException {
     VmId vmid = migration.vmid();
     VmConfig config = leaving(migration);
     Optional<Entry> mark = migrationRecords.incoming(vmid);
     if (mark.isEmpty()) {
-      return disks.open(
-          migration, config, Cidr.localAddress(settings.node(), cluster, Optional.empty()));
+      return disks.open(migration, config, Cidr.localAddress(settings.node(), cluster, network));
     }
     if (!mark.get().id().equals(migration.id())) {
       throw new Refused("no such migration");

@@ -6,6 +6,7 @@ import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.stream.StreamTls;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.Progress;
 
 /** What a migration needs to know of the cluster. */
 public interface Cluster {
@@ -60,6 +61,22 @@ public interface Cluster {
 
   /** The address that a node announces, normally that of its host name; empty if it is unknown. */
   Optional<String> address(NodeName node);
+
+  /**
+   * Chooses the network for a guest's data, and logs it unless it is the usual one. A migration may
+   * have to wait for another.
+   *
+   * @param network the CIDR that the administrator chose
+   */
+  default TransferRoute route(
+      NodeName node, Optional<String> network, TransferRoute.Purpose purpose, Progress log)
+      throws InterruptedException {
+    return TransferRoute.USUAL;
+  }
+
+  /** Refuses if a node's ports for volumes are unreachable in that network, or at its address. */
+  default void requireVolumePorts(NodeName node, Optional<String> network)
+      throws InterruptedException {}
 
   /** The client for a target node. */
   TargetNode target(NodeName node);

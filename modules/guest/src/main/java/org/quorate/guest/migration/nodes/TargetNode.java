@@ -59,9 +59,10 @@ public interface TargetNode {
   /**
    * Exports those disks to the source. For a running guest, call after {@link #prepare}.
    *
+   * @param network for a stopped guest, the CIDR of a fallback network; 0.3.0 refuses one
    * @return the port, at the stream's address or the node's
    */
-  default int openDisks(Migration migration) throws IOException {
+  default int openDisks(Migration migration, Optional<String> network) throws IOException {
     throw new IOException("the target node does not support local disk migration");
   }
 

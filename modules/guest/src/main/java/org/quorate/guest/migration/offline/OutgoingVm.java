@@ -12,6 +12,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.departure.OutgoingGuest;
 import org.quorate.guest.migration.disks.CopiedDisks;
+import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.migration.tls.TlsDirectory;
@@ -83,10 +84,11 @@ final class OutgoingVm extends OutgoingGuest<VmConfig> {
   protected void copy(VmConfig config) throws IOException, InterruptedException {
     TargetNode target = node.cluster().target(there);
     String address =
-        node.cluster()
-            .address(there)
+        fallback()
+            .map(network -> network.base().getHostAddress())
+            .or(() -> node.cluster().address(there))
             .orElseThrow(() -> new Refused("cannot determine the address of node '" + there + "'"));
-    int port = target.openDisks(migration);
+    int port = target.openDisks(migration, fallback().map(Cidr::toString));
     var peer = new Mirrors.Peer(address, port, there.value(), target.zeroedDisks(migration));
     for (String key : requests.keySet()) {
       send(config, key, peer);

@@ -17,6 +17,7 @@ import org.quorate.guest.blocks.PointInTimeView;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.migration.nodes.Cluster;
+import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.SyncRound;
 import org.quorate.guest.replication.files.ReplicatedGuests;
@@ -122,6 +123,26 @@ public final class Replication {
       throws IOException, InterruptedException {
     // An unresponsive node must not block other operations on the guest.
     var there = cluster.replicas(target).holding(vmid);
+    try (TransferRoute route =
+        cluster.route(target, network, TransferRoute.Purpose.REPLICATION, progress)) {
+      return sync(
+          vmid,
+          job,
+          target,
+          route.bytesPerSecond(bytesPerSecond),
+          route.network(network),
+          progress);
+    }
+  }
+
+  private Optional<SyncPoint> sync(
+      VmId vmid,
+      int job,
+      NodeName target,
+      long bytesPerSecond,
+      Optional<String> network,
+      Progress progress)
+      throws IOException, InterruptedException {
     GuestLocks.Held held = locks.take(vmid, LOCK_WAIT);
     if (held == null) {
       progress.line(

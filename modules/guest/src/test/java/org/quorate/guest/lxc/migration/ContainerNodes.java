@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.DirectReplicas;
+import org.quorate.guest.LoopbackRoutes;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
@@ -35,6 +36,7 @@ import org.quorate.guest.migration.files.DepartureRecords;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.TargetNode;
+import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.migration.nodes.VolumeRequest;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaHost;
@@ -46,6 +48,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Quorum;
 import org.quorate.operations.schedule.Scheduler;
@@ -75,6 +78,8 @@ abstract class ContainerNodes implements Progress {
   final List<String> log = new CopyOnWriteArrayList<>();
   final Set<NodeName> offline = ConcurrentHashMap.newKeySet();
   volatile boolean quorate = true;
+  final LoopbackRoutes routes = new LoopbackRoutes();
+  volatile boolean volumePortsAnswer = true;
   volatile Hook hook = step -> {};
   private final Map<NodeName, GuestWiring> daemons = new ConcurrentHashMap<>();
 
@@ -252,12 +257,30 @@ abstract class ContainerNodes implements Progress {
 
     @Override
     public Optional<String> address(NodeName node) {
-      return Optional.of("127.0.0.1");
+      return routes.address();
+    }
+
+    @Override
+    public TransferRoute route(
+        NodeName to, Optional<String> network, TransferRoute.Purpose purpose, Progress task) {
+      return routes.route();
     }
 
     @Override
     public TargetNode target(NodeName node) {
       throw new AssertionError("no VM migrates");
+    }
+
+    @Override
+    public void requireVolumePorts(NodeName node, Optional<String> network) {
+      if (!volumePortsAnswer) {
+        throw new Refused("unreachable");
+      }
+    }
+
+    @Override
+    public boolean migratesInSinglePass(NodeName node) {
+      return true;
     }
 
     @Override

@@ -308,4 +308,37 @@ class RestartMigrationTest extends ContainerNodes {
 
     assertThat(mountedOn()).isEmpty();
   }
+
+  @Test
+  void anUnreachableTargetGetsOnlyAStoppedContainerFromHa() throws Exception {
+    start("store:0");
+    hook =
+        step -> {
+          throw new IOException("unreachable");
+        };
+    ContainerMigration migration = containers(NODE1).migration();
+    assertThatThrownBy(() -> migration.migrate(request(HaRole.CALLER, false, true), this))
+        .hasMessageContaining("unreachable");
+    assertThat(inside(NODE1, "cat /note")).isEqualTo("first");
+    containers(NODE1).driver().stop(CT, false, this);
+    migration.migrate(request(HaRole.CALLER, false, true), this);
+    assertSettledOn(NODE2);
+  }
+
+  @Test
+  void anUnreachableNetworkLeavesItRunningAndAFallbackCarriesItsReplica() throws Exception {
+    start("own:0");
+    replicateTo(NODE2);
+    routes.fallback = true;
+    sync(NODE1, NODE2);
+    volumePortsAnswer = false;
+    ContainerMigration migration = containers(NODE1).migration();
+    assertThatThrownBy(() -> migration.migrate(request(HaRole.CALLER, false, true), this))
+        .hasMessageContaining("unreachable");
+    inside(NODE1, "echo second >/note");
+    volumePortsAnswer = true;
+    migrate(NODE1, NODE2);
+    assertThat(inside(NODE2, "cat /note")).isEqualTo("second");
+    assertThat(routes.open).hasValue(0);
+  }
 }

@@ -209,8 +209,8 @@ class LocalDisksTest extends TwoNodes {
     way.set(
         new Disturbed(new Direct(destination), () -> {}, () -> {}) {
           @Override
-          public int openDisks(Migration migration) throws IOException {
-            int unused = super.openDisks(migration);
+          public int openDisks(Migration migration, Optional<String> network) throws IOException {
+            int unused = super.openDisks(migration, network);
             return 1; // nobody listens there
           }
         });
@@ -281,7 +281,7 @@ class LocalDisksTest extends TwoNodes {
       way.set(
           new Disturbed(way.get(), () -> {}, () -> {}) {
             @Override
-            public int openDisks(Migration migration) {
+            public int openDisks(Migration migration, Optional<String> network) {
               Thread.startVirtualThread(
                   () ->
                       assertThatCode(() -> silent.accept().close())
@@ -301,5 +301,24 @@ class LocalDisksTest extends TwoNodes {
       assertThat(state(source)).isEqualTo("running");
       assertThat(dir.resolve("own-node2/images")).isEmptyDirectory();
     }
+  }
+
+  @Test
+  void memoryAndDisksTakeTheFallbackNetwork() throws Exception {
+    withOwnDisks();
+    write(source, "-P 5 1M 1M");
+    routes.fallback = true;
+    source
+        .liveMigration()
+        .migrate(VM, NODE2, TERMS.withLocalDisks().encrypted(false), false, progress);
+    assertThat(log)
+        .contains("migration speed limit: 51200 KiB/s")
+        .anyMatch(line -> line.matches("starting online.*\\(TLS\\)"));
+    await().atMost(LIMIT).until(() -> destination.config(VM).get("lock").isEmpty());
+    destination.driver().stop(VM, false, Progress.SILENT);
+    way.set(new Direct(source));
+    destination.driver().migrateOffline(VM, NODE1, TERMS.withLocalDisks(), false, progress);
+    read(NODE1, "-P 5 1M 1M");
+    assertThat(routes.open).hasValue(0);
   }
 }

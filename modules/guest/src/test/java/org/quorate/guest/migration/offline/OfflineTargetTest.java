@@ -92,4 +92,13 @@ class OfflineTargetTest extends TwoNodes {
     assertThat(journal.list(DepartureRecords.VM)).isEmpty();
     assertThat(original).exists();
   }
+
+  @Test
+  void haMovesAVmOnSharedStorageWithoutCallingTheTarget() throws Exception {
+    source.creation().create(STOPPED, Map.of("virtio0", "store:0.001"), progress);
+    way.set(null);
+    replicaWay = _ -> null;
+    source.offlineMigration().handOverForHa(STOPPED, NODE2, false, progress);
+    assertThat(source.configs().everywhere()).containsEntry(STOPPED, NODE2);
+  }
 }

@@ -1,0 +1,28 @@
+package org.quorate.guest;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.quorate.guest.migration.nodes.Cidr;
+import org.quorate.guest.migration.nodes.TransferRoute;
+
+/** The addresses of nodes in one process. */
+public final class LoopbackRoutes {
+  /** Whether the nodes lack a usual address, so that only the fallback network works. */
+  public volatile boolean fallback;
+
+  /** The fallback routes that are not closed yet. */
+  public final AtomicInteger open = new AtomicInteger();
+
+  public Optional<String> address() {
+    return fallback ? Optional.empty() : Optional.of("127.0.0.1");
+  }
+
+  public TransferRoute route() {
+    if (!fallback) {
+      return TransferRoute.USUAL;
+    }
+    open.incrementAndGet();
+    return new TransferRoute(
+        Optional.of(Cidr.parse("127.0.0.1/32")), false, 50 << 20, open::decrementAndGet);
+  }
+}
