@@ -8,8 +8,8 @@ public enum EventType {
   REPLICATION("A replication job failed, or succeeds again"),
   VZDUMP("A backup finished or failed"),
   PACKAGE_UPDATES("Package updates are available"),
-  NODE("A failed node is back online"),
-  FAILOVER("HA restarted or relocated a guest whose node did not fail"),
+  NODE("A failed node is back online, or a node is quarantined"),
+  FAILOVER("HA restarted, relocated or evacuated a guest whose node did not fail"),
   HEALTH("A health check found a problem, or the problem is resolved"),
   ROLLING_UPDATE("A rolling update or reboot finished or failed"),
   TEST("A test of a target");

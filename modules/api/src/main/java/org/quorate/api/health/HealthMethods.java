@@ -1,9 +1,13 @@
 package org.quorate.api.health;
 
+import java.io.IOException;
 import java.time.ZoneId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
@@ -15,8 +19,9 @@ import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
 import org.quorate.health.Finding;
 import org.quorate.health.events.IncidentLoop;
-import org.quorate.health.incident.Incident;
+import org.quorate.health.incident.ImpairmentIncidentText;
 import org.quorate.health.incident.IncidentText;
+import org.quorate.health.incident.Incidents;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.metrics.prometheus.Exposition;
@@ -48,21 +53,15 @@ public final class HealthMethods implements MethodSet {
             call -> monitor.current().data(subject -> maySee(call, subject))),
         read(
             "/cluster/quorate/incidents",
-            "List the node failures and losses of quorum, newest first, with their evidence, phases and"
-                + " guest downtimes.",
-            call ->
-                incidents.incidents().reversed().stream()
-                    .map(incident -> row(call, incident))
-                    .toList()),
+            "List the node failures, losses of quorum, evacuations and quarantines, newest first,"
+                + " with their evidence, phases and guest downtimes.",
+            call -> rows(call, _ -> true)),
         read(
             "/cluster/quorate/incidents/{number}",
             "Get one incident.",
             call ->
-                incidents.incidents().stream()
-                    .filter(
-                        incident -> Integer.toString(incident.number()).equals(call.path("number")))
+                rows(call, number -> Integer.toString(number).equals(call.path("number"))).stream()
                     .findFirst()
-                    .map(incident -> row(call, incident))
                     .orElseThrow(
                         () ->
                             new Refused(
@@ -82,9 +81,19 @@ public final class HealthMethods implements MethodSet {
     return new Method(Verb.GET, path, description, Parameters.none(), MAY_AUDIT, handler);
   }
 
-  private static Map<String, Object> row(Call call, Incident incident) {
-    return new IncidentText(incident, ZoneId.systemDefault())
-        .data(vmid -> call.may("/vms/" + vmid, "VM.Audit"));
+  /** Newest first. */
+  private List<Map<String, Object>> rows(Call call, IntPredicate numbers) throws IOException {
+    IntPredicate shown = vmid -> call.may("/vms/" + vmid, "VM.Audit");
+    ZoneId zone = ZoneId.systemDefault();
+    Incidents recorded = incidents.recorded();
+    Map<Integer, Map<String, Object>> rows = new TreeMap<>(Comparator.reverseOrder());
+    recorded.confirmed().stream()
+        .filter(one -> numbers.test(one.number()))
+        .forEach(one -> rows.put(one.number(), new IncidentText(one, zone).data(shown)));
+    recorded.impairments().stream()
+        .filter(one -> numbers.test(one.number()))
+        .forEach(one -> rows.put(one.number(), new ImpairmentIncidentText(one, zone).data(shown)));
+    return List.copyOf(rows.values());
   }
 
   private static boolean maySee(Call call, Map<String, String> subject) {

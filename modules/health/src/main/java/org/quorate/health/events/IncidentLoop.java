@@ -10,17 +10,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.health.Finding;
 import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.incident.ImpairmentIncident;
+import org.quorate.health.incident.ImpairmentIncidentText;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.incident.IncidentText;
 import org.quorate.health.incident.Incidents;
 import org.quorate.health.incident.QuorumOutage;
 import org.quorate.health.incident.QuorumWatch;
 import org.quorate.health.run.JsonFile;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.notifications.EventType;
@@ -85,6 +89,11 @@ public final class IncidentLoop {
     return file.read().confirmed();
   }
 
+  /** The incidents of all kinds. */
+  public Incidents recorded() throws IOException {
+    return file.read();
+  }
+
   public void schedule(Scheduler scheduler) {
     scheduler.paced("incidents", IDLE, IDLE, this::round);
   }
@@ -122,14 +131,47 @@ public final class IncidentLoop {
     }
     // Messages first: after a crash they are recognized as repetitions, but cannot get lost.
     step.events().forEach(event -> report(event, now));
-    if (!step.state().equals(before)) {
-      file.write(step.state());
+    Incidents after = withImpairments(step.state(), observed, now);
+    if (!after.equals(before)) {
+      file.write(after);
     }
     for (QuorumOutage outage : reported) {
       outages.remove(outage);
     }
-    reportDecisions(observed.decisions(), step.state(), now);
+    reportDecisions(observed.decisions(), after, now);
     return step.state().incidents().stream().anyMatch(incident -> !incident.notified());
+  }
+
+  /** Follows evacuations and quarantines, and queues their messages. */
+  private Incidents withImpairments(Incidents before, ObservedCluster observed, Instant now)
+      throws IOException {
+    Incidents after;
+    try {
+      after = before.observing(observed.impairments(), now.toEpochMilli());
+    } catch (InvalidInput damaged) { // node failures are recorded all the same
+      LOG.debug("cannot observe the impaired nodes: {}", damaged.getMessage());
+      return before;
+    }
+    Set<Integer> sent =
+        before.impairments().stream()
+            .filter(ImpairmentIncident::notified)
+            .map(ImpairmentIncident::number)
+            .collect(Collectors.toSet());
+    for (ImpairmentIncident one : after.impairments()) {
+      if (one.notified() && !sent.contains(one.number())) {
+        ImpairmentIncidentText text = new ImpairmentIncidentText(one, ZoneId.systemDefault());
+        queue.postShared(
+            Notification.of(
+                "impairment %s %d %s".formatted(one.node(), one.beganMs(), one.fault()),
+                now,
+                one.complete() ? Severity.WARNING : Severity.ERROR,
+                one.quarantine() ? EventType.NODE : EventType.FAILOVER,
+                NodeName.of(one.node()).orElse(node),
+                text.title(),
+                text.text(_ -> true)));
+      }
+    }
+    return after;
   }
 
   private void watchQuorum() throws IOException {
@@ -238,6 +280,8 @@ public final class IncidentLoop {
         if (!incidents.reportsDataLoss(past.service().name(), past.sentence())) {
           postDecision(past, Severity.ERROR, ", with data loss", now);
         }
+        queued.add(past);
+      } else if (DecisionText.isRemedy(past) && incidents.reportsMove(past)) {
         queued.add(past);
       } else if (DecisionText.isRemedy(past) || isRecoveryFromAMember(past)) {
         postDecision(past, Severity.WARNING, "", now);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.clusterfs.client.status.GuestState;
@@ -16,10 +17,13 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.guest.GuestStatus;
 import org.quorate.ha.explain.DecisionText;
+import org.quorate.ha.explain.EvacuationOrder;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.LedgerFile;
+import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.health.checks.ClusterFacts;
+import org.quorate.health.incident.ImpairmentFacts;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.incident.IncidentFacts;
 import org.quorate.model.GuestType;
@@ -50,6 +54,9 @@ final class ObservedCluster implements IncidentFacts {
 
   /** Read on first use. */
   private @Nullable List<PastDecision> decisions;
+
+  /** The same by their author; read on first use. */
+  private final Map<NodeName, List<PastDecision>> published = new TreeMap<>();
 
   /** Read on first use. */
   private @Nullable Holds holds;
@@ -232,15 +239,39 @@ final class ObservedCluster implements IncidentFacts {
         .toList();
   }
 
+  /**
+   * @throws InvalidInput if the manager's status is damaged
+   */
+  ImpairmentFacts impairments() throws IOException {
+    LiveImpairments live = new LiveImpairments(cluster.ha(), cluster.view());
+    List<EvacuationOrder> orders = new ArrayList<>();
+    decisionsByNode()
+        .forEach(
+            (node, its) ->
+                its.forEach(past -> EvacuationOrder.of(past, node).ifPresent(orders::add)));
+    return new ImpairmentFacts(live.ofNodes(), live.status(), orders, decisions());
+  }
+
   /** The recent decisions of all nodes' HA daemons. */
   List<PastDecision> decisions() {
     if (decisions == null) {
-      decisions =
-          cluster.members().stream()
-              .flatMap(node -> cluster.view().published(node, DecisionLogJson.KEY).stream())
-              .flatMap(value -> DecisionLogJson.parse(value).stream())
-              .toList();
+      decisions = decisionsByNode().values().stream().flatMap(List::stream).toList();
     }
     return decisions;
+  }
+
+  private Map<NodeName, List<PastDecision>> decisionsByNode() {
+    if (published.isEmpty()) {
+      for (NodeName node : cluster.members()) {
+        published.put(
+            node,
+            cluster
+                .view()
+                .published(node, DecisionLogJson.KEY)
+                .map(DecisionLogJson::parse)
+                .orElse(List.of()));
+      }
+    }
+    return published;
   }
 }

@@ -5,10 +5,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.quorate.ha.explain.PastDecision;
 
 /**
  * Records incidents from observations of the cluster.
@@ -29,9 +31,11 @@ import java.util.stream.Stream;
  *
  * @param incidents oldest first
  * @param planned the offline nodes whose absence is no incident
+ * @param impairments oldest first; release 0.3.0 ignores them
  */
-public record Incidents(List<Incident> incidents, Set<String> planned) {
-  public static final Incidents NONE = new Incidents(List.of(), Set.of());
+public record Incidents(
+    List<Incident> incidents, Set<String> planned, List<ImpairmentIncident> impairments) {
+  public static final Incidents NONE = new Incidents(List.of(), Set.of(), List.of());
 
   /** Longer than a restart of Corosync, as in a package upgrade. */
   private static final long SUSPECTED_MS = 15_000;
@@ -73,6 +77,32 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
   public Incidents {
     incidents = List.copyOf(incidents);
     planned = Set.copyOf(planned);
+    impairments = List.copyOf(Objects.requireNonNullElse(impairments, List.of()));
+  }
+
+  /** The highest number of any incident; 0 if there is none. */
+  public int lastNumber() {
+    return Stream.concat(
+            incidents.stream().map(Incident::number),
+            impairments.stream().map(ImpairmentIncident::number))
+        .reduce(0, Math::max);
+  }
+
+  /** After a step of {@link ImpairmentIncidents}. */
+  public Incidents observing(ImpairmentFacts facts, long nowMs) {
+    return new Incidents(incidents, planned, new ImpairmentIncidents(this, facts, nowMs).next());
+  }
+
+  /** Whether the decision is a part of an evacuation, whose message covers it. */
+  public boolean reportsMove(PastDecision past) {
+    long timeMs = past.wallSeconds() * 1000;
+    return impairments.stream()
+        .flatMap(one -> one.moves().stream())
+        .filter(move -> move.sid().equals(past.service()) && timeMs >= move.orderedMs())
+        .anyMatch(
+            move ->
+                move.outcome() == ImpairmentIncident.Outcome.MOVING
+                    || timeMs <= Math.max(move.orderedMs(), move.arrivedMs()));
   }
 
   /** The confirmed incidents, oldest first. */
@@ -104,7 +134,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             });
     List<Event> events = new ArrayList<>();
     List<Incident> followed = new ArrayList<>();
-    int last = incidents.stream().mapToInt(Incident::number).max().orElse(0);
+    int last = lastNumber();
     for (int i = 0; i < next.size(); i++) {
       Optional<Incident> now =
           next.get(i).closed()
@@ -119,7 +149,7 @@ public record Incidents(List<Incident> incidents, Set<String> planned) {
             events);
       }
     }
-    return new Step(new Incidents(pruned(followed), stillPlanned), events);
+    return new Step(new Incidents(pruned(followed), stillPlanned, impairments), events);
   }
 
   /** Whether an open incident lists this data loss of the guest. */

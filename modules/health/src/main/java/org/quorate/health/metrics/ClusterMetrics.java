@@ -29,6 +29,7 @@ import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.events.IncidentLoop;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.incident.IncidentText;
+import org.quorate.health.incident.Incidents;
 import org.quorate.health.node.NodeReport;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.metrics.prometheus.Exposition;
@@ -374,11 +375,9 @@ public record ClusterMetrics(
   }
 
   private void incidents(Exposition out) throws IOException {
-    List<Incident> all = incidents.incidents();
-    out.counter(
-        "quorate_incidents_total",
-        "The number of incidents in which nodes failed.",
-        all.isEmpty() ? 0 : all.getLast().number());
+    Incidents recorded = incidents.recorded();
+    List<Incident> all = recorded.confirmed();
+    out.counter("quorate_incidents_total", "The number of incidents.", recorded.lastNumber());
     all.reversed().stream()
         .filter(incident -> incident.failoverMs().isPresent())
         .findFirst()

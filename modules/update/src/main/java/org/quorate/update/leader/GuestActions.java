@@ -79,6 +79,11 @@ final class GuestActions {
         .filter(error -> !error.isEmpty());
   }
 
+  /** Records that the guest's action is not attempted. */
+  void refuse(int vmid, String node, String why) {
+    actions.put(vmid, new Action(node, "", clock.millis(), why));
+  }
+
   /** A VM migrates live, and a container with a restart. */
   void migrate(GuestType type, int vmid, String from, String to) {
     String running = type == GuestType.VM ? "online" : "restart";

@@ -8,8 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.ceph.OsdFlags;
+import org.quorate.ha.manage.live.LiveImpairments;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.VmId;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.update.UpdateCommand;
@@ -118,11 +121,21 @@ public final class UpdateLeader {
         .equals(next);
   }
 
+  /** A node may come back from its update without an uplink or a storage. */
+  private void migrate(GuestType type, int vmid, String from, String to) throws IOException {
+    new LiveImpairments(context.cluster().ha(), context.cluster().view())
+        .objection(type.service(new VmId(vmid)), new NodeName(to))
+        .filter(LiveImpairments.Objection::barred)
+        .ifPresentOrElse(
+            objection -> actions.refuse(vmid, from, objection.text()),
+            () -> actions.migrate(type, vmid, from, to));
+  }
+
   private void execute(UpdateCommand command, UpdateFacts facts) {
     try {
       switch (command) {
         case UpdateCommand.Migrate(int vmid, String from, String to) ->
-            actions.migrate(facts.type(vmid), vmid, from, to);
+            migrate(facts.type(vmid), vmid, from, to);
         case UpdateCommand.ShutDown(int vmid, String node) ->
             actions.start(
                 facts.type(vmid),

@@ -24,6 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ceph.CephNode;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
@@ -418,5 +423,27 @@ class UpdateLeaderTest implements NodeCalls {
     assertThatThrownBy(() -> start(FakeCluster.options(Set.of())))
         .hasMessageContaining("is in progress");
     assertThat(cluster.run().leader()).isEqualTo("node2");
+  }
+
+  @Test
+  void anImpairedNodeIsNoTargetAlthoughItHasTheMostFreeMemory() throws Exception {
+    cluster.write("quorate.cfg", "impairments: hardware=avoid\n");
+    cluster.write("nodes/node1/lxc/200.conf", "memory: 512\nnet0: name=eth0,bridge=vmbr0\n");
+    cluster.freeMemory("node3", 4 * FakeCluster.GIB);
+    answers.put(VM, Map.of("allowed_nodes", List.of("node2", "node3")));
+    answers.put(CT, Map.of("allowed-nodes", List.of("node2", "node3")));
+    impair("node2", new Facility(ImpairmentKind.HARDWARE, "sda"));
+    impair("node3", Facility.uplink("vmbr0"));
+    evacuate();
+    assertThat(posted)
+        .containsExactly("node1 qemu/100/migrate {online=1, target=node3}", CT_LEAVES);
+  }
+
+  private void impair(String node, Facility facility) {
+    Impairment fault = new Impairment(facility, Impairment.Stage.CONFIRMED, 100, "");
+    cluster.publish(
+        node,
+        ImpairmentJson.KEY,
+        ImpairmentJson.text(ImpairmentReport.of(List.of(fault), Set.of())));
   }
 }
