@@ -4,6 +4,9 @@
   import { cluster } from '../frame/clusterState.svelte';
   import { guestsIn, nodesIn, type Resource } from '../guests/guests';
   import Fencing from '../fencing/Fencing.svelte';
+  import type { Overview } from '../impairments/impairments';
+  import Impairments from '../impairments/Impairments.svelte';
+  import NodeNotices from '../impairments/NodeNotices.svelte';
   import Icon from '../ui/Icon.svelte';
   import Tabs from '../ui/Tabs.svelte';
   import { moment } from '../ui/units';
@@ -24,12 +27,14 @@
     { id: 'rules', label: t('Rules') },
     { id: 'order', label: t('Start order') },
     { id: 'probes', label: t('Health checks') },
+    { id: 'impairments', label: t('Impairments') },
     { id: 'fencing', label: t('Fencing') },
     { id: 'sites', label: t('Sites') },
   ];
 
   const configured = live<HaResource[]>(() => '/cluster/ha/resources', 5);
   const status = live<StatusRow[]>(() => '/cluster/ha/status/current', 3);
+  const overview = live<Overview>(() => '/cluster/ha/quorate/impairments', 5);
 
   const tab = $derived(tabs.some(each => each.id === id) ? id : '');
   const guests = $derived(bySid(guestsIn(resources.data)));
@@ -62,12 +67,17 @@
       <p class="text">{unsure}</p>
     </section>
   {/if}
+  {#if tab === '' || tab === 'impairments'}
+    {#each overview.data?.nodes ?? [] as entry (entry.node)}<NodeNotices {entry} {guests} />{/each}
+  {/if}
   {#if tab === 'rules'}
     <Rules {guests} {managed} {nodes} />
   {:else if tab === 'order'}
     <StartOrder {guests} {managed} />
   {:else if tab === 'probes'}
     <Probes {guests} {managed} status={unsure ? undefined : status.data} />
+  {:else if tab === 'impairments'}
+    <Impairments {overview} />
   {:else if tab === 'fencing'}
     <Fencing nodes={nodesIn(resources.data)} />
   {:else if tab === 'sites'}

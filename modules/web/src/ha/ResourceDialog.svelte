@@ -14,6 +14,7 @@
   const { guest, resource, close }: { guest: Pick<Guest, 'name' | 'vmid' | 'type'> & { status?: string }; resource?: HaResource; close: () => void } = $props();
 
   const POLICIES = [
+    { value: '', label: t('As set for the cluster') },
     { value: 'tell', label: t('Wait and log the problem') },
     { value: 'wait', label: t('Wait') },
     { value: 'relocate', label: t('Relocate to another node') },
@@ -26,7 +27,7 @@
     failback: isOn(resource?.failback, true),
     rebalance: isOn(resource?.['auto-rebalance'], true),
     age: textOf(resource?.['max-replica-age']),
-    storage: resource?.['impaired-storage'] ?? 'tell',
+    storage: resource?.['impaired-storage'] ?? '',
     priority: textOf(resource?.priority),
     expendable: isOn(resource?.expendable, false),
     comment: resource?.comment ?? '',

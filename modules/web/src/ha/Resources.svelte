@@ -38,6 +38,7 @@
   const statuses = $derived(new Map((status.data ?? []).map(row => [row.id, row])));
 
   const stateOf = ({ sid }: HaResource) => statuses.get(`service:${sid}`)?.state;
+  const lackOf = ({ sid }: HaResource) => statuses.get(`service:${sid}`)?.impairment;
   const yes = (on: boolean) => (on ? t('yes') : t('no'));
 
   /** A resource that is gone from the guests is named by its ID. */
@@ -48,6 +49,9 @@
     const guest = guests.get(row.sid);
     if (guest && isHeld(guest)) {
       return sign(guest).word;
+    }
+    if (lackOf(row) && !unsure) {
+      return lackOf(row) === 'uplink' ? t('started, no uplink') : t('started, no storage');
     }
     return state && state !== 'unknown' && unsure ? t('unknown (last known: {state})', { state: stateWord(state) }) : stateWord(state ?? 'unknown');
   }
@@ -85,7 +89,7 @@
   {#if (unsure && stateOf(row) !== 'held') || !stateOf(row)}
     <span class="dim"><Icon shape="unknown" /> {stateText(row)}</span>
   {:else}
-    <span class:bad={stateOf(row) === 'error'}>{#if stateOf(row) === 'error' || reason}<Icon shape="warn" tone={reason ? 'warn' : 'bad'} />{/if} {stateText(row)}</span>
+    <span class:bad={stateOf(row) === 'error'}>{#if stateOf(row) === 'error' || reason || lackOf(row)}<Icon shape="warn" tone={reason ? 'warn' : 'bad'} />{/if} {stateText(row)}</span>
     {#if reason}<p class="dim reason">{capital(told(reason))}</p>{/if}
   {/if}
 {/snippet}

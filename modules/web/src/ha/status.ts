@@ -9,6 +9,8 @@ export interface StatusRow {
   sid?: string;
   state?: string;
   reason?: string;
+  /** What a started resource lacks on its node. */
+  impairment?: 'uplink' | 'storage';
   quorate?: number;
   timestamp?: number;
   'daemon-state'?: string;

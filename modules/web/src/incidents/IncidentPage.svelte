@@ -13,6 +13,7 @@
   import { language, n, t, told } from '../ui/words';
   import { cause, findIncident, guestOutcome, outcome, span, type AffectedGuest, type FailedNode, type Incident } from './incident';
   import Holds from './Holds.svelte';
+  import ImpairedNode from './ImpairedNode.svelte';
   import Phases from './Phases.svelte';
   import { beginning, timeline } from './timeline';
 
@@ -66,31 +67,35 @@
   <div class="stack">
     <Awaited of={incidents} />
     {#if incident.phases.length && !incident.holds?.only}<Phases {incident} />{/if}
-    <div class="columns c-2">
-      <Section title={t('Evidence')}>
-        {#snippet end()}{t('time since the failure')}{/snippet}
-        <ol class="timeline">
-          {#each timeline(incident) as event, index (index)}
-            <li>
-              <span class="when" title={moment(event.time)}>{span(event.time - beginning(incident))}</span>
-              <span class="dot"><Icon shape={event.shape} tone={event.tone} /></span>
-              <div class="what"><span class:major={event.tone === 'ok' || event.tone === 'bad'}>{event.what}</span>{#if event.detail}<br /><span class="dim">{event.detail}</span>{/if}</div>
-            </li>
-          {/each}
-        </ol>
-      </Section>
-      <Section title={t('Guests')}>
-        {#snippet end()}<button class="link" onclick={() => download(`incident-${number}.txt`, 'text/plain', text)}>{t('Save as report')}</button>{/snippet}
-        {#if !counts.guests && !incident.holds}<p class="empty">{t('No guest was affected.')}</p>{/if}
-        {#if guests.length}
-          <Table name="incident-guests" label={t('Guests')} rows={guests} key={row => String(row.vmid)} {columns} cells={{ guest, outcome: result }} />
-          <p class="dim note">{t('The downtime includes the estimated detection time, but not the boot of the operating system.')}</p>
-        {/if}
-        {#if incident.displaced?.length}<ul class="lines">{#each incident.displaced as row (row.sid)}<li><GuestLink sid={row.sid} /> {told(row.what)}</li>{/each}</ul>{/if}
-        {#if incident.holds?.guests.length}<Holds holds={incident.holds.guests} />{/if}
-        {#if counts.guests > guests.length}<p class="dim note">{n(counts.guests - guests.length, '{n} guest is hidden: you need VM.Audit.', '{n} guests are hidden: you need VM.Audit.')}</p>{/if}
-      </Section>
-    </div>
+    {#if incident.impairment}
+      <ImpairedNode {incident} impairment={incident.impairment} />
+    {:else}
+      <div class="columns c-2">
+        <Section title={t('Evidence')}>
+          {#snippet end()}{t('time since the failure')}{/snippet}
+          <ol class="timeline">
+            {#each timeline(incident) as event, index (index)}
+              <li>
+                <span class="when" title={moment(event.time)}>{span(event.time - beginning(incident))}</span>
+                <span class="dot"><Icon shape={event.shape} tone={event.tone} /></span>
+                <div class="what"><span class:major={event.tone === 'ok' || event.tone === 'bad'}>{event.what}</span>{#if event.detail}<br /><span class="dim">{event.detail}</span>{/if}</div>
+              </li>
+            {/each}
+          </ol>
+        </Section>
+        <Section title={t('Guests')}>
+          {#snippet end()}<button class="link" onclick={() => download(`incident-${number}.txt`, 'text/plain', text)}>{t('Save as report')}</button>{/snippet}
+          {#if !counts.guests && !incident.holds}<p class="empty">{t('No guest was affected.')}</p>{/if}
+          {#if guests.length}
+            <Table name="incident-guests" label={t('Guests')} rows={guests} key={row => String(row.vmid)} {columns} cells={{ guest, outcome: result }} />
+            <p class="dim note">{t('The downtime includes the estimated detection time, but not the boot of the operating system.')}</p>
+          {/if}
+          {#if incident.displaced?.length}<ul class="lines">{#each incident.displaced as row (row.sid)}<li><GuestLink sid={row.sid} /> {told(row.what)}</li>{/each}</ul>{/if}
+          {#if incident.holds?.guests.length}<Holds holds={incident.holds.guests} />{/if}
+          {#if counts.guests > guests.length}<p class="dim note">{n(counts.guests - guests.length, '{n} guest is hidden: you need VM.Audit.', '{n} guests are hidden: you need VM.Audit.')}</p>{/if}
+        </Section>
+      </div>
+    {/if}
   </div>
 {/if}
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The recorded node failures and losses of quorum.
+  // The recorded node failures, losses of quorum, evacuations and quarantines.
   import { live } from '../api/live.svelte';
   import { cluster } from '../frame/clusterState.svelte';
   import Awaited from '../ui/Awaited.svelte';

@@ -1,6 +1,6 @@
 // The server's record of an incident, and its words. Times are seconds since 1970.
 import { duration } from '../ui/units';
-import { decimal, list, n, t } from '../ui/words';
+import { capital, decimal, list, n, t, told } from '../ui/words';
 
 export interface Evidence {
   time: number;
@@ -47,6 +47,26 @@ export interface Phase {
   estimated: number;
 }
 
+/** A guest that was ordered to leave an impaired node. */
+export interface Move {
+  vmid: number;
+  outcome: 'moving' | 'migrated' | 'restarted' | 'stayed' | 'stopped';
+  to: string;
+  seconds: number;
+}
+
+export interface Impaired {
+  kind: 'evacuation' | 'quarantine';
+  node: string;
+  cause: string;
+  detail: string;
+  moved: number;
+  seconds: number;
+  /** 0 while it lasts. */
+  ended: number;
+  moves: Move[];
+}
+
 /** A row of /cluster/quorate/incidents. */
 export interface Incident {
   number: number;
@@ -66,6 +86,8 @@ export interface Incident {
   holds?: { nodes: string[]; resumed: number; stopped: number; seconds: number; only: number; guests: Hold[] };
   /** Expendable guests that lacked memory. */
   displaced?: { sid: string; what: string }[];
+  /** Of an evacuation or a quarantine, which has no failed nodes and no phases. */
+  impairment?: Impaired;
   /** The report. */
   text: string;
 }
@@ -84,14 +106,20 @@ export function findIncident(all: Incident[], id: string, at = Infinity): Incide
   return all.find(incident => String(incident.number) === id) ?? own.find(incident => incident.lost <= at + DECISION_SLACK);
 }
 
-export function cause({ nodes, quorum, holds }: Incident): string {
+export function cause({ nodes, quorum, holds, impairment }: Incident): string {
+  if (impairment) {
+    return `${capital(told(impairment.cause))}.`;
+  }
   if (holds && !quorum && (holds.only || !nodes.length)) {
     return t('The HA lease expired on {nodes}.', { nodes: list(holds.nodes) });
   }
   return quorum ? t('The cluster had no quorum for {time}.', { time: span(quorum.regained - quorum.lost) }) : n(nodes.length, '{nodes} failed.', '{nodes} failed together.', { nodes: list(nodes.map(({ node }) => node)) });
 }
 
-export function outcome({ counts, holds, settled, open, 'failover-seconds': seconds }: Incident): string {
+export function outcome({ counts, holds, settled, open, impairment, 'failover-seconds': seconds }: Incident): string {
+  if (impairment) {
+    return impairment.kind === 'quarantine' ? '' : n(counts.guests, 'HA evacuated {moved} of {n} guest.', 'HA evacuated {moved} of {n} guests.', { moved: impairment.moved });
+  }
   const parts = [
     seconds !== undefined && n(counts.recovered, 'HA restarted {n} guest within {time}.', 'HA restarted {n} guests within {time}.', { time: t('about {time}', { time: span(seconds) }) }),
     holds?.resumed && n(holds.resumed, '{n} guest resumed after a hold of {time}.', '{n} guests resumed after a hold of up to {time}.', { time: span(holds.seconds) }),

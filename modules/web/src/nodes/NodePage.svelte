@@ -4,7 +4,10 @@
   import { mayOn } from '../api/session.svelte';
   import { fenceChoices, FENCING, mayPower, type Connection } from '../fencing/power';
   import { cluster } from '../frame/clusterState.svelte';
-  import { nodeSign, nodesIn, type Resource } from '../guests/guests';
+  import { guestsIn, nodeSign, nodesIn, type Resource } from '../guests/guests';
+  import { bySid } from '../ha/ha';
+  import type { Overview } from '../impairments/impairments';
+  import NodeNotices from '../impairments/NodeNotices.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Lazy, { type Loader } from '../ui/Lazy.svelte';
@@ -25,6 +28,8 @@
   const lrm = $derived(ha.data?.find(each => each.type === 'lrm' && each.node === id));
   const left = $derived(lrm?.['guests-left']);
   const inMaintenance = $derived(left !== undefined || cluster().maintenance.includes(id));
+  const overview = live<Overview>(() => (mayOn('/', 'Sys.Audit') ? '/cluster/ha/quorate/impairments' : ''), 5);
+  const impaired = $derived(overview.data?.nodes.find(each => each.node === id && each.impairments.length));
 
   const actions = $derived(row ? nodeActions(row, resources, inMaintenance) : []);
   const devices = live<Connection[]>(() => (mayOn('/', 'Sys.Audit') && mayPower(id) ? FENCING : ''), 30);
@@ -62,6 +67,7 @@
   </div>
   <Tabs base="node/{encodeURIComponent(id)}" {tabs} current={tab} label={t('Pages of {node}', { node: id })} />
   {#if online && left && !ha.error}<Evacuation node={id} {left} {resources} />{/if}
+  {#if impaired}<NodeNotices entry={impaired} guests={bySid(guestsIn(resources.data))} />{/if}
   {#if !load}
     <p class="empty">{t('Page not found.')} <a href="#/node/{id}">{t('Summary')}</a></p>
   {:else if online || shown?.offline}

@@ -16,6 +16,7 @@ const TITLES: Record<string, () => string> = {
   'watchdogs': () => t('Watchdogs'),
   'fence-devices': () => t('Fencing'),
   'ha': () => 'HA',
+  'impairments': () => t('Impairments'),
   'failover': () => t('Failover'),
   'guests': () => t('Guests'),
   'backups': () => t('Backups'),

@@ -6,6 +6,7 @@ import type { Page } from 'playwright-core';
 import { now } from '../mock/cluster';
 import { incidentsOf } from '../mock/failover';
 import { haState } from '../mock/ha';
+import { impairmentState } from '../mock/impairments';
 import { closeBrowser, visit, type Visit } from './visitor';
 
 after(closeBrowser);
@@ -141,6 +142,32 @@ story('rules, start order, health checks and sites', '#/ha/rules', async (_, { d
   await menu('lyon', 'Edit…');
   await field('node2').uncheck();
   await sends('Save', 'PUT /quorate/sites/lyon', { nodes: 'node1' });
+});
+
+story('impairments are explained, their actions enabled, and a node released', '#/ha/impairments', async (_, { cluster, main, press, click, go, sends }) => {
+  const common = { name: '', stage: 'confirmed', effect: 'HA only reports this', guests: [] };
+  const { faults } = impairmentState(cluster);
+  faults.set('node1', [{ ...common, kind: 'uplink', text: "has no uplink on bridge 'vmbr0' (for 12 s)", guests: [{ sid: 'vm:100', outcome: 'it migrates live to node3', remedy: '' }] }]);
+  faults.set('node2', [{ ...common, kind: 'quarantine', text: 'is quarantined after repeated failures, for another 42 min' }]);
+  const [earlier] = incidentsOf(cluster);
+  incidentsOf(cluster).unshift({
+    ...earlier, number: 99, nodes: [], phases: [], guests: [], counts: { guests: 1, recovered: 0, down: 0 },
+    impairment: { kind: 'evacuation', node: 'node1', cause: "node node1 has no uplink on bridge 'vmbr0'", detail: '', moved: 1, seconds: 4, ended: 0, moves: [{ vmid: 100, outcome: 'migrated', to: 'node3', seconds: 4 }] },
+  });
+
+  await click('Edit…');
+  await press('Use the recommended actions');
+  await sends('Save', 'PUT /quorate/impairments/options', { uplink: 'migrate', quarantine: 'avoid', digest: 'ha-digest' });
+  await main.getByText('It migrates live to node3.').waitFor();
+
+  await go('#/node/node2');
+  await main.getByRole('heading', { name: 'node2', exact: true }).waitFor();
+  await click('Release…');
+  await sends('Release the node', 'POST /quorate/impairments/release/node2');
+
+  await go('#/incident/99');
+  await main.getByRole('heading', { name: 'HA evacuated 1 of 1 guest.' }).waitFor();
+  await main.getByText('migrated live to node3').waitFor();
 });
 
 story('fence devices are added and tested, and power is cut only for a typed name', '#/ha/fencing', async (page, { cluster, dialog, main, writes, press, field, click, menu, sends }) => {

@@ -12,6 +12,7 @@ import { ha } from './ha';
 import { taskAnswers } from './tasks';
 import { hardware } from './hardware';
 import { health } from './health';
+import { impairments } from './impairments';
 import { nodes } from './nodes';
 import { resources } from './resources';
 import { session } from './session';
@@ -24,6 +25,7 @@ const AREAS = [
   taskAnswers,
   hardware,
   health,
+  impairments,
   nodes,
   ceph,
   datacenter,

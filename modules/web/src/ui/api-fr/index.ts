@@ -3,6 +3,7 @@ import access from './access.json';
 import datacenter from './datacenter.json';
 import fencing from './fencing.json';
 import health from './health.json';
+import impairments from './impairments.json';
 import placement from './placement.json';
 import rules from './rules.json';
 import status from './status.json';
@@ -14,6 +15,7 @@ export default {
   ...datacenter,
   ...fencing,
   ...health,
+  ...impairments,
   ...placement,
   ...rules,
   ...status,

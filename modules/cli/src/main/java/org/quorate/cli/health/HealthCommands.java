@@ -148,7 +148,7 @@ public final class HealthCommands {
     CommandSpec spec =
         Commands.command(
             "incidents",
-            "List the node failures, or show one with its evidence, the duration of each phase and each guest's downtime.",
+            "List the node failures, evacuations and quarantines, or show one with its evidence, the duration of each phase and each guest's downtime.",
             parsed -> incidents(session, parsed),
             "quorate incidents",
             "quorate incidents 3",

@@ -40,7 +40,7 @@ public final class ImpairmentText {
       return "HA takes no action, because most nodes have the same impairment";
     }
     if (!one.isActive()) {
-      return "guests return when the node has been stable";
+      return "guests may return when the node has been stable";
     }
     if (one.kind() == ImpairmentKind.PRESSURE) {
       return "automatic rebalancing moves guests off the node";

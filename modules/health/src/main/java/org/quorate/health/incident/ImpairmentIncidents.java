@@ -111,7 +111,7 @@ final class ImpairmentIncidents {
 
   private void add(EvacuationOrder order) {
     GuestType type = GuestType.of(order.sid()).orElse(null);
-    if (type == null) {
+    if (type == null || !VmId.isValid(order.sid().name())) {
       return;
     }
     int vmid = VmId.parse(order.sid().name()).value();
