@@ -3,10 +3,13 @@ package org.quorate.simulator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.quorate.simulator.ha.ImpairedRun;
 import org.quorate.simulator.ha.Run;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The command {@code simulate ha}. */
@@ -27,6 +30,7 @@ import picocli.CommandLine.Spec;
       "  ./quorate simulate ha --seeds 100000 --from 1000000",
       "  ./quorate simulate ha --seeds 200 --from -200",
       "  ./quorate simulate ha --seeds 20 --nodes 32",
+      "  ./quorate simulate ha --seeds 500 --impairments",
       "  ./quorate simulate ha --seed 46 --trace"
     },
     mixinStandardHelpOptions = true)
@@ -38,6 +42,11 @@ final class SimulateHa implements Callable<Integer> {
   @Mixin Seeds seeds = new Seeds();
   @Mixin NodeCount nodes = new NodeCount();
 
+  @Option(
+      names = "--impairments",
+      description = "add lost uplinks, failing hardware and other impairments")
+  boolean impairments;
+
   private final class Runs extends HaRuns {
 
     @Override
@@ -47,23 +56,28 @@ final class SimulateHa implements Callable<Integer> {
 
     @Override
     String replay(Run.Report report) {
-      return nodes.addedTo(report.replay());
+      return nodes.addedTo(impairments ? ImpairedRun.replay(report) : report.replay());
     }
 
     @Override
     public Run.Report run(long seed) {
-      return Run.of(seed, nodes.value(), Run.Terms.usual());
+      return run(seed, terms -> terms);
+    }
+
+    private Run.Report run(long seed, UnaryOperator<Run.Terms> options) {
+      return impairments
+          ? ImpairedRun.of(seed, nodes.value(), options.apply(ImpairedRun.terms()))
+          : Run.of(seed, nodes.value(), options.apply(Run.Terms.usual()));
     }
 
     @Override
     public Run.Report told(long seed, boolean everything, Consumer<String> line) {
-      Run.Terms usual = Run.Terms.usual();
-      return Run.of(seed, nodes.value(), everything ? usual.traced(line) : usual.told(line));
+      return run(seed, usual -> everything ? usual.traced(line) : usual.told(line));
     }
 
     @Override
     public List<String> story(long seed) {
-      return Run.story(seed, nodes.value());
+      return impairments ? ImpairedRun.story(seed, nodes.value()) : Run.story(seed, nodes.value());
     }
   }
 

@@ -39,6 +39,7 @@ import org.quorate.simulator.ha.world.Administrator;
 import org.quorate.simulator.ha.world.Bmc;
 import org.quorate.simulator.ha.world.BrokenRules;
 import org.quorate.simulator.ha.world.Cluster;
+import org.quorate.simulator.ha.world.Facilities;
 import org.quorate.simulator.ha.world.Line;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Storage;
@@ -217,20 +218,23 @@ public final class Run {
 
   /** The same for a run on that many nodes. */
   public static List<String> story(long seed, OptionalInt nodes) {
+    return story(Plan.of(seed, nodes), line -> of(seed, nodes, Terms.usual().told(line)));
+  }
+
+  /**
+   * @param run runs the plan with that storyteller
+   */
+  static List<String> story(Plan plan, Consumer<Consumer<String>> run) {
     Deque<String> lines = new ArrayDeque<>();
-    of(
-        seed,
-        nodes,
-        Terms.usual()
-            .told(
-                line -> {
-                  lines.add(line);
-                  if (lines.size() > STORY_LINES_MAX) {
-                    lines.remove();
-                  }
-                }));
+    run.accept(
+        line -> {
+          lines.add(line);
+          if (lines.size() > STORY_LINES_MAX) {
+            lines.remove();
+          }
+        });
     List<String> story = new ArrayList<>();
-    story.add(Plan.of(seed, nodes).shape().toString());
+    story.add(plan.shape().toString());
     story.addAll(lines);
     return story;
   }
@@ -298,6 +302,11 @@ public final class Run {
       }
 
       @Override
+      public void leavesForStorage(World world, SimNode node, ServiceId guest) {
+        invariants.forEach(invariant -> invariant.leavesForStorage(world, node, guest));
+      }
+
+      @Override
       public void stirred() {
         invariants.forEach(Invariant::stirred);
       }
@@ -343,8 +352,35 @@ public final class Run {
   }
 
   private void settle() {
+
+    List<String> unsettled = converge();
+
+    List<String> left =
+        unsettled.isEmpty() && world.demands.monitoring().isEnabled()
+            ? outlastImpairments()
+            : unsettled;
+    if (violation.isEmpty()) {
+      invariants.forEach(invariant -> invariant.settled(world, left));
+      look();
+    }
+  }
+
+  /**
+   * Guests fail back only after hold-down times and quarantines, so the cluster converges once
+   * more.
+   */
+  private List<String> outlastImpairments() {
+    long deadline = world.schedule.nowMs() + Facilities.HOLD_DOWN_MAX_MS;
+    while (violation.isEmpty() && world.hasImpairments() && world.schedule.nowMs() < deadline) {
+      until(world.schedule.nowMs() + LOOK_EVERY_MS);
+    }
+    return world.hasImpairments() ? List.of("a node still counts as impaired") : converge();
+  }
+
+  /** Returns what has not converged in time. */
+  private List<String> converge() {
     long goodSinceMs = -1;
-    long deadline = plan.healedAtMs() + SETTLES_WITHIN_MS;
+    long deadline = world.schedule.nowMs() + SETTLES_WITHIN_MS;
     List<String> unsettled = List.of("not checked yet");
     while (violation.isEmpty()
         && world.schedule.nowMs() < deadline
@@ -355,11 +391,7 @@ public final class Run {
       goodSinceMs =
           !unsettled.isEmpty() ? -1 : goodSinceMs < 0 ? world.schedule.nowMs() : goodSinceMs;
     }
-    if (violation.isEmpty()) {
-      List<String> left = unsettled;
-      invariants.forEach(invariant -> invariant.settled(world, left));
-      look();
-    }
+    return unsettled;
   }
 
   private void until(long atMs) {

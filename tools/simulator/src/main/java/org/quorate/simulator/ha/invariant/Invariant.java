@@ -83,6 +83,9 @@ public abstract class Invariant {
   /** An LRM stops an unresponsive guest. */
   public void stoppedUnhealthy(World world, SimNode node, ServiceId guest) {}
 
+  /** A node decides to restart a guest elsewhere, because its storage is unreachable. */
+  public void leavesForStorage(World world, SimNode node, ServiceId guest) {}
+
   /** An external change occurred that may require guests to move. */
   public void stirred() {}
 

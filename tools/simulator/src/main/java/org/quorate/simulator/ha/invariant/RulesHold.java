@@ -35,7 +35,7 @@ public final class RulesHold extends Invariant {
       if (event.fields().get("service") instanceof ServiceId guest
           && event.fields().get("to") instanceof NodeName to) {
         switch (event.event() + " " + event.fields().getOrDefault("origin", "")) {
-          case "recovery ", "placement scheduler" -> {
+          case "recovery ", "evacuation ", "placement scheduler" -> {
             ordered.remove(guest);
             sent.put(guest, to);
           }

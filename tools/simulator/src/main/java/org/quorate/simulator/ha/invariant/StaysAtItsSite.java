@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
-import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
@@ -15,7 +14,8 @@ import org.quorate.simulator.ha.world.World;
 
 /**
  * A guest without rules whose node fails moves to another site only when no node of its own site is
- * left that has the guests' storage. A guest that was migrated for maintenance may return.
+ * left that has the guests' storage and is not avoided as impaired. A guest that was migrated for
+ * maintenance may return.
  */
 public final class StaysAtItsSite extends Invariant {
   @Override
@@ -27,7 +27,7 @@ public final class StaysAtItsSite extends Invariant {
           && event.fields().get("to") instanceof NodeName to
           && world.rules.rules().stream().noneMatch(rule -> rule.resources().contains(guest))
           && !goesHome(round.before().services().get(guest), to)) {
-        recovered(world, round.after(), guest, from, to);
+        recovered(world, round, guest, from, to);
       }
     }
   }
@@ -37,14 +37,18 @@ public final class StaysAtItsSite extends Invariant {
   }
 
   private void recovered(
-      World world, ManagerStatus status, ServiceId guest, NodeName from, NodeName to) {
+      World world, Witnesses.Management round, ServiceId guest, NodeName from, NodeName to) {
     Sites sites = world.around.sites();
     List<NodeName> near =
-        status.nodes().entrySet().stream()
+        round.after().nodes().entrySet().stream()
             .filter(node -> node.getValue() == NodeState.ONLINE)
             .map(Map.Entry::getKey)
             .filter(node -> sites.together(from, node))
             .filter(node -> node.equals(to) || !world.node(node).mayLackStorage())
+            .filter(
+                node ->
+                    node.equals(to)
+                        || !Placements.mayBeAvoided(world, round.before(), guest, world.node(node)))
             .toList();
     if (!near.isEmpty()) {
       check(

@@ -9,6 +9,8 @@ import org.quorate.ha.CommandBatch;
 import org.quorate.ha.PresenceHistory;
 import org.quorate.ha.fencing.FencingDuty;
 import org.quorate.ha.hold.ResumeRule;
+import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.probe.HealthAction;
 import org.quorate.ha.rules.RulesFile;
@@ -257,6 +259,26 @@ public interface BrokenRules {
 
   /** What a node remembers of its last decision about fencing. */
   default FencingDuty.Memory fencingMemory(FencingDuty.Memory really) {
+    return really;
+  }
+
+  /** What a node's sensors measure. */
+  default SensorReading sensorReading(SensorReading really) {
+    return really;
+  }
+
+  /** The impairments and their settings, as a node reads them. */
+  default Impairments impairments(Impairments really) {
+    return really;
+  }
+
+  /** The stored status, as the master reads it. */
+  default ManagerStatus managerStatus(ManagerStatus really) {
+    return really;
+  }
+
+  /** Whether a VM keeps running during its move. */
+  default boolean migratesLive(boolean really) {
     return really;
   }
 }

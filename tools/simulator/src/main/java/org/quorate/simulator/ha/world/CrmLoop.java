@@ -54,6 +54,9 @@ final class CrmLoop {
   private final List<HaEvent> story = new ArrayList<>();
   private long rounds;
 
+  /** Whether an early round for the end of a grace period is scheduled. */
+  private boolean hurrying;
+
   CrmLoop(HaProcess process) {
     this.process = process;
     this.world = process.world;
@@ -144,7 +147,7 @@ final class CrmLoop {
         process.quorate(),
         tree != null && process.isFresh(),
         self.readNodes(),
-        tree == null ? null : tree.managerStatus(),
+        tree == null ? null : world.brokenRules.managerStatus(tree.managerStatus()),
         tree == null ? Map.of() : tree.lrmStatuses(),
         tree == null ? null : tree.services(),
         tree != null && tree.hasCommands(),
@@ -168,7 +171,7 @@ final class CrmLoop {
         Map.of(),
         ReplicaPlacement.NONE,
         by.world.brokenRules.sites(by.world.around.sites()),
-        StorageLoop.places(by),
+        ImpairmentLoop.known(by),
         StartLoop.places(by));
   }
 
@@ -190,9 +193,22 @@ final class CrmLoop {
       }
       case Step.Done<CrmMemory, CrmCommand> done -> {
         acting = done.memory().state() == CrmState.MASTER;
+        if (acting && !hurrying && reading.placement().impairments().isUrgent()) {
+          hurry();
+        }
         carryOut(done, 0);
       }
     }
+  }
+
+  private void hurry() {
+    hurrying = true;
+    process.later(
+        REPEAT_MS,
+        () -> {
+          hurrying = false;
+          wake();
+        });
   }
 
   private boolean leavesToOthers(Question question) {

@@ -2,6 +2,8 @@ package org.quorate.simulator.ha.world;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.quorate.ha.impairment.ImpairmentAction;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.StoragePolicy;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.HealthCheck;
@@ -16,13 +18,15 @@ import org.quorate.model.ServiceId;
  * @param responses of the guests that are not {@link ProbeResponse#GOOD}
  * @param storage each guest's policy for unreachable storage
  * @param localDisks for guests with local disks, the only node that has them
+ * @param monitoring their networks, and the settings for impairments
  */
 public record Demands(
     OrderFile order,
     Map<ServiceId, HealthCheck> probes,
     Map<ServiceId, ProbeResponse> responses,
     Map<ServiceId, StoragePolicy> storage,
-    Map<ServiceId, NodeName> localDisks) {
+    Map<ServiceId, NodeName> localDisks,
+    Monitoring monitoring) {
   public static final Demands NONE = new Demands(OrderFile.empty(), Map.of(), Map.of());
 
   public Demands {
@@ -37,17 +41,29 @@ public record Demands(
       OrderFile order,
       Map<ServiceId, HealthCheck> probes,
       Map<ServiceId, ProbeResponse> responses) {
-    this(order, probes, responses, Map.of(), Map.of());
+    this(order, probes, responses, Map.of(), Map.of(), Monitoring.NONE);
   }
 
   /** A copy with policies for unreachable storage. */
   public Demands withStorage(Map<ServiceId, StoragePolicy> policies) {
-    return new Demands(order, probes, responses, policies, localDisks);
+    return new Demands(order, probes, responses, policies, localDisks, monitoring);
   }
 
   /** A copy in which these guests' disks are local to these nodes. */
   public Demands withLocalDisks(Map<ServiceId, NodeName> nodes) {
-    return new Demands(order, probes, responses, storage, nodes);
+    return new Demands(order, probes, responses, storage, nodes, monitoring);
+  }
+
+  /** A copy for a run with impairments. */
+  public Demands with(Monitoring other) {
+    return new Demands(order, probes, responses, storage, localDisks, other);
+  }
+
+  /** Whether the settings enable that action for this guest. */
+  public boolean enables(ImpairmentAction action, ServiceId guest, ImpairmentKind kind) {
+    return kind == ImpairmentKind.STORAGE && storage.containsKey(guest)
+        ? storage.get(guest) == StoragePolicy.RELOCATE
+        : monitoring.settings().action(kind).includes(action);
   }
 
   ProbeResponse response(ServiceId guest) {
@@ -62,6 +78,7 @@ public record Demands(
         + new TreeMap<>(responses)
         + " "
         + new TreeMap<>(storage)
-        + (localDisks.isEmpty() ? "" : " local disks " + new TreeMap<>(localDisks));
+        + (localDisks.isEmpty() ? "" : " local disks " + new TreeMap<>(localDisks))
+        + (monitoring.isEnabled() ? " " + monitoring : "");
   }
 }

@@ -14,12 +14,17 @@ public final class HostClock {
   private final long offsetMs;
   private final int driftPpm;
   private long wallWrongMs;
+  private boolean stepped;
 
   HostClock(World world) {
     this.schedule = world.schedule;
     this.offsetMs = world.between(0, OFFSET_MAX_MS);
     this.driftPpm = world.between(-DRIFT_PPM_MAX, DRIFT_PPM_MAX);
-    this.wallWrongMs = world.between(-WALL_WRONG_MAX_MS, WALL_WRONG_MAX_MS);
+    // Quarantines and past evacuations pass from master to master in wall time.
+    this.wallWrongMs =
+        world.demands.monitoring().isEnabled()
+            ? 0
+            : world.between(-WALL_WRONG_MAX_MS, WALL_WRONG_MAX_MS);
   }
 
   long monotonicMs() {
@@ -38,5 +43,11 @@ public final class HostClock {
 
   public void stepWall(long ms) {
     wallWrongMs += ms;
+    stepped = true;
+  }
+
+  /** Whether the wall clock has ever been stepped. */
+  public boolean wasStepped() {
+    return stepped;
   }
 }

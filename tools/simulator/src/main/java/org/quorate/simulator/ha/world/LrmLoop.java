@@ -292,7 +292,14 @@ final class LrmLoop {
       }
       case LrmCommand.MoveGuest(Job job, boolean live) ->
           begin(
-              job, () -> jobs.move(job.service(), job.target(), live, ok -> report(job, ok)), next);
+              job,
+              () ->
+                  jobs.move(
+                      job.service(),
+                      job.target(),
+                      world.brokenRules.migratesLive(live),
+                      ok -> report(job, ok)),
+              next);
       case LrmCommand.WriteLrmStatus(LrmStatus status) -> tell(status, next);
       case LrmCommand.ReleaseAgentLock() -> process.locks.release(lock, next);
       case LrmCommand.OpenWatchdog(), LrmCommand.FeedWatchdog() ->

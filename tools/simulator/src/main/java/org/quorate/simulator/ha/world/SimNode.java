@@ -36,11 +36,12 @@ public final class SimNode {
   public final HostClock clock;
   public final Watchdog watchdog;
   public final HeldGuests held;
+  public final Facilities facilities;
   public final ApiProcess api = new ApiProcess();
   final StatusValues values;
 
-  /** Which node lacks the storage of the disks. */
-  final StatusValues storageValues;
+  /** Each node's report of its impairments. */
+  final StatusValues impairmentValues;
 
   /** Which guests each node cannot start. */
   final StatusValues startValues;
@@ -135,10 +136,11 @@ public final class SimNode {
     this.clock = new HostClock(world);
     this.watchdog = new Watchdog(world, this);
     this.values = new StatusValues(world, this, node -> node.values);
-    this.storageValues = new StatusValues(world, this, node -> node.storageValues);
+    this.impairmentValues = new StatusValues(world, this, node -> node.impairmentValues);
     this.startValues = new StatusValues(world, this, node -> node.startValues);
     this.attached = new AttachedVolumes(world, this);
     this.held = new HeldGuests(world, this);
+    this.facilities = new Facilities(world, this);
     this.profile = profile;
   }
 
@@ -169,7 +171,7 @@ public final class SimNode {
     world.tell(() -> name + " is up");
     on = true;
     values.booted();
-    storageValues.booted();
+    impairmentValues.booted();
     startValues.booted();
     lockSeenMs.clear();
     setTree(tree);
@@ -529,13 +531,15 @@ public final class SimNode {
     return true;
   }
 
-  boolean isStuck(ServiceId guest) {
+  /** Whether the guest is blocked in a write, so that it cannot be ended. */
+  public boolean isStuck(ServiceId guest) {
     return stuck.containsKey(guest);
   }
 
   /** Makes the disks' storage unreachable from this node. */
   public void loseStorage() {
     storageAway = true;
+    facilities.of(Facilities.STORAGE).set(this, true);
     for (ServiceId guest : running) {
       if (world.between(0, 1) == 1) {
         stuck.put(guest, false);
@@ -546,6 +550,7 @@ public final class SimNode {
   /** Restores the storage; processes that were killed meanwhile exit now. */
   public void regainStorage() {
     storageAway = false;
+    facilities.of(Facilities.STORAGE).set(this, false);
     storageBackMs = world.schedule.nowMs();
     Map<ServiceId, Boolean> waited = Map.copyOf(stuck);
     stuck.clear();
@@ -647,7 +652,7 @@ public final class SimNode {
     return membership != null && quorate() && synced() && membership.epoch() != 0;
   }
 
-  Set<NodeName> members() {
+  public Set<NodeName> members() {
     return membership == null ? Set.of() : membership.members();
   }
 
@@ -718,7 +723,7 @@ public final class SimNode {
 
   void membershipChanged() {
     values.sayAgain();
-    storageValues.sayAgain();
+    impairmentValues.sayAgain();
     startValues.sayAgain();
     HaProcess now = process;
     if (now != null) {

@@ -88,6 +88,9 @@ public interface Witnesses {
   /** An LRM stops an unresponsive guest. */
   void stoppedUnhealthy(World world, SimNode node, ServiceId guest);
 
+  /** A node decides to restart a guest elsewhere, because its storage is unreachable. */
+  void leavesForStorage(World world, SimNode node, ServiceId guest);
+
   /** An external change occurred that may require guests to move. */
   void stirred();
 }

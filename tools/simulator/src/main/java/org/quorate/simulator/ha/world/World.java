@@ -1,6 +1,7 @@
 package org.quorate.simulator.ha.world;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
@@ -100,6 +102,10 @@ public final class World {
   public final Surroundings around;
   final BrokenRules brokenRules;
   final Witnesses witnesses;
+
+  /** Each published report by its text; parsing it only once keeps the runs fast. */
+  final Map<String, Optional<ImpairmentReport>> parsedReports = new HashMap<>();
+
   private final SplittableRandom random;
   private final @Nullable Consumer<String> tracer;
   private final @Nullable Consumer<String> storyteller;
@@ -292,5 +298,10 @@ public final class World {
   /** Whether commands are waiting to be executed or discarded. */
   public boolean ordersWait() {
     return newestTree().hasCommands();
+  }
+
+  /** Whether a node knows of an impairment in any stage, or of a quarantine. */
+  public boolean hasImpairments() {
+    return nodes().stream().anyMatch(node -> !ImpairmentLoop.known(node).nodes().isEmpty());
   }
 }
