@@ -1,7 +1,10 @@
 package org.quorate.ha.crm;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentAction;
@@ -11,6 +14,7 @@ import org.quorate.ha.impairment.NodeFailures;
 import org.quorate.ha.impairment.PastEvacuations;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -30,18 +34,25 @@ final class RoundImpairments {
   /** Changed by {@link #evacuate} and {@link #movedByHand}. */
   private PastEvacuations past;
 
+  /** The records before this round. */
+  private final Map<ServiceId, ServiceRecord> stored;
+
+  /** The guests that a command of this round moves; {@link #movedByHand} adds to it. */
+  private final Set<ServiceId> commanded = new HashSet<>();
+
   RoundImpairments(ManagerRound round, ManagerStatus status) {
     this.round = round;
     this.impairments = round.reading.placement().impairments();
     this.failures = NodeFailures.of(status);
     this.past = PastEvacuations.of(status);
+    this.stored = status.services();
   }
 
   /** Call when the nodes' states are current. Foreign managers do not know the field. */
   void countFailures() {
     failures.keySet().retainAll(round.nodes.keySet());
     for (NodeName node : round.nodes.keySet()) {
-      if (round.isByQuorate(node)) {
+      if (round.isByQuorate(node) || failures.containsKey(node)) {
         NodeFailures before = failures.getOrDefault(node, NodeFailures.NONE);
         boolean failed = !round.isOperational(node) && (before.down() || isUnannounced(node));
         change(
@@ -55,6 +66,7 @@ final class RoundImpairments {
   /** A reboot, a restart of a daemon and work on a disarmed cluster are no failures. */
   private boolean isUnannounced(NodeName node) {
     return round.disarm == null
+        && round.isByQuorate(node)
         && round.lrmMode(node) == LrmMode.ACTIVE
         && !round.maintenanceRequests.contains(node)
         && (!round.isMember(node) || round.isUnresponsive(node));
@@ -76,14 +88,24 @@ final class RoundImpairments {
   }
 
   void movedByHand(ServiceId sid) {
-    past = past.without(sid);
-    round.rules.together(sid).forEach(partner -> past = past.without(partner));
+    Stream.concat(Stream.of(sid), round.rules.together(sid).stream())
+        .forEach(
+            guest -> {
+              commanded.add(guest);
+              past = past.without(guest);
+            });
   }
 
   /** Call after all other decisions of the round, so that failovers get their nodes first. */
   void evacuate() {
     Map<ServiceId, NodeName> leaving = new HashMap<>();
     if (!impairments.nodes().isEmpty()) {
+      round.services.forEach(
+          (sid, record) -> {
+            if (leavesByRule(sid, record)) {
+              leaving.put(sid, record.node());
+            }
+          });
       EvacuationPlan.of(
               round.reading.placement(),
               round.rules.compiled(),
@@ -103,6 +125,24 @@ final class RoundImpairments {
     past = past.step(leaving, round.reading.wallSeconds());
   }
 
+  /**
+   * A failback from an impaired node counts too; otherwise a guest that causes the fault would
+   * shuttle between two nodes forever.
+   */
+  private boolean leavesByRule(ServiceId sid, ServiceRecord record) {
+    ServiceRecord before = stored.get(sid);
+    return record.target() != null
+        && before != null
+        && !record.uid().equals(before.uid())
+        && !commanded.contains(sid)
+        && impairments
+            .of(sid, record.node())
+            .anyMatch(
+                one ->
+                    one.isActive()
+                        && impairments.action(sid, one.kind()).includes(ImpairmentAction.MIGRATE));
+  }
+
   /** The report of a node whose daemon has exited is outdated. */
   private boolean isUnavailable(ServiceId sid, NodeName target) {
     return round.lrmMode(target) != LrmMode.ACTIVE
@@ -112,10 +152,13 @@ final class RoundImpairments {
 
   private void order(ServiceId sid, Impairment cause, NodeName target) {
     NodeName node = round.record(sid).node();
+    // Migrations that failed long before this fault do not justify a restart.
+    long beganMs = round.reading.nowMs() - cause.seconds() * 1000;
     boolean restarts =
         impairments.action(sid, cause.kind()) == ImpairmentAction.RELOCATE
             && impairments.needs(sid).contains(cause.facility())
-            && round.failedMigrations.keepsFailing(sid, target);
+            && round.failedMigrations.keepsFailing(sid, target)
+            && round.failedMigrations.isPaused(sid, target, beganMs);
     ServiceState how =
         GuestType.VM.matches(sid) && !restarts ? ServiceState.MIGRATE : ServiceState.RELOCATE;
     round.report(
