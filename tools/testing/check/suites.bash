@@ -299,7 +299,7 @@ suite_beside() {
 seeded_tests() { test_classes "$(untagged_sources 'Seeds\.(ofRun|repetitions)|@Property\b')" -T 2; }
 simulate() { # simulator, runs, further options
   local first=${seed:-1000000} # the gate's runs begin at 1
-  stage "$2 runs of the $1 simulator${3:+ with $4 nodes} from seed $first" ./quorate simulate "$1" --seeds "$2" --from "$first" "${@:3}"
+  stage "$2 runs of the $1 simulator${3:+ with ${*:3}} from seed $first" ./quorate simulate "$1" --seeds "$2" --from "$first" "${@:3}"
 }
 
 suite_seeds() {
@@ -307,6 +307,7 @@ suite_seeds() {
   [ -z "$seed" ] || stage "properties and random tests with seed $seed" seeded_tests # the gate has the fixed seed
   simulate ha "$(usual_or_soak 1000 20000)"
   simulate ha "$(usual_or_soak 3 40)" --nodes 32
+  simulate ha "$(usual_or_soak 200 2000)" --impairments
   simulate cluster "$(usual_or_soak 500 3000)"
   simulate update "$(usual_or_soak 1000 20000)"
 }

@@ -27,8 +27,10 @@ import org.quorate.simulator.ha.fault.Cycles;
 import org.quorate.simulator.ha.fault.Disarmed;
 import org.quorate.simulator.ha.fault.DisruptiveGuest;
 import org.quorate.simulator.ha.fault.FailingHardware;
+import org.quorate.simulator.ha.fault.FailingMigrations;
 import org.quorate.simulator.ha.fault.FlappingUplink;
 import org.quorate.simulator.ha.fault.LostUplink;
+import org.quorate.simulator.ha.fault.MovedGuest;
 import org.quorate.simulator.ha.fault.PowerCut;
 import org.quorate.simulator.ha.fault.ReloadedNetwork;
 import org.quorate.simulator.ha.fault.RollingUpgrade;
@@ -82,6 +84,19 @@ class ImpairmentMutantsTest {
   }
 
   @Test
+  void migrationsThatFailedBeforeTheFaultDoNotCostAVmItsMemory() {
+    ImpairedCluster cluster =
+        new ImpairedCluster(3, 1)
+            .set("uplink=relocate")
+            .fault(50, 110, new FailingMigrations(node(2)))
+            .fault(60, 61, new MovedGuest(node(1), GUEST, node(2)))
+            .fault(85, 86, new MovedGuest(node(1), GUEST, node(2)))
+            .fault(180, 220, new LostUplink(node(1), BRIDGE));
+
+    assertThat(cluster.moves()).containsExactly("node1 -> node2");
+  }
+
+  @Test
   void aVmLeavesFailingHardwareIfThatIsEnabled() {
     ImpairedCluster cluster =
         new ImpairedCluster(3, 1)
@@ -121,7 +136,7 @@ class ImpairmentMutantsTest {
     ImpairedCluster cluster =
         new ImpairedCluster(3, 1)
             .with(NodeAffinityRule.of("two", List.of(GUEST), Map.of(node(1), 1, node(2), 0), true))
-            .fault(60, 1100, new DisruptiveGuest(GUEST, BRIDGE));
+            .fault(60, 750, new DisruptiveGuest(GUEST, BRIDGE));
 
     assertThat(cluster.moves()).hasSize(4);
   }

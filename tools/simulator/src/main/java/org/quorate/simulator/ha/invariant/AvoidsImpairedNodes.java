@@ -16,6 +16,7 @@ import org.quorate.ha.status.NodeState;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.simulator.ha.world.Facilities;
+import org.quorate.simulator.ha.world.Profile;
 import org.quorate.simulator.ha.world.SimNode;
 import org.quorate.simulator.ha.world.Witnesses;
 import org.quorate.simulator.ha.world.World;
@@ -39,7 +40,7 @@ public final class AvoidsImpairedNodes extends Invariant {
     for (Move move : Move.of(world, round)) {
       if (move.isFailback(world, round.after()) || hasAlternative(world, round, move)) {
         check(!keepsCrashing(world, round.before(), move), () -> move + ", which keeps failing");
-        if (world.node(round.by()).facilities.isSteady(Facilities.LAG_MS)) {
+        if (world.node(round.by()).writes(Facilities.LAG_MS)) {
           for (Facility facility : world.demands.monitoring().concerns(move.guest())) {
             check(
                 !lacks(world, move, facility),
@@ -81,7 +82,8 @@ public final class AvoidsImpairedNodes extends Invariant {
 
   private static boolean lacks(World world, Move move, Facility facility) {
     return world.demands.enables(ImpairmentAction.AVOID, move.guest(), facility.kind())
-        && move.to().facilities.evidentlyLacks(facility)
+        && move.to().profile() == Profile.FAST
+        && move.to().facilities.of(facility).hasBeenReportedFor(Facilities.LAG_MS)
         && !(facility.equals(Facilities.HARDWARE) && Placements.mayBeWidespread(world, facility));
   }
 

@@ -17,8 +17,8 @@ public final class Outages {
   /** The oldest first; only the last one may be open. */
   private final List<Outage> all = new ArrayList<>();
 
-  /** When the node first published a report after the last outage; {@link #OPEN} until then. */
-  private long endReportedMs = OPEN;
+  /** When the node first published the present state; {@link #OPEN} until then. */
+  private long reportedMs = OPEN;
 
   Outages(Schedule schedule) {
     this.schedule = schedule;
@@ -28,9 +28,10 @@ public final class Outages {
   public void set(Object cause, boolean present) {
     if (present && causes.add(cause) && causes.size() == 1) {
       all.add(new Outage(schedule.nowMs(), OPEN));
-      endReportedMs = OPEN;
+      reportedMs = OPEN;
     } else if (!present && causes.remove(cause) && causes.isEmpty()) {
       all.add(new Outage(all.removeLast().fromMs(), schedule.nowMs()));
+      reportedMs = OPEN;
     }
   }
 
@@ -88,12 +89,15 @@ public final class Outages {
   }
 
   void reported() {
-    if (!isPresent()) {
-      endReportedMs = Math.min(endReportedMs, schedule.nowMs());
-    }
+    reportedMs = Math.min(reportedMs, schedule.nowMs());
+  }
+
+  /** Whether it is present, and the node has published a report since, at least this long ago. */
+  public boolean hasBeenReportedFor(long ms) {
+    return isPresent() && reportedMs <= schedule.nowMs() - ms;
   }
 
   boolean endWasReportedBy(long atMs) {
-    return all.isEmpty() || endReportedMs <= atMs;
+    return all.isEmpty() || (!isPresent() && reportedMs <= atMs);
   }
 }
