@@ -11,8 +11,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.cluster.link.ClusterLinks;
-import org.quorate.cluster.link.InterfaceAddress;
 import org.quorate.corosync.conf.ConfNode;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.Progress;
 
 /** Corosync's links between the nodes. */

@@ -43,6 +43,7 @@ public final class HaInsightMethods implements MethodSet {
                 Stream.of(
                         "why",
                         "forecast",
+                        "components",
                         "capacity",
                         "fence",
                         "probes",
@@ -58,15 +59,21 @@ public final class HaInsightMethods implements MethodSet {
             call -> insights.why(resources.resolve(call.path("sid")), evacuation)),
         HaMethod.read(
             HaMethod.OWN + "/forecast",
-            "Simulate node failures: show where each guest would fail over, and which guests could not.",
+            "Simulate the failure of nodes, storages, networks or PDUs: show what happens to quorum, fencing and each guest.",
             Parameters.builder()
                 .optional(
                     "lose",
                     Type.LIST,
-                    "Nodes whose simultaneous failure is simulated: a list (NODE,NODE) or a site name"
+                    "What fails together: a list of NODE, SITE, storage:ID, network:NAME (a bridge, link0"
+                        + " or a CIDR) and pdu:DEVICE; add @NODE to lose a storage or network on one node only"
                         + " (default: each node in turn)")
                 .build(),
             call -> insights.forecasts(call.list("lose"))),
+        HaMethod.read(
+            HaMethod.OWN + "/components",
+            "List the nodes, sites, storages, networks and PDUs whose failure can be simulated.",
+            Parameters.none(),
+            call -> insights.components()),
         HaMethod.read(
             HaMethod.OWN + "/capacity",
             "Get the failover capacity: how many node failures the cluster tolerates with all HA"

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.cluster.link.HostNetwork;
-import org.quorate.cluster.link.InterfaceAddress;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 

@@ -49,6 +49,7 @@ public final class HaManager implements Program {
             .show(HaText::config),
         why(),
         forecast(),
+        components(),
         MigrationCommands.of("migrate", "ha-manager migrate vm:100 node2"),
         MigrationCommands.of("relocate", "ha-manager relocate vm:100 node2"));
     program.addSubcommand("status", StatusCommand.spec(session));
@@ -64,7 +65,7 @@ public final class HaManager implements Program {
 
   /** Adds the commands that Proxmox VE's {@code ha-manager} lacks, and the status. */
   public static void addOwn(CommandSpec group, CommandSession session, List<String> arguments) {
-    Commands.add(group, session, arguments, why(), forecast());
+    Commands.add(group, session, arguments, why(), forecast(), components());
     group.addSubcommand("status", StatusCommand.spec(session));
     group.addSubcommand("probe", ProbeCommands.spec(session, arguments));
     group.addSubcommand("impairments", ImpairmentCommands.spec(session, arguments));
@@ -82,7 +83,15 @@ public final class HaManager implements Program {
     return ApiCommand.of("forecast", Verb.GET, OWN + "/forecast")
         .example("ha-manager forecast")
         .example("ha-manager forecast --lose node2,node3")
+        .example("ha-manager forecast --lose pdu:pdu-a,storage:nas")
+        .example("ha-manager forecast --lose network:vmbr0@node2")
         .show(InsightText::forecast);
+  }
+
+  private static ApiCommand components() {
+    return ApiCommand.of("components", Verb.GET, OWN + "/components")
+        .example("ha-manager components")
+        .show(InsightText::components);
   }
 
   private static void groups(CommandSpec program, CommandSession session, List<String> arguments) {

@@ -6,6 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import picocli.CommandLine.ParseResult;
@@ -80,6 +81,20 @@ final class InsightText {
       for (Object forecast : forecasts) {
         if (forecast instanceof Map<?, ?> map) {
           list(map, "text").forEach(session.out()::println);
+        }
+      }
+    }
+    return 0;
+  }
+
+  /** Each line has an ID and its nodes; the completion of {@code --lose} reads them. */
+  static int components(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    if (answer instanceof List<?> rows) {
+      for (Object row : rows) {
+        if (row instanceof Map<?, ?> one) {
+          String nodes =
+              list(one, "nodes").stream().map(node -> " @" + node).collect(Collectors.joining());
+          session.out().println("%-28s%s".formatted(one.get("id"), nodes).strip());
         }
       }
     }

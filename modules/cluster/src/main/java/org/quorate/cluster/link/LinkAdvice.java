@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.NodeName;
 
 /**

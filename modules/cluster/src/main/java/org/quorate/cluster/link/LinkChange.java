@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.quorate.cluster.config.CorosyncConfiguration;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.NodeName;
 import org.quorate.model.kernel.InterfaceStack;

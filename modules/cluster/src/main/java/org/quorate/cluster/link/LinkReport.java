@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 

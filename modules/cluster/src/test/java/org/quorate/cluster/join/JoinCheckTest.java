@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.cluster.clock.ClockOffset;
-import org.quorate.cluster.link.InterfaceAddress;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.cluster.FakeHost;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.NodeName;
 
 class LinkAdviceTest {

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.quorate.cluster.config.CorosyncConfiguration;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.model.NodeName;

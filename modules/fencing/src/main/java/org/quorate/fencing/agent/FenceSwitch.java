@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.fencing.ledger.FenceDevice;
@@ -48,6 +49,17 @@ public record FenceSwitch(String name, String agent, Map<String, String> options
   /** Whether its agent speaks IPMI. */
   public boolean isIpmi() {
     return HelperPrograms.IPMI.contains(agent);
+  }
+
+  /** Whether it is an outlet of a PDU, and not a BMC. */
+  public boolean isOutlet() {
+    return SwitchTarget.of(this).isOutlet();
+  }
+
+  /** The address or host name of its BMC or PDU, with the port unless that is a standard one. */
+  public Optional<String> address() {
+    return Optional.of(SwitchTarget.of(this).controller())
+        .filter(text -> !text.startsWith(SwitchTarget.NO_ADDRESS));
   }
 
   /** The name of its {@code device} line. */

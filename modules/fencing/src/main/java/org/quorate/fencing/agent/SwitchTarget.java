@@ -16,6 +16,9 @@ import org.quorate.model.config.Flag;
  * @param selectors the options that may select an outlet or a system there
  */
 record SwitchTarget(String controller, Map<String, String> selectors) {
+  /** Precedes the name of a device without an address. */
+  static final String NO_ADDRESS = "device ";
+
   private static final String PLUG = "plug";
 
   /** Makes the plug the address of a BMC, so that one device line serves all nodes. */
@@ -59,7 +62,7 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     options.computeIfPresent(PLUG, (key, plug) -> plug.replaceFirst("^0+(?=[0-9]+$)", ""));
     options.computeIfPresent("systems_uri", (key, uri) -> uri.replaceFirst("/$", ""));
     if (address == null) {
-      return new SwitchTarget("device " + one.deviceName(), options);
+      return new SwitchTarget(NO_ADDRESS + one.deviceName(), options);
     }
     String suffix = port == null || STANDARD_PORTS.contains(port) ? "" : ":" + port;
     return new SwitchTarget(address.toLowerCase(Locale.ROOT) + suffix, options);

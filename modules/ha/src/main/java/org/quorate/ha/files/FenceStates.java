@@ -94,12 +94,20 @@ public record FenceStates(
 
   private static Map<NodeName, Integer> links(String corosyncConf) {
     Map<NodeName, Integer> links = new HashMap<>();
+    linkNumbers(corosyncConf).forEach((node, numbers) -> links.put(node, numbers.size()));
+    return links;
+  }
+
+  /** The numbers of each node's Corosync links, from any text. */
+  public static Map<NodeName, List<Integer>> linkNumbers(String corosyncConf) {
+    Map<NodeName, List<Integer>> links = new HashMap<>();
     for (ConfSettings node : ConfSettings.of(corosyncConf).section("nodelist").sections("node")) {
-      long count =
+      List<Integer> numbers =
           IntStream.range(0, LINKS_MAX)
               .filter(i -> node.get("ring" + i + "_addr").isPresent())
-              .count();
-      node.get("name").flatMap(NodeName::of).ifPresent(name -> links.put(name, (int) count));
+              .boxed()
+              .toList();
+      node.get("name").flatMap(NodeName::of).ifPresent(name -> links.put(name, numbers));
     }
     return links;
   }

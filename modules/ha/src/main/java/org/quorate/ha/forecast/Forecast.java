@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.NodeName;
@@ -123,6 +124,23 @@ public record Forecast(
     stranded = List.copyOf(stranded);
     moves = List.copyOf(moves);
     warnings = List.copyOf(warnings);
+  }
+
+  /** Returns a copy in which these guests, and no others, are out of service. */
+  public Forecast withStranded(List<Stranded> guests) {
+    Set<ServiceId> down = guests.stream().map(Stranded::sid).collect(Collectors.toSet());
+    List<Restart> recovered = restarts.stream().filter(one -> !down.contains(one.sid())).toList();
+    return new Forecast(
+        lost,
+        votes,
+        quorum,
+        settled,
+        recovered,
+        guests,
+        moves,
+        recovered.stream().mapToLong(Restart::runsMs).max().orElse(0),
+        witnessAway,
+        warnings);
   }
 
   /** Whether the remaining nodes have quorum. */

@@ -110,6 +110,11 @@ final class ForecastCluster {
   /** Guest operations in progress. */
   final List<GuestAction> underWay = new ArrayList<>();
 
+  /**
+   * The guests that their nodes are to stop for lack of a storage; set by {@link ForecastFaults}.
+   */
+  final Set<ServiceId> relocations = new HashSet<>();
+
   final List<OrderRule> order;
 
   /** Every wait that the start order caused, by service and its sentence. */
@@ -251,7 +256,19 @@ final class ForecastCluster {
     return play(untilMs, true);
   }
 
-  private boolean play(long untilMs, boolean untilRest) {
+  /** Skips idle time, such as a grace period of hours, and wakes the daemons. */
+  void skipTo(long laterMs) {
+    long skippedMs = laterMs - nowMs;
+    nowMs = laterMs;
+    locks.replaceAll(
+        (_, held) ->
+            lost.contains(held.node())
+                ? held
+                : new Held(held.node(), held.touchedMs() + skippedMs));
+    wakeAll();
+  }
+
+  boolean play(long untilMs, boolean untilRest) {
     while (rounds < ROUNDS_MAX) {
       long next = nextMs();
       if (next > untilMs) {

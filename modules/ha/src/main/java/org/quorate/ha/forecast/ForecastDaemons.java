@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.quorate.ha.Answers;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
@@ -18,10 +19,12 @@ import org.quorate.ha.lrm.Lrm;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.lrm.LrmMemory;
 import org.quorate.ha.lrm.LrmReading;
+import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.config.Workers;
 
 /** The CRM and the LRM of one simulated node, and the time of each one's next round. */
 final class ForecastDaemons {
@@ -100,7 +103,10 @@ final class ForecastDaemons {
   }
 
   void finished(ForecastCluster.GuestAction action) {
-    finished.add(new FinishedJob(action.work().job(), action.refusal() == null));
+    finished.add(
+        new FinishedJob(
+            action.work().job(),
+            action.refusal() == null && !(action.work() instanceof LrmCommand.StopUnhealthy)));
     lrmAtMs = Math.min(lrmAtMs, world.nowMs + world.pace.reactionMs());
   }
 
@@ -120,11 +126,16 @@ final class ForecastDaemons {
     return rounds;
   }
 
+  /** Continues the status's clock, by which past evacuations and failures expire. */
+  private long wallSeconds() {
+    return world.situation.status().timestampSeconds() + world.nowMs / 1000;
+  }
+
   private void crmRound() {
     CrmReading reading =
         new CrmReading(
             world.nowMs,
-            world.nowMs / 1000,
+            wallSeconds(),
             world.entropy(),
             node,
             true,
@@ -153,7 +164,7 @@ final class ForecastDaemons {
     LrmReading reading =
         new LrmReading(
             world.nowMs,
-            world.nowMs / 1000,
+            wallSeconds(),
             node,
             true,
             true,
@@ -162,10 +173,16 @@ final class ForecastDaemons {
             world.there(node),
             List.copyOf(finished),
             null,
-            world.pace.everyNodeProven() ? UNLIMITED : world.situation.maxWorkers(),
+            Workers.of(world.pace.everyNodeProven() ? UNLIMITED : world.situation.maxWorkers()),
             before == null || before.rechecks(),
             waiting(),
-            false);
+            false,
+            false,
+            world.relocations.stream().collect(Collectors.toMap(sid -> sid, _ -> Remedy.RELOCATE)),
+            false,
+            Set.of(),
+            Set.of(),
+            Set.of());
     finished.clear();
     var done = Step.untilDone(answers -> Lrm.step(lrm, reading, answers), this::answer);
     lrm = done.memory();

@@ -2,6 +2,7 @@ package org.quorate.ha.forecast;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,9 +11,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.QuorumRules;
+import org.quorate.ha.crm.EvacuationVerdict;
 import org.quorate.ha.explain.NodeText;
+import org.quorate.ha.impairment.ImpairmentAction;
+import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.lrm.LrmCommand;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Displacement;
@@ -58,9 +64,60 @@ public final class Forecasts {
     }
     ForecastCluster after = before.copy();
     after.lose(lost);
+    ForecastFaults.report(after, situation.placement().impairments());
     boolean settled = after.playUntilRest(BEFORE_MS + AFTER_MS);
     return new Story(after, lost).told(count, settled && Convergence.isOver(after));
   }
+
+  /**
+   * Forecasts the failure of these nodes together with faults of the others.
+   *
+   * @param count the votes that remain
+   * @param faults all impairments, with the new ones as just suspected
+   */
+  public WithFaults losing(SortedSet<NodeName> lost, QuorumRules.Count count, Impairments faults) {
+    if (!count.isQuorate()) {
+      return new WithFaults(withoutQuorum(lost, situation.online(), count), Map.of(), Map.of());
+    }
+    ForecastCluster after = before.copy();
+    after.lose(lost);
+    boolean settled = ForecastFaults.play(after, faults, AFTER_MS);
+    Forecast forecast = new Story(after, lost).told(count, settled);
+    Set<ServiceId> moved =
+        forecast.moves().stream().map(Forecast.Move::sid).collect(Collectors.toSet());
+    Map<ServiceId, Arrival> arrivals = new HashMap<>();
+    for (ForecastCluster.GuestAction action : after.done) {
+      Situation.Guest guest = situation.guests().get(action.sid());
+      // A guest that would have left anyway also escapes its node's fault.
+      boolean escapes =
+          guest != null
+              && !action.at().equals(guest.home())
+              && faults.of(action.sid(), guest.home()).anyMatch(ForecastFaults::isPending);
+      if (action.refusal() == null && (escapes || moved.contains(action.sid()))) {
+        arrivals.put(
+            action.sid(),
+            new Arrival(
+                action.at(),
+                action.endMs() - before.nowMs,
+                action.work() instanceof LrmCommand.MoveGuest));
+      }
+    }
+    return new WithFaults(forecast, arrivals, ForecastFaults.verdicts(after));
+  }
+
+  /**
+   * A forecast with impairments.
+   *
+   * @param arrivals of the guests that leave a node that has not failed
+   * @param verdicts about the guests that remain on an impaired node
+   */
+  public record WithFaults(
+      Forecast forecast,
+      Map<ServiceId, Arrival> arrivals,
+      Map<ServiceId, EvacuationVerdict> verdicts) {}
+
+  /** A guest runs on that node this long after the failure; {@code live} = without a restart. */
+  public record Arrival(NodeName node, long afterMs, boolean live) {}
 
   /** Forecasts the failure of each online node, one at a time. */
   public List<Forecast> losingEach() {
@@ -140,6 +197,7 @@ public final class Forecasts {
     private final List<Forecast.Restart> restarts = new ArrayList<>();
     private final List<Forecast.Stranded> stranded = new ArrayList<>();
     private final List<Forecast.Move> moves = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final Map<ServiceId, List<ForecastCluster.GuestAction>> starts = new TreeMap<>();
 
     Story(ForecastCluster after, SortedSet<NodeName> lost) {
@@ -169,7 +227,7 @@ public final class Forecasts {
           moves,
           ends,
           situation.quorum().deviceIsAway(),
-          fenceWarnings(lost));
+          Stream.concat(fenceWarnings(lost).stream(), warnings.stream()).toList());
     }
 
     private void guest(ServiceId sid, Situation.Guest guest) {
@@ -210,6 +268,15 @@ public final class Forecasts {
         stranded.add(down(sid, guest, from));
         return;
       }
+      Optional<String> cutOff = cutOff(sid, from, to);
+      // While uplinks are only reported, they must not make admission control refuse a start.
+      if (cutOff.isPresent()
+          && situation.placement().impairments().action(sid, ImpairmentKind.UPLINK)
+              != ImpairmentAction.REPORT) {
+        stranded.add(new Forecast.Stranded(sid, guest.name(), from, true, "it " + cutOff.get()));
+        return;
+      }
+      cutOff.ifPresent(text -> warnings.add(sid + " " + text));
       List<ForecastCluster.GuestAction> all = starts.getOrDefault(sid, List.of());
       ForecastCluster.GuestAction last =
           all.stream().filter(action -> action.refusal() == null).findFirst().orElseThrow();
@@ -239,6 +306,14 @@ public final class Forecasts {
                           .orElse("it is expendable and " + Displacement.WAITS));
       return new Forecast.Stranded(
           sid, guest.name(), from, true, memory.orElseGet(() -> why(sid)), memory.isPresent());
+    }
+
+    /** Present if the failover takes the guest from a working uplink to a lost one. */
+    private Optional<String> cutOff(ServiceId sid, NodeName from, NodeName to) {
+      Impairments now = situation.placement().impairments();
+      return now.fault(sid, to, ImpairmentKind.UPLINK)
+          .filter(_ -> now.fault(sid, from, ImpairmentKind.UPLINK).isEmpty())
+          .map(fault -> "is started, but unreachable: " + to + " " + fault.fault());
     }
 
     private List<Forecast.Wait> waits(ServiceId sid, long orderedMs) {

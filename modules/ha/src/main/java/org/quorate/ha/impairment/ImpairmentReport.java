@@ -25,6 +25,10 @@ public record ImpairmentReport(
     return new ImpairmentReport(impairments, working, false, List.of(), false);
   }
 
+  public ImpairmentReport with(List<Impairment> others) {
+    return new ImpairmentReport(others, working, reloading, notes, storagesOnly);
+  }
+
   /** Whether the node has that storage or uplink, working or not. */
   public boolean monitors(Facility facility) {
     return working.contains(facility)

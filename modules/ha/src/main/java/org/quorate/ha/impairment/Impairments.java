@@ -45,6 +45,10 @@ public record Impairments(
     policies = Map.copyOf(policies);
   }
 
+  public Impairments with(Map<NodeName, ImpairmentReport> others) {
+    return new Impairments(settings, others, quarantined, needs, policies);
+  }
+
   /** The nodes that the master has quarantined. */
   public static Set<NodeName> quarantined(ManagerStatus status) {
     Map<NodeName, NodeFailures> all = NodeFailures.of(status);

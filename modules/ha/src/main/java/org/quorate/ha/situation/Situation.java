@@ -150,6 +150,21 @@ public record Situation(
         members, quorum, next, lrms, configs, places, guests, storages, order, probes, maxWorkers);
   }
 
+  public Situation withMembers(SortedMap<NodeName, Member> others) {
+    return new Situation(
+        others,
+        quorum,
+        status,
+        lrms,
+        services,
+        placement,
+        guests,
+        storages,
+        order,
+        probes,
+        maxWorkers);
+  }
+
   /** Returns a copy in which this service is requested to run. */
   public Situation starting(ServiceId sid, Importance importance) {
     Guest guest = guests.get(sid);

@@ -3,13 +3,16 @@ package org.quorate.health.node;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.quorate.cluster.link.HostInterfaces;
 import org.quorate.cluster.link.LinkInterface;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.health.run.Sample;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
@@ -33,6 +36,7 @@ public final class NodeReporter {
     void publish(String key, byte[] value) throws IOException;
   }
 
+  private final NodeName node;
   private final ClusterView cluster;
   private final Publisher publisher;
   private final InstantSource clock;
@@ -42,6 +46,7 @@ public final class NodeReporter {
   private final Sample<NodeReport.DiskSpace> disk;
   private final Sample<List<NodeReport.PeerLink>> links;
   private final Sample<List<LinkInterface>> interfaces;
+  private final Sample<NodeInterfaces> networks;
   private final Sample<String> name;
   private final Sample<String> refusal;
   private final Sample<List<NodeReport.ReplicationStatus>> replication;
@@ -60,6 +65,7 @@ public final class NodeReporter {
       Publisher publisher,
       InstantSource clock)
       throws IOException {
+    this.node = node;
     this.cluster = cluster;
     this.publisher = publisher;
     this.clock = clock;
@@ -70,6 +76,12 @@ public final class NodeReporter {
     links = sample("links", () -> cluster.info().clustered() ? HostReadings.links() : List.of());
     interfaces =
         sample("interfaces", () -> cluster.info().clustered() ? host.interfaces(node) : List.of());
+    networks =
+        sample(
+            "networks",
+            () ->
+                HostInterfaces.read(
+                    cluster.info().clustered() ? host.interfaces(node) : List.of()));
     notices = sample("notices", () -> files.call().stream().limit(NOTICES_MAX).toList());
     name = sample("host-name", () -> HostReadings.nameProblem(node));
     refusal = sample("refusal", () -> cluster.refusal().orElse(""));
@@ -101,8 +113,8 @@ public final class NodeReporter {
   public void publish() throws IOException, InterruptedException {
     Object nodes = cluster.info().nodes();
     List<Sample<?>> samples =
-        List.of(version, reboot, disk, links, name, replication, refusal, interfaces);
-    List<Sample<?>> costly = List.of(name, interfaces);
+        List.of(version, reboot, disk, links, name, replication, refusal, interfaces, networks);
+    List<Sample<?>> costly = List.of(name, interfaces, networks);
     samples.forEach(
         sample -> sample.refresh(nodes, costly.contains(sample) ? SLOW : Duration.ZERO));
     notices.refresh(nodes, NOTICES_INTERVAL); // not awaited: a later report has it
@@ -110,6 +122,7 @@ public final class NodeReporter {
     for (Sample<?> sample : samples) {
       sample.await(deadlineNs);
     }
+    publishNetworks(nodes);
     NodeReport report =
         new NodeReport(
             clock.millis(),
@@ -129,6 +142,16 @@ public final class NodeReporter {
         bytes.length <= CompressedJson.MAX_BYTES
             ? bytes
             : CompressedJson.bytes(report.withoutReplication()));
+  }
+
+  /** They rarely change, so they have a status value of their own. */
+  private void publishNetworks(Object nodes) throws IOException {
+    byte[] bytes = value(networks, nodes).map(CompressedJson::bytes).orElse(null);
+    if (bytes != null
+        && bytes.length <= CompressedJson.MAX_BYTES
+        && !Arrays.equals(bytes, cluster.published(node, NodeInterfaces.KEY).orElse(null))) {
+      publisher.publish(NodeInterfaces.KEY, bytes);
+    }
   }
 
   private static <T> Optional<T> value(Sample<T> sample, Object context) {

@@ -36,6 +36,7 @@ import org.quorate.health.checks.HostChecks;
 import org.quorate.health.checks.ImpairmentCheck;
 import org.quorate.health.checks.LinkCheck;
 import org.quorate.health.checks.QuorumChecks;
+import org.quorate.health.checks.RedundancyCheck;
 import org.quorate.health.checks.StorageChecks;
 import org.quorate.health.events.AlertLoop;
 import org.quorate.health.events.HoldReports;
@@ -217,6 +218,7 @@ public final class HealthModule {
         new HealthCheck("ceph", RARELY, sources.ceph()::run),
         new HealthCheck("watchdogs", REGULARLY, fencing::watchdogs),
         new HealthCheck("fence-devices", REGULARLY, fencing::fenceDevices),
+        new HealthCheck("redundancy", Duration.ofMinutes(1), new RedundancyCheck(cluster)::run),
         new HealthCheck("ha", REGULARLY, ha::ha),
         new HealthCheck("impairments", REGULARLY, new ImpairmentCheck(cluster)::run),
         new HealthCheck("failover", RARELY, ha::failover),

@@ -117,6 +117,11 @@ public final class GuardedDisks {
         : Optional.empty();
   }
 
+  /** The IDs of the storages that can fence a node. */
+  public Set<String> storages() {
+    return Set.copyOf(storages.keySet());
+  }
+
   /** Whether there is such a storage at all. */
   public boolean any() {
     return !storages.isEmpty();

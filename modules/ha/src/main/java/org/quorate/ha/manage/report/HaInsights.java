@@ -10,10 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.explain.Explainer;
@@ -26,12 +24,15 @@ import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.HealthJson;
 import org.quorate.ha.files.LedgerFile;
-import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.SituationFiles;
 import org.quorate.ha.forecast.Forecast;
 import org.quorate.ha.forecast.ForecastDetails;
 import org.quorate.ha.forecast.ForecastTimings;
 import org.quorate.ha.forecast.Forecasts;
+import org.quorate.ha.loss.Component;
+import org.quorate.ha.loss.Components;
+import org.quorate.ha.loss.Infrastructure;
+import org.quorate.ha.loss.LossForecast;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.live.ProbeResults;
@@ -45,6 +46,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Explanations and forecasts of this cluster as it is now. */
 public final class HaInsights {
@@ -213,42 +215,43 @@ public final class HaInsights {
   }
 
   /**
-   * Forecasts the failure of these nodes. If none is given, forecasts the failure of each online
-   * node, then of each site.
+   * Forecasts the failure of these components. If none is given, forecasts the failure of each
+   * online node, then of each site.
    *
-   * @param lose node names, or site names for all their nodes
-   * @throws Refused for a node that is not in the cluster
+   * @param lose see {@link Components#named}
+   * @throws Refused for a name that is not in the cluster
    */
   public List<Map<String, Object>> forecasts(List<String> lose) throws IOException {
-    ClusterInfo info = cluster.info();
-    SortedMap<String, SortedSet<NodeName>> sites = new PlacementFiles(files).sites().all();
-    SortedSet<NodeName> lost = new TreeSet<>();
-    for (String name : lose) {
-      if (sites.containsKey(name)) {
-        lost.addAll(sites.get(name));
-        continue;
-      }
-      try {
-        NodeName node = new NodeName(name);
-        if (info.node(node).isEmpty()) {
-          throw new InvalidInput("node or site '" + name + "' does not exist in this cluster");
-        }
-        lost.add(node);
-      } catch (InvalidInput bad) {
-        throw Refused.parameter("lose", String.valueOf(bad.getMessage()));
-      }
+    Infrastructure infrastructure = Infrastructure.read(files, cluster);
+    List<Component> named;
+    try {
+      named = lose.stream().map(Components.of(infrastructure)::named).distinct().toList();
+    } catch (InvalidInput bad) {
+      throw Refused.parameter("lose", String.valueOf(bad.getMessage()));
     }
     Situation situation = situation();
+    if (!named.stream().allMatch(Component::isNodes)) {
+      return List.of(new LossForecast(files, infrastructure, situation, named).answer(pace()));
+    }
+    SortedSet<NodeName> lost = new TreeSet<>();
+    named.forEach(one -> lost.addAll(one.nodes()));
     Forecasts forecasts = new Forecasts(situation, pace());
     List<Forecast> all = new ArrayList<>();
     if (!lost.isEmpty()) {
       all.add(forecasts.losing(lost));
     } else {
       all.addAll(forecasts.losingEach());
-      sites.values().stream()
+      infrastructure.sites().values().stream()
           .filter(nodes -> nodes.size() > 1)
           .forEach(nodes -> all.add(forecasts.losing(nodes)));
     }
     return all.stream().map(new ForecastDetails(situation, pace())::of).toList();
+  }
+
+  /** What {@link #forecasts} accepts, as {@link Component.Row}s. */
+  public List<Object> components() throws IOException {
+    return Components.of(Infrastructure.read(files, cluster)).all().stream()
+        .map(one -> JsonMapper.shared().convertValue(one.row(), Object.class))
+        .toList();
   }
 }

@@ -1,4 +1,4 @@
-package org.quorate.cluster.link;
+package org.quorate.corosync.conf;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
 
@@ -104,7 +103,7 @@ public record InterfaceAddress(String text, int prefix) {
   }
 
   /** The address of its network; empty if the prefix leaves no room for another host. */
-  Optional<InterfaceAddress> network() {
+  public Optional<InterfaceAddress> network() {
     byte[] bytes = InetAddress.ofLiteral(text).getAddress();
     for (int bit = prefix; bit < bytes.length * 8; bit++) {
       bytes[bit / 8] &= (byte) ~(0x80 >> bit % 8);
