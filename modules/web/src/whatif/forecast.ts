@@ -40,7 +40,27 @@ export interface Cause {
   resource?: string;
 }
 
+/** Something whose failure can be simulated, also on one of its `nodes` only. */
+export interface Component {
+  id: string;
+  type: string;
+  name: string;
+  nodes: string[];
+}
+
+export type Outcome = 'down' | 'held' | 'blocked' | 'unreachable' | 'failed-over' | 'restarted' | 'migrated';
+
+export interface Impact {
+  components: string[];
+  effects: string[];
+  fencing: { node: string; text: string }[];
+  guests: (Named & { outcome: Outcome; to: string; seconds: number; why: string })[];
+  unknown: string[];
+}
+
 export interface Forecast {
+  /** Only if a storage, a network or a PDU fails. */
+  impact?: Impact;
   lost: string[];
   votes: number;
   quorum: number;
@@ -60,10 +80,19 @@ export interface Forecast {
   causes: Record<string, Cause>;
 }
 
-export function verdict({ lost, quorate, restarts, stranded, seconds }: Forecast): string {
-  const premise = n(lost.length, 'If {nodes} fails now,', 'If {nodes} fail now,', { nodes: list(lost) });
+/** `storage:nas@node2` as "nas (node2)". */
+const shortName = (id: string) => id.replace(/^\w+:/, '').replace(/@(.*)/, ' ($1)');
+
+export function verdict({ lost, quorate, restarts, stranded, seconds, impact }: Forecast): string {
+  const failed = impact?.components.map(shortName) ?? lost;
+  const premise = n(failed.length, 'If {nodes} fails now,', 'If {nodes} fail now,', { nodes: list(failed) });
   if (!quorate) {
     return `${premise} ${t('the cluster loses quorum.')}`;
+  }
+  if (impact?.guests.length) {
+    const moved = impact.guests.length - stranded.length;
+    const moves = moved ? n(moved, '{n} guest moves to another node.', '{n} guests move to another node.') : '';
+    return [premise, moves, stranded.length ? n(stranded.length, '{n} guest is out of service.', '{n} guests are out of service.') : ''].filter(Boolean).join(' ');
   }
   const failover = restarts.length ? n(restarts.length, '{n} guest fails over within {seconds}\u00a0s.', '{n} guests fail over within {seconds}\u00a0s.', { seconds: Math.round(seconds) }) : '';
   const down = stranded.length ? n(stranded.length, '{n} guest stays down.', '{n} guests stay down.') : '';

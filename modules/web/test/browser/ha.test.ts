@@ -243,6 +243,15 @@ story("an incident is the server's record, also while requests fail", '#/inciden
   await main.getByText('No such incident is recorded.').waitFor();
 });
 
+story('What if takes a PDU, and a bridge on one node', '#/what-if?lose=-', async (_, { main }) => {
+  await main.getByRole('checkbox', { name: 'pdu-a' }).check();
+  await main.getByRole('heading', { name: 'If pdu-a fails now, no running guest is affected.' }).waitFor();
+  await main.getByRole('checkbox', { name: 'vmbr0' }).check();
+  await main.getByLabel('Where vmbr0 fails').selectOption('network:vmbr0@node2');
+  await main.getByRole('heading', { name: /^If vmbr0 \(node2\) and pdu-a fail now, \d+ guests? moves? to another node/ }).waitFor();
+  await main.getByText('Which other networks use the same switches.').waitFor();
+});
+
 story('What if opens with a node, and its remedies can be applied', '#/what-if', async (_, { main, click, go, sends }) => {
   await main.getByRole('heading', { name: /^If node\d fails now,/ }).waitFor();
   await go('#/what-if?lose=node2');

@@ -76,7 +76,19 @@ export function forecast({ nodes, guests }: Cluster, lost: string[]): Forecast {
   };
 }
 
+/** The guests leave a node that alone loses something. */
+function withImpact(cluster: Cluster, components: string[]): Forecast {
+  const plan = forecast(cluster, components.flatMap(id => (id.includes('@') ? id.split('@')[1] : id.includes(':') ? [] : id)));
+  const guests = [
+    ...plan.restarts.map(row => ({ ...row, outcome: 'migrated' as const, seconds: 35, why: '' })),
+    ...plan.stranded.map(row => ({ ...row, outcome: 'unreachable' as const, to: row.from, seconds: 0 })),
+  ];
+  return { ...plan, lost: [], restarts: [], impact: { components, effects: [], fencing: [], guests, unknown: ['which other networks use the same switches'] } };
+}
+
 export const failover: Answers = {
+  'GET /cluster/ha/quorate/components': ({ nodes }) =>
+    ['storage:nas', 'network:link0', 'network:vmbr0', 'pdu:pdu-a'].map(id => ({ id, type: id.split(':')[0], name: id.split(':')[1], nodes: id.startsWith('pdu') ? [] : nodes.map(({ node }) => node) })),
   'GET /cluster/quorate/incidents': cluster => incidentsOf(cluster).map(incident => ({ ...incident, time: Math.floor(incident.lost), title: incident.text.replace(/^[^:]*: |\n/g, '') })),
-  'GET /cluster/ha/quorate/forecast': (cluster, _, { lose }) => (lose ? [forecast(cluster, lose.split(','))] : cluster.nodes.filter(({ status }) => status === 'online').map(({ node }) => forecast(cluster, [node]))),
+  'GET /cluster/ha/quorate/forecast': (cluster, _, { lose }) => (lose ? [(lose.includes(':') ? withImpact : forecast)(cluster, lose.split(','))] : cluster.nodes.filter(({ status }) => status === 'online').map(({ node }) => forecast(cluster, [node]))),
 };

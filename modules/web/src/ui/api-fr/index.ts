@@ -5,6 +5,7 @@ import fencing from './fencing.json';
 import health from './health.json';
 import impairments from './impairments.json';
 import placement from './placement.json';
+import losses from './losses.json';
 import rules from './rules.json';
 import status from './status.json';
 import storage from './storage.json';
@@ -17,6 +18,7 @@ export default {
   ...health,
   ...impairments,
   ...placement,
+  ...losses,
   ...rules,
   ...status,
   ...storage,

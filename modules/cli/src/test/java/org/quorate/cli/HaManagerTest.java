@@ -2,9 +2,13 @@ package org.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.api.Method;
@@ -65,6 +69,7 @@ class HaManagerTest {
               "/quorate/impairments/options",
               Parameters.builder().optional("storage-grace", Type.STRING, "Seconds.").build()),
           method(Verb.GET, "/quorate/why/{sid}", Parameters.none()),
+          method(Verb.GET, "/quorate/components", Parameters.none()),
           method(
               Verb.GET,
               "/quorate/forecast",
@@ -327,5 +332,41 @@ class HaManagerTest {
             "GET " + path + "/options {}",
             "PUT " + path + "/options {storage-grace=30}",
             "POST " + path + "/release/node2 {}");
+  }
+
+  @Test
+  void bashCompletesWhatCanBeLost(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Terminal list =
+        terminal(
+            (verb, path, parameters) ->
+                List.of(
+                    Map.of("id", "node1"),
+                    Map.of("id", "storage:nas", "nodes", List.of("node1", "node2"))));
+    assertThat(list.run("ha-manager", "components")).isZero();
+    Terminal completion = terminal((verb, path, parameters) -> null);
+    assertThat(completion.run("quorate", "completion", "ha-manager")).isZero();
+    Path script =
+        Files.writeString(
+            directory.resolve("complete.bash"),
+            completion.shown()
+                + """
+                ha-manager() { [[ $* == components ]] && echo -n '%s'; }
+                tab() {
+                  COMP_LINE="ha-manager $1"
+                  COMP_POINT=${#COMP_LINE} COMP_WORDS=($COMP_LINE) COMP_CWORD=1
+                  _components_ha-manager ha-manager "$2"
+                  echo "${COMPREPLY[*]}"
+                }
+                tab 'forecast --lose ' ''
+                tab 'forecast --lose=node1,storage:n' n
+                tab 'forecast --lose storage:nas@' @
+                tab forec forec
+                """
+                    .formatted(list.shown()));
+    Process bash = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true).start();
+    assertThat(bash.inputReader().lines())
+        .containsExactly("node1 storage:nas", "nas", "@node1 @node2", "forecast");
+    assertThat(bash.waitFor()).isZero();
   }
 }

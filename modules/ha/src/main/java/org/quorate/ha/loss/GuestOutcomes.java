@@ -57,7 +57,18 @@ record GuestOutcomes(
         .or(() -> result);
   }
 
-  boolean isManaged(ServiceId sid) {
+  /** Keeps the simulation's own entry, which also tells whether the guest is expendable. */
+  Forecast.Stranded asStranded(ServiceId sid, Situation.Guest guest, Result result) {
+    return simulated.forecast().stranded().stream()
+        .filter(one -> one.sid().equals(sid) && one.why().equals(result.why()))
+        .findFirst()
+        .orElseGet(
+            () ->
+                new Forecast.Stranded(
+                    sid, guest.name(), guest.home(), isManaged(sid), result.why()));
+  }
+
+  private boolean isManaged(ServiceId sid) {
     ServiceConfig config = situation.services().get(sid);
     return config != null && config.requested() == RequestedState.STARTED;
   }

@@ -86,13 +86,7 @@ public final class LossForecast {
                           Math.round(result.afterMs() / 1000.0),
                           result.why()));
                   if (!result.outcome().isInService()) {
-                    stranded.add(
-                        new Forecast.Stranded(
-                            sid,
-                            guest.name(),
-                            guest.home(),
-                            outcomes.isManaged(sid),
-                            result.why()));
+                    stranded.add(outcomes.asStranded(sid, guest, result));
                   }
                 });
       }

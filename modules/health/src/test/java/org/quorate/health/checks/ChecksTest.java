@@ -45,6 +45,7 @@ import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.StartReportJson;
+import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaInsights;
 import org.quorate.ha.shutdown.Phase;
@@ -137,10 +138,46 @@ class ChecksTest {
   void aHealthyClusterPassesEveryCheck() throws Exception {
     certificates(cluster.now, 1, 2, 3);
     assertThat(cluster.check().checks())
-        .hasSize(22)
+        .hasSize(23)
         .allSatisfy(entry -> assertThat(entry.outcome().status()).as("%s", entry).isEqualTo(OK));
     assertThat(outcome("quorum").text())
         .isEqualTo("quorate with 3 of 3 nodes; tolerates 1 node failure");
+  }
+
+  @Test
+  void aPduIsASinglePointOfFailure() throws Exception {
+    String one = "device pdu fence_apc ip=192.0.2.8\nconnect pdu node=node2 plug=2\n";
+    cluster.write("ha/fence.cfg", one);
+    new FenceCheckFiles(cluster.files)
+        .write(
+            name(2),
+            cluster.files.fence().of(name(2)).getFirst(),
+            DeviceCheck.NEVER.after(DeviceCheck.Result.ON, 1, "node1", ""));
+    is("redundancy", OK);
+    assertThat(outcome("redundancy").text())
+        .isEqualTo(
+            "the loss of 'pdu:pdu' would leave no fence device or storage fencing for node2; connect each node to a second PDU");
+    cluster.publish(2, WatchdogState.KEY, "standby, none; profile fast");
+    is("redundancy", WARNING);
+    cluster.write("ha/fence.cfg", one + "connect pdu node=node3 plug=3\n");
+    assertThat(outcome("redundancy").findings())
+        .extracting(Finding::title)
+        .containsExactly("the loss of 'pdu:pdu' would cost quorum");
+  }
+
+  @Test
+  void aSingleLinkIsNamedButIsNoFinding() throws Exception {
+    cluster.write(
+        "corosync.conf",
+        cluster
+            .tree
+            .read("corosync.conf")
+            .orElseThrow()
+            .replaceAll("nodeid: (.)", "$0\nring0_addr: 192.0.2.$1"));
+    is("redundancy", OK);
+    assertThat(outcome("redundancy").text()).contains("'network:link0' would cost quorum");
+    cluster.unpublish(3, NodeInterfaces.KEY);
+    is("redundancy", HealthStatus.UNKNOWN);
   }
 
   @Test

@@ -41,6 +41,7 @@ import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaStatus;
@@ -111,6 +112,8 @@ final class TestCluster implements ClusterView, AutoCloseable {
       publish(id, PublishedStatus.GUESTS, id == 2 ? "{\"100\":{\"status\":\"running\"}}" : "{}");
       publish(id, WatchdogState.KEY, "standby, /dev/watchdog; profile fast");
       storages(id, NAS, 10);
+      values.put(
+          name(id) + " " + NodeInterfaces.KEY, CompressedJson.bytes(new NodeInterfaces(List.of())));
       impaired(id);
     }
     corosync("");
