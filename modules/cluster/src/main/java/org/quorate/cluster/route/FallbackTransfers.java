@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.quorate.cluster.link.InterfaceAddress;
+import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.quorate.cluster.link.InterfaceAddress;
 import org.quorate.cluster.link.LinkInterface;
+import org.quorate.corosync.conf.InterfaceAddress;
 
 /**
  * A network over which this node can reach another.

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.quorate.cluster.link.InterfaceAddress;
 import org.quorate.cluster.link.LinkInterface;
+import org.quorate.corosync.conf.InterfaceAddress;
 
 class SharedNetworkTest {
   private static LinkInterface on(String address, String device, int mbit, Integer... links) {
