@@ -130,7 +130,7 @@ class HaImpairmentMethodsTest extends HaStory {
     published.put("node3 " + ImpairmentJson.KEY, "{\"away\":{}}");
     assertThat(get(IMPAIRMENTS))
         .contains("node1, state=unknown", "node2, state=unknown", "node3, state=unknown");
-    assertThat(get(OPTIONS)).contains("the HA master node3 runs an earlier release");
+    assertThat(get(OPTIONS)).contains("the HA master node3 runs Quorate 0.3.0 or older");
   }
 
   @Test

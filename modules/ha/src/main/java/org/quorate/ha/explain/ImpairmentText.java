@@ -60,7 +60,7 @@ public final class ImpairmentText {
         .filter(ImpairmentReport::storagesOnly)
         .map(
             _ ->
-                "the HA master %s runs an earlier release, which neither evacuates nor quarantines nodes"
+                "the HA master %s runs Quorate 0.3.0 or older, which neither evacuates nor quarantines nodes"
                     .formatted(status.masterNode()));
   }
 

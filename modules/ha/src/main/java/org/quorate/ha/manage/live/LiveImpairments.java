@@ -141,7 +141,7 @@ public final class LiveImpairments {
             (node, report) -> {
               if (report.storagesOnly()) {
                 notes.add(
-                    "node %s runs an earlier release, which ignores these settings"
+                    "node %s runs Quorate 0.3.0 or older, which ignores these settings"
                         .formatted(node));
               }
             });

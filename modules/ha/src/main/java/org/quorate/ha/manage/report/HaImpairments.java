@@ -144,7 +144,7 @@ public final class HaImpairments {
     }
     List<String> notes = new ArrayList<>(report.notes());
     if (report.storagesOnly()) {
-      notes.add("the node runs an earlier release, which reports only unreachable storages");
+      notes.add("the node runs Quorate 0.3.0 or older, which reports only unreachable storages");
     }
     if (report.reloading()) {
       notes.add(EvacuationVerdict.Reason.RELOADING.text());
