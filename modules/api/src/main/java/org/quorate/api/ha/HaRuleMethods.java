@@ -101,7 +101,7 @@ public final class HaRuleMethods implements MethodSet {
         .optional(
             "strict",
             Type.BOOLEAN,
-            "node-affinity: restrict the resources to these nodes (default: 0)")
+            "node-affinity: restrict the resources to these nodes (default: 0); resource-affinity: 0 makes the rule a preference, which never keeps a resource down (default: 1)")
         .optional(
             "affinity",
             Type.oneOf("positive", "negative"),

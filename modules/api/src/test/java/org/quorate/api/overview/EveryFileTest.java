@@ -174,6 +174,9 @@ class EveryFileTest {
             "ha/quorate-order.cfg", OrderRule.TYPE + ": first\n\tresources vm:100\n\tafter ct:101"),
         sections("ha/quorate-probes.cfg", "probe: vm:100\n\tcheck agent"),
         sections("ha/quorate-priorities.cfg", "resource: vm:100\n\tpriority 1"),
+        sections(
+            "ha/quorate-rules.cfg",
+            "resource-affinity: apart\n\tresources vm:100,ct:101\n\taffinity negative"),
         sections("ha/quorate-sites.cfg", "site: east\n\tnodes n1"),
         row(
             "ha/fence.cfg",

@@ -37,10 +37,13 @@ final class RuleCommands {
         ApiCommand.of("add", Verb.POST, RULES)
             .arguments("type", "rule")
             .example(
-                "ha-manager rules add node-affinity web --resources vm:100 --nodes node1 --strict"),
+                "ha-manager rules add node-affinity web --resources vm:100 --nodes node1 --strict")
+            .example(
+                "ha-manager rules add resource-affinity dns --resources vm:100,vm:101,ct:102 --affinity negative --strict 0"),
         ApiCommand.of("set", Verb.PUT, RULE)
             .arguments("type", "rule")
-            .example("ha-manager rules set node-affinity web --nodes node1:2,node2:1"),
+            .example("ha-manager rules set node-affinity web --nodes node1:2,node2:1")
+            .example("ha-manager rules set resource-affinity dbs --strict 0"),
         ApiCommand.of("remove", Verb.DELETE, RULE)
             .arguments("rule")
             .example("ha-manager rules remove web"));

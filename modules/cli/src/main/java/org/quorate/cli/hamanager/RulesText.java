@@ -37,6 +37,8 @@ final class RulesText {
     }
     Object affinity = row.get("affinity");
     if (affinity != null) {
+      text.append(
+          nodes == null && Flag.isOff(String.valueOf(row.get("strict"))) ? " preferably" : "");
       text.append(affinity.equals("positive") ? " together" : " apart");
     }
     return text.append(row.containsKey("disable") ? " (disabled)" : "").toString();

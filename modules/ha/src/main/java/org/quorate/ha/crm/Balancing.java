@@ -29,7 +29,8 @@ final class Balancing {
             round.rules.withinReplicas(round.services),
             round.services,
             round.configs,
-            round.reading.placement().eligibility());
+            round.reading.placement().eligibility(),
+            round.reading.placement().rules().nonStrict());
     round.rebalanceRounds = step.rounds();
     switch (step.outcome()) {
       case Outcome.Nothing() -> {}

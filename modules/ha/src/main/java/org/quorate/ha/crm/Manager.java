@@ -105,6 +105,7 @@ final class Manager {
       round.priorities.shutDownChosen();
       round.impairments.evacuate();
       round.priorities.restartWaiting();
+      new AffinityMoves(round).consider();
       return round.ended(true, false);
     }
 

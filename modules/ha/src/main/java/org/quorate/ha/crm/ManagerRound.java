@@ -99,7 +99,7 @@ final class ManagerRound {
   private final Set<LockName> announcedLocks = new HashSet<>();
 
   /** The stored status's other fields, such as the name of the last batch of commands. */
-  private final Map<String, Object> extra;
+  final Map<String, Object> extra;
 
   ManagerRound(
       ManagerMemory memory,

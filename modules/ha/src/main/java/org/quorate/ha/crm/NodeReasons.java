@@ -1,16 +1,20 @@
 package org.quorate.ha.crm;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.NodePresence;
+import org.quorate.ha.placement.Bundles;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.ReplicatedGuest;
+import org.quorate.ha.placement.Violations;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.NodeAffinityRule;
 import org.quorate.ha.rules.ResourceAffinityRule;
@@ -70,6 +74,7 @@ public record NodeReasons(
               + " keeps together with it";
       case NO_MEMORY -> "has " + replicas.memory().shortage(sid, node, services).orElseThrow();
       case OLDER_REPLICA -> "has older data than another node" + replica(sid, node);
+      case LESS_PREFERRED -> lessPreferred(sid, node) + replica(sid, node);
       case OTHER_SITE ->
           "is at "
               + placement
@@ -90,6 +95,23 @@ public record NodeReasons(
                   .map(one -> "; it " + one.phrase())
                   .orElse("");
     };
+  }
+
+  private String lessPreferred(ServiceId sid, NodeName node) {
+    List<ServiceId> bundle = Bundles.following(sid, rules.compiled(), services);
+    Set<NodeName> online = new HashSet<>(nodes.keySet());
+    online.removeIf(other -> nodes.get(other) != NodeState.ONLINE);
+    List<String> violated =
+        new Violations(placement.rules().nonStrict(), services, online).rulesOn(node, bundle);
+    return placement
+        .replicas()
+        .memory()
+        .shortage(sid, node, Bundles.movedTo(node, bundle, services))
+        .map(why -> "has " + why)
+        .orElse(
+            violated.isEmpty()
+                ? "is eligible"
+                : "is eligible, but less suitable for non-strict rule " + quoted(violated));
   }
 
   /** A suffix about the replica on that node; the age of an incomplete replica is meaningless. */
@@ -153,7 +175,8 @@ public record NodeReasons(
             .toList());
   }
 
-  private static String quoted(List<String> ids) {
+  /** Formats the names of rules as a list within a sentence. */
+  public static String quoted(List<String> ids) {
     return ids.stream().map(id -> "'" + id + "'").collect(Collectors.joining(", "));
   }
 }

@@ -103,7 +103,8 @@ public record PlacementReading(
   /** The selection among the nodes that these narrowed rules allow. */
   public NodeSelection selection(
       CompiledRules narrowed, Usage usage, Map<ServiceId, ServiceRecord> services) {
-    return new NodeSelection(narrowed, usage, services, sites, replicas, eligibility());
+    return new NodeSelection(
+        narrowed, usage, services, sites, replicas, eligibility(), rules.nonStrict());
   }
 
   /** The master's placement constraints for these services: rules, groups and disks combined. */

@@ -144,7 +144,7 @@ final class RoundImpairments {
   }
 
   /** The report of a node whose daemon has exited is outdated. */
-  private boolean isUnavailable(ServiceId sid, NodeName target) {
+  boolean isUnavailable(ServiceId sid, NodeName target) {
     return round.lrmMode(target) != LrmMode.ACTIVE
         || round.maintenanceRequests.contains(target)
         || round.failedMigrations.isPaused(sid, target, round.reading.nowMs());

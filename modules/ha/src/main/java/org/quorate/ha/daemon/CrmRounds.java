@@ -38,6 +38,7 @@ import org.quorate.ha.round.CrmLocks;
 import org.quorate.ha.round.LeaseRules;
 import org.quorate.ha.round.MasterHold;
 import org.quorate.ha.round.StatusRewriting;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.NodeState;
@@ -394,7 +395,8 @@ final class CrmRounds implements Rounds.Round {
   boolean concerns(String path) {
     return switch (path) {
       case "", HaFiles.RESOURCES, PriorityFile.PATH, HaFiles.COMMANDS, HaFiles.DATACENTER -> true;
-      case ProfileFiles.QUORATE, PlacementFiles.RULES, PlacementFiles.GROUPS -> true;
+      case ProfileFiles.QUORATE, PlacementFiles.RULES, PlacementFiles.GROUPS, NonStrictRules.PATH ->
+          true;
       case HaFiles.MANAGER_STATUS -> memory.state() != CrmState.MASTER;
       default ->
           path.equals("priv/lock/" + LockName.MANAGER.directory())

@@ -90,11 +90,14 @@ final class PlacementInput {
                         (settings == null ? SchedulerSettings.DEFAULTS : settings).effectiveMode(),
                         names(nodes)),
                     placementFiles.hasGroups() ? versions(nodes) : Map.of(),
-                    replicas(nodes, prioritized || !impairments.nodes().isEmpty())));
+                    replicas(
+                        nodes,
+                        prioritized || !impairments.nodes().isEmpty() || placementFiles.hasNonStrictRules())));
     if (placement == null) {
       return PlacementReading.none();
     }
     placement.rules().problems().forEach(problem -> once.warn(problem));
+    placement.rules().nonStrict().problems().forEach(problem -> once.warn(problem));
     placement.groups().problems().forEach(problem -> once.warn(problem));
     return placement.with(impairments);
   }

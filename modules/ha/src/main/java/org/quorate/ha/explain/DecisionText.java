@@ -86,6 +86,7 @@ public final class DecisionText {
           Objects.equals(f.get("moved"), true)
               ? "started on " + f.getOrDefault("to", "no node") + ", which had the best score"
               : null;
+      case "affinity_move" -> "moved to " + f.get("to") + " for non-strict rule " + f.get("rules");
       case "auto_rebalance" ->
           "migrated to "
               + f.get("to")

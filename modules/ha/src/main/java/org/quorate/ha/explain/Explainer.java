@@ -368,7 +368,12 @@ public final class Explainer {
     Optional<EvacuationText.Lines> failback =
         impaired.failback(config, ranking, facts.nowSeconds());
     if (pin().isEmpty() && departure.isEmpty() && failback.isEmpty()) {
-      because.add(placed(ranking, node));
+      because.add(
+          ranking
+              .chosen()
+              .filter(node::equals)
+              .flatMap(_ -> NodeText.violation(situation, sid, facts.nowSeconds()))
+              .orElseGet(() -> placed(ranking, node)));
     }
     Optional<NodeName> fenced = record.proof().flatMap(RecoveryProof::fencedNode);
     if (fenced.isPresent()) {

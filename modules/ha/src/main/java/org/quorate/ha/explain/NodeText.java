@@ -3,11 +3,13 @@ package org.quorate.ha.explain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.crm.AffinityPlan;
 import org.quorate.ha.crm.ClusterLoad;
 import org.quorate.ha.crm.NodeReasons;
 import org.quorate.ha.placement.Preference;
@@ -128,6 +130,9 @@ public final class NodeText {
         sentences.add("rule '" + rule.id() + "': " + about(rule, sid));
       }
     }
+    for (Rule rule : situation.placement().rules().nonStrict().about(sid)) {
+      sentences.add("rule '" + rule.id() + "': preferably " + about(rule, sid));
+    }
     for (Finding finding : situation.rules().dropped()) {
       boolean about =
           situation
@@ -141,6 +146,38 @@ public final class NodeText {
       }
     }
     return sentences;
+  }
+
+  /**
+   * What HA does about the non-strict rules that a started service violates; empty if it violates
+   * none.
+   */
+  static Optional<String> violation(Situation situation, ServiceId sid, long nowSeconds) {
+    if (situation.placement().rules().nonStrict().about(sid).isEmpty()) {
+      return Optional.empty();
+    }
+    AffinityPlan plan =
+        new AffinityPlan(
+            situation.placement(),
+            situation.rules().compiled(),
+            situation.status(),
+            situation.services(),
+            (_, node) -> !situation.online().contains(node),
+            nowSeconds);
+    List<String> violated = plan.violatedBy(sid);
+    if (violated.isEmpty()) {
+      return Optional.empty();
+    }
+    String outcome =
+        switch (plan.verdict(sid)) {
+          case AffinityPlan.Stay stay -> stay.reason();
+          case AffinityPlan.Move move ->
+              plan.next().filter(next -> next.bundle().contains(sid)).isPresent()
+                  ? "it is moved to " + move.target()
+                  : "other guests start or move first";
+        };
+    return Optional.of(
+        "it violates non-strict rule " + NodeReasons.quoted(violated) + ": " + outcome);
   }
 
   private static String about(Rule rule, ServiceId sid) {

@@ -11,6 +11,7 @@ import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -81,6 +82,7 @@ public final class HaFileNotices {
     readers.put(Sites.PATH, text -> Sites.parse(text).problems());
     readers.put(ProbesFile.PATH, text -> ProbesFile.parse(text).problems());
     readers.put(PriorityFile.PATH, text -> List.of()); // reported with the resources
+    readers.put(NonStrictRules.PATH, text -> List.of()); // its problems depend on rules.cfg too
     readers.put(HaFiles.FENCE, text -> List.of()); // its problems depend on other files too
   }
 
@@ -94,6 +96,9 @@ public final class HaFileNotices {
       if (file != null) {
         add(notices, reader.getKey(), file);
         notices.addAll(reader.getValue().apply(file.text()));
+      }
+      if (reader.getKey().equals(NonStrictRules.PATH)) {
+        notices.addAll(new PlacementFiles(files).rules().nonStrict().problems());
       }
       if (reader.getKey().equals(HaFiles.FENCE)) {
         for (FenceConfig.Problem problem : files.fence().problems()) {

@@ -9,6 +9,7 @@ import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.rules.GroupsFile;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.model.NodeName;
@@ -62,7 +63,7 @@ public final class PlacementFiles {
     String resources = tree.read(HaFiles.RESOURCES).orElse("");
     String all = rules.length() + " " + groups.length() + "\n" + rules + groups + resources;
     return new PlacementReading(
-        RulesFile.parse(rules),
+        RulesFile.parse(rules, tree.read(NonStrictRules.PATH).orElse("")),
         GroupsFile.parse(groups),
         FileDigest.of(all.getBytes(StandardCharsets.UTF_8)),
         settings,
@@ -72,6 +73,16 @@ public final class PlacementFiles {
         sites(),
         Impairments.NONE,
         StartConstraints.NONE);
+  }
+
+  /** The strict and the non-strict rules. */
+  public RulesFile rules() throws IOException {
+    return RulesFile.parse(tree.read(RULES).orElse(""), tree.read(NonStrictRules.PATH).orElse(""));
+  }
+
+  /** Whether there are non-strict rules, for which the nodes' memory must be known. */
+  public boolean hasNonStrictRules() throws IOException {
+    return !tree.read(NonStrictRules.PATH).orElse("").isBlank();
   }
 
   /** The site of each node. */

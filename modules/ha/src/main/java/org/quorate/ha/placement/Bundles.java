@@ -1,6 +1,9 @@
 package org.quorate.ha.placement;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -9,6 +12,7 @@ import java.util.TreeSet;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /** Running services that can only migrate together. */
@@ -54,5 +58,41 @@ public final class Bundles {
       }
     }
     return members;
+  }
+
+  /** The service, then those of its positive affinity partners that are not stopped. */
+  public static List<ServiceId> following(
+      ServiceId sid, CompiledRules rules, Map<ServiceId, ServiceRecord> services) {
+    List<ServiceId> bundle = new ArrayList<>(List.of(sid));
+    for (ServiceId partner : rules.positive(sid)) {
+      ServiceRecord record = services.get(partner);
+      if (record != null && record.state() != ServiceState.STOPPED) {
+        bundle.add(partner);
+      }
+    }
+    return bundle;
+  }
+
+  /** Whether the node has the memory for all of these services. */
+  public static boolean fits(
+      List<ServiceId> bundle,
+      NodeName node,
+      NodeMemory memory,
+      Map<ServiceId, ServiceRecord> services) {
+    return memory
+        .shortage(
+            bundle.getFirst(),
+            node,
+            bundle.size() == 1 ? services : movedTo(node, bundle, services))
+        .isEmpty();
+  }
+
+  /** The records as they would be with these services on that node. */
+  public static Map<ServiceId, ServiceRecord> movedTo(
+      NodeName node, List<ServiceId> bundle, Map<ServiceId, ServiceRecord> services) {
+    Map<ServiceId, ServiceRecord> after = new HashMap<>(services);
+    bundle.forEach(
+        sid -> after.computeIfPresent(sid, (_, record) -> record.withNode(node).withTarget(null)));
+    return after;
   }
 }

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.ha.rules.CompiledRules;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.NodeName;
@@ -19,10 +20,10 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
 
 /**
- * Chooses the node for a service: by rules first, then its current node, then its site, then node
- * load. A replicated guest in recovery uses its own disks if its node is back, and otherwise the
- * newest replica that the rules allow; site and load decide only between replicas of the same
- * recovery point.
+ * Chooses the node for a service: by rules first, then its current node, then non-strict rules,
+ * then its site, then node load. A replicated guest in recovery uses its own disks if its node is
+ * back, and otherwise the newest replica that the rules allow; site and load decide only between
+ * replicas of the same recovery point.
  *
  * @param rules in effect
  * @param usage the online nodes and their load
@@ -31,6 +32,7 @@ import org.quorate.model.config.Sites;
  *     possible
  * @param replicas orders the nodes for a guest in recovery; the rules are already narrowed by it
  * @param eligibility names the nodes to avoid; the rules already exclude those that are barred
+ * @param nonStrict decide only where a service goes that has to be placed anyway
  */
 public record NodeSelection(
     CompiledRules rules,
@@ -38,11 +40,19 @@ public record NodeSelection(
     Map<ServiceId, ServiceRecord> services,
     Sites sites,
     ReplicaPlacement replicas,
-    Eligibility eligibility) {
+    Eligibility eligibility,
+    NonStrictRules nonStrict) {
 
   /** For a healthy single-site cluster without replicas. */
   public NodeSelection(CompiledRules rules, Usage usage, Map<ServiceId, ServiceRecord> services) {
-    this(rules, usage, services, Sites.NONE, ReplicaPlacement.NONE, Eligibility.ALL);
+    this(
+        rules,
+        usage,
+        services,
+        Sites.NONE,
+        ReplicaPlacement.NONE,
+        Eligibility.ALL,
+        NonStrictRules.NONE);
   }
 
   /**
@@ -108,7 +118,13 @@ public record NodeSelection(
     }
     NodeSelection narrowed =
         new NodeSelection(
-            rules.within(Map.of(sid, healthy)), usage, services, sites, replicas, Eligibility.ALL);
+            rules.within(Map.of(sid, healthy)),
+            usage,
+            services,
+            sites,
+            replicas,
+            Eligibility.ALL,
+            nonStrict);
     return narrowed
         .best(sid, service, failback, preference)
         .node()
@@ -164,7 +180,26 @@ public record NodeSelection(
     }
     return preferred.isEmpty()
         ? new Choice(Optional.empty(), true)
-        : byScore(sid, current, preference, preferred);
+        : byScore(sid, current, preference, leastViolating(sid, preferred));
+  }
+
+  /**
+   * The candidates that suit the non-strict rules best. These never lead to a node that lacks
+   * memory.
+   */
+  SortedSet<NodeName> leastViolating(ServiceId sid, SortedSet<NodeName> candidates) {
+    List<ServiceId> bundle = Bundles.following(sid, rules, services);
+    if (bundle.stream().noneMatch(nonStrict.services()::contains)) {
+      return candidates;
+    }
+    Violations violations = new Violations(nonStrict, services, usage.nodes());
+    TreeMap<Integer, SortedSet<NodeName>> byCount = new TreeMap<>();
+    for (NodeName node : candidates) {
+      if (Bundles.fits(bundle, node, replicas.memory(), services)) {
+        byCount.computeIfAbsent(violations.on(node, bundle), _ -> new TreeSet<>()).add(node);
+      }
+    }
+    return byCount.isEmpty() ? candidates : byCount.firstEntry().getValue();
   }
 
   /**

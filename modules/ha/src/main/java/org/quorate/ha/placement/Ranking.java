@@ -58,6 +58,8 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     NO_MEMORY,
     /** Another node has a newer replica, or the guest's own disks. */
     OLDER_REPLICA,
+    /** Another eligible node suits the non-strict rules better. */
+    LESS_PREFERRED,
     /** Another eligible node is at the service's own site, and this one is not. */
     OTHER_SITE,
     ELIGIBLE
@@ -115,6 +117,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
     private final SortedSet<NodeName> permitted;
     private final SortedSet<NodeName> fitting;
     private final SortedSet<NodeName> eligible;
+    private final SortedSet<NodeName> leastViolating;
     private final boolean ownDisks;
     private final AffinityNodes neighbours;
     private final Map<NodeName, Double> scores;
@@ -144,6 +147,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       this.ownDisks = selection.resumesOnOwnDisks(sid, service, neighbours);
       this.fitting = recovers ? replicas.fitting(sid, permitted, selection.services()) : permitted;
       this.eligible = recovers ? replicas.newest(sid, fitting) : permitted;
+      this.leastViolating = selection.leastViolating(sid, eligible);
       Optional<? extends Map<NodeName, Double>> known = selection.usage().scoresToStart(sid);
       this.scores = known.isPresent() ? known.get() : Map.of();
     }
@@ -169,6 +173,7 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
                 FAILED,
                 NO_MEMORY,
                 OLDER_REPLICA,
+                LESS_PREFERRED,
                 OTHER_SITE,
                 ELIGIBLE ->
                 List.of();
@@ -201,7 +206,10 @@ public record Ranking(Optional<NodeName> chosen, Deciding decidedBy, List<Verdic
       if (!eligible.contains(node)) {
         return fitting.contains(node) ? Finding.OLDER_REPLICA : Finding.NO_MEMORY;
       }
-      return isNear(node) || eligible.stream().noneMatch(this::isNear)
+      if (!leastViolating.contains(node)) {
+        return Finding.LESS_PREFERRED;
+      }
+      return isNear(node) || leastViolating.stream().noneMatch(this::isNear)
           ? Finding.ELIGIBLE
           : Finding.OTHER_SITE;
     }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.rules.CompiledRules;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.Migration;
 import org.quorate.ha.scheduling.NodeLoad;
@@ -68,6 +69,7 @@ public final class Rebalancing {
    * @param rounds of imbalance so far; 0 for a new master
    * @param configs determine which services may migrate; a service without one may
    * @param eligibility names the nodes to avoid, and those under pressure
+   * @param nonStrict no move adds to their violations
    */
   public static Step step(
       int rounds,
@@ -76,7 +78,8 @@ public final class Rebalancing {
       CompiledRules rules,
       Map<ServiceId, ServiceRecord> services,
       Map<ServiceId, ServiceConfig> configs,
-      Eligibility eligibility) {
+      Eligibility eligibility,
+      NonStrictRules nonStrict) {
     SortedMap<NodeName, NodeLoad> loads = usage.balancedLoads();
     if (!settings.autoRebalance() || loads.isEmpty() || isAnyMoving(services)) {
       return new Step(rounds, new Outcome.Nothing());
@@ -88,7 +91,8 @@ public final class Rebalancing {
     if (rounds + 1 < settings.holdRounds()) {
       return new Step(rounds + 1, new Outcome.Nothing());
     }
-    return new Step(0, best(loads, before, settings, usage, rules, services, configs, eligibility));
+    return new Step(
+        0, best(loads, before, settings, usage, rules, services, configs, eligibility, nonStrict));
   }
 
   private static Set<NodeName> pressured(Eligibility eligibility) {
@@ -113,10 +117,12 @@ public final class Rebalancing {
       CompiledRules rules,
       Map<ServiceId, ServiceRecord> services,
       Map<ServiceId, ServiceConfig> configs,
-      Eligibility eligibility) {
+      Eligibility eligibility,
+      NonStrictRules nonStrict) {
     Set<NodeName> stalled = eligibility.starts().stalled();
     Set<NodeName> pressured = pressured(eligibility);
     Set<NodeName> busy = eligibility.impairments().pressured(Set.of(Impairment.Stage.values()));
+    Violations violations = new Violations(nonStrict, services, usage.nodes());
     List<Migration> migrations = new ArrayList<>();
     for (Map.Entry<ServiceId, SortedSet<ServiceId>> bundle :
         Bundles.of(services, rules).entrySet()) {
@@ -134,6 +140,8 @@ public final class Rebalancing {
       NodeName source = node(services, leader);
       targets.remove(source);
       targets.removeAll(busy);
+      int violated = violations.on(source, bundle.getValue());
+      targets.removeIf(target -> violations.on(target, bundle.getValue()) > violated);
       targets.removeAll(eligibility.avoided(leader, rules));
       if (targets.isEmpty() || (before <= settings.threshold() && !pressured.contains(source))) {
         continue;

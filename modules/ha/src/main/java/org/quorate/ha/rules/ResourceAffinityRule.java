@@ -7,7 +7,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.ServiceId;
 
-/** Services that run on one node, or each on another. Always strict. */
+/**
+ * Services that run on one node, or each on another. Strict, unless it is one of the {@link
+ * NonStrictRules}.
+ */
 public record ResourceAffinityRule(
     String id,
     SortedSet<ServiceId> resources,
@@ -33,7 +36,7 @@ public record ResourceAffinityRule(
     return TYPE;
   }
 
-  boolean isPositive() {
+  public boolean isPositive() {
     return affinity == Affinity.POSITIVE;
   }
 }

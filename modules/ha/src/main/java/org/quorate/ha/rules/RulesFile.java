@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
@@ -14,7 +15,7 @@ import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 
 /**
- * {@code ha/rules.cfg}.
+ * {@code ha/rules.cfg}, with the {@link NonStrictRules} that share its names.
  *
  * <pre>
  * node-affinity: web-on-fast-nodes
@@ -36,11 +37,13 @@ public final class RulesFile {
   public static final String PATH = "ha/rules.cfg";
 
   private final SectionConfig file;
+  private final NonStrictRules nonStrict;
   private final List<Rule> rules;
   private final List<FileNotice> problems;
   private final Map<String, String> unreadable;
 
-  private RulesFile(SectionConfig file) {
+  private RulesFile(SectionConfig file, SectionConfig nonStrict) {
+    this.nonStrict = new NonStrictRules(nonStrict, file);
     this.file = file;
     List<Rule> read = new ArrayList<>();
     List<FileNotice> skipped = new ArrayList<>();
@@ -62,12 +65,27 @@ public final class RulesFile {
 
   /** The file without a rule. */
   public static RulesFile empty() {
-    return new RulesFile(SectionConfig.empty());
+    return new RulesFile(SectionConfig.empty(), SectionConfig.empty());
   }
 
   /** Parses any text without failing. */
   public static RulesFile parse(String text) {
-    return new RulesFile(SectionConfig.parse(text));
+    return parse(text, "");
+  }
+
+  /** The same with the text of {@link NonStrictRules#PATH}. */
+  public static RulesFile parse(String text, String nonStrict) {
+    return new RulesFile(SectionConfig.parse(text), SectionConfig.parse(nonStrict));
+  }
+
+  /** The other accessors describe only {@code rules.cfg}. */
+  public NonStrictRules nonStrict() {
+    return nonStrict;
+  }
+
+  /** Both files, for their digest. */
+  public String combinedText() {
+    return nonStrict.text().isEmpty() ? text() : text() + NonStrictRules.PATH + nonStrict.text();
   }
 
   /** The readable rules, in file order. */
@@ -106,6 +124,16 @@ public final class RulesFile {
    * @throws InvalidInput if the id is taken by a section of another type, or cannot be written
    */
   public RulesFile with(Rule rule) {
+    return new RulesFile(file.with(written(rule, file)), removed(nonStrict.file(), rule.id()));
+  }
+
+  /** As {@link #with}, for a rule that is or becomes a preference. */
+  public RulesFile withNonStrict(ResourceAffinityRule rule) {
+    return new RulesFile(
+        removed(file, rule.id()), nonStrict.file().with(written(rule, nonStrict.file())));
+  }
+
+  private static Section written(Rule rule, SectionConfig file) {
     Optional<Section> old = file.section(rule.id());
     if (old.isPresent() && !old.get().type().equals(rule.type())) {
       throw new InvalidInput(
@@ -116,22 +144,18 @@ public final class RulesFile {
               + "; remove it first or choose another name");
     }
     Section section = old.orElseGet(() -> Section.of(rule.type(), rule.id()));
-    return new RulesFile(file.with(RuleSection.write(rule, section)));
+    return RuleSection.write(rule, section);
   }
 
   /** Returns a copy without the rule, including duplicate sections of that name. */
   public RulesFile without(String id) {
-    SectionConfig left = file;
-    while (left.section(id).isPresent()) {
-      left = SectionConfig.parse(left.without(id).text());
-    }
-    return new RulesFile(left);
+    return new RulesFile(removed(file, id), removed(nonStrict.file(), id));
   }
 
   /** Returns a copy without this resource; a rule left without resources is removed. */
   public RulesFile without(ServiceId resource) {
     RulesFile left = this;
-    for (Rule rule : rules) {
+    for (Rule rule : Stream.<Rule>concat(rules.stream(), nonStrict.rules().stream()).toList()) {
       if (rule.resources().contains(resource)) {
         SortedSet<ServiceId> others = new TreeSet<>(rule.resources());
         others.remove(resource);
@@ -139,14 +163,26 @@ public final class RulesFile {
             others.isEmpty()
                 ? left.without(rule.id())
                 : new RulesFile(
-                    left.file.with(
-                        left.file
-                            .section(rule.id())
-                            .orElseThrow()
-                            .with(RuleSection.RESOURCES, Lists.text(others))));
+                    narrowed(left.file, rule.id(), others),
+                    narrowed(left.nonStrict.file(), rule.id(), others));
       }
     }
     return left;
+  }
+
+  private static SectionConfig removed(SectionConfig file, String id) {
+    SectionConfig left = file;
+    while (left.section(id).isPresent()) {
+      left = SectionConfig.parse(left.without(id).text());
+    }
+    return left;
+  }
+
+  private static SectionConfig narrowed(
+      SectionConfig file, String id, SortedSet<ServiceId> resources) {
+    return file.section(id)
+        .map(section -> file.with(section.with(RuleSection.RESOURCES, Lists.text(resources))))
+        .orElse(file);
   }
 
   /** The text for the file; equal to what was read when nothing changed. */
@@ -156,7 +192,7 @@ public final class RulesFile {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof RulesFile that && text().equals(that.text());
+    return other instanceof RulesFile that && combinedText().equals(that.combinedText());
   }
 
   @Override

@@ -17,6 +17,7 @@ import org.quorate.ha.rules.Affinity;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.Lists;
 import org.quorate.ha.rules.NodeAffinityRule;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.ResourceAffinityRule;
 import org.quorate.ha.rules.Rule;
 import org.quorate.ha.scheduling.Demand;
@@ -224,7 +225,8 @@ class NodeSelectionTest {
             services,
             Sites.NONE,
             ReplicaPlacement.NONE,
-            new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), Impairments.NONE))
+            new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), Impairments.NONE),
+            NonStrictRules.NONE)
         .choose(VM, record(), failback, preference)
         .node();
   }

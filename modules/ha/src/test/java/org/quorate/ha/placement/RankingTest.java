@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.rules.Compilation;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.scheduling.Usage;
@@ -65,7 +66,8 @@ class RankingTest {
                     Map.of(),
                     Map.of(),
                     stalled.stream().map(number -> node(number)).collect(Collectors.toSet())),
-                Impairments.NONE));
+                Impairments.NONE),
+            NonStrictRules.NONE);
     ServiceRecord service = services.get(vm(100)).withFailedNodes(List.of(node(places.getFirst())));
 
     Ranking ranking = Ranking.of(selection, vm(100), service, failback, preference, all);

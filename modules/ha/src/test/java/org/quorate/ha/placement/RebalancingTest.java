@@ -24,6 +24,7 @@ import org.quorate.ha.placement.Rebalancing.Outcome;
 import org.quorate.ha.placement.Rebalancing.Step;
 import org.quorate.ha.rules.Affinity;
 import org.quorate.ha.rules.Compilation;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.ResourceAffinityRule;
 import org.quorate.ha.rules.Rule;
 import org.quorate.ha.scheduling.Demand;
@@ -161,7 +162,8 @@ class RebalancingTest {
                 compiled(),
                 services,
                 configs,
-                Eligibility.ALL))
+                Eligibility.ALL,
+                NonStrictRules.NONE))
         .isEqualTo(new Step(2, new Outcome.Nothing()));
   }
 
@@ -276,7 +278,8 @@ class RebalancingTest {
         compiled(),
         services,
         configs,
-        new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), impairments));
+        new Eligibility(new StartConstraints(Map.of(), Map.of(), stalled), impairments),
+        NonStrictRules.NONE);
   }
 
   private org.quorate.ha.rules.CompiledRules compiled() {

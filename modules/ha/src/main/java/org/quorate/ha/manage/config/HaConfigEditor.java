@@ -17,6 +17,7 @@ import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.rules.GroupsFile;
+import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Refused;
@@ -67,7 +68,7 @@ public final class HaConfigEditor {
         () -> {
           Tree tree = files.tree();
           SectionConfig resources = SectionConfig.parse(tree.read(HaFiles.RESOURCES).orElse(""));
-          RulesFile rules = RulesFile.parse(tree.read(RulesFile.PATH).orElse(""));
+          RulesFile rules = new PlacementFiles(files).rules();
           PriorityFile priorities = files.priorities();
           TextDigest.require(digest, resources.text() + priorities.text());
           Placement after = edit.of(new Placement(resources, rules));
@@ -76,7 +77,7 @@ public final class HaConfigEditor {
           PriorityFile kept = priorities.without(sid -> had.contains(sid) != has.contains(sid));
           write(PriorityFile.PATH, priorities.text(), prioritize.of(kept).text());
           new PlacementFiles(files).keepEmptied(rules, after.rules());
-          write(RulesFile.PATH, rules.text(), after.rules().text());
+          writeRules(rules, after.rules());
           write(HaFiles.RESOURCES, resources.text(), after.resources().text());
           return after;
         });
@@ -93,7 +94,27 @@ public final class HaConfigEditor {
   }
 
   void rules(Optional<String> digest, Edit<RulesFile> edit) {
-    edit(RulesFile.PATH, digest, RulesFile::parse, RulesFile::text, edit);
+    locked(
+        () -> {
+          RulesFile before = new PlacementFiles(files).rules();
+          TextDigest.require(digest, before.combinedText());
+          RulesFile after = edit.of(before);
+          writeRules(before, after);
+          return after;
+        });
+  }
+
+  /** A rule that changes its strictness enters the new file before it leaves the old one. */
+  private void writeRules(RulesFile before, RulesFile after) throws IOException {
+    boolean becomesStrict =
+        before.nonStrict().sections().stream().anyMatch(old -> after.section(old.id()).isPresent());
+    if (becomesStrict) {
+      write(RulesFile.PATH, before.text(), after.text());
+    }
+    write(NonStrictRules.PATH, before.nonStrict().text(), after.nonStrict().text());
+    if (!becomesStrict) {
+      write(RulesFile.PATH, before.text(), after.text());
+    }
   }
 
   void probes(Optional<String> digest, Edit<ProbesFile> edit) {

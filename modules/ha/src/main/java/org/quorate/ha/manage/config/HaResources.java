@@ -14,6 +14,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.files.ContainerSupport;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.ha.manage.live.AdmissionControl;
@@ -374,9 +375,9 @@ public final class HaResources {
     return its ? resources.without(sid.name()) : resources;
   }
 
-  /** {@code ha/rules.cfg} as it is. */
+  /** The rules as they are configured. */
   public RulesFile rules() throws IOException {
-    return files.tree().read(RulesFile.PATH).map(RulesFile::parse).orElseGet(RulesFile::empty);
+    return new PlacementFiles(files).rules();
   }
 
   private boolean isWanted(ServiceId sid) {

@@ -11,9 +11,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.rules.Affinity;
 import org.quorate.ha.rules.Compilation;
+import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.Finding;
 import org.quorate.ha.rules.Lists;
 import org.quorate.ha.rules.NodeAffinityRule;
@@ -29,7 +31,7 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.tree.TextDigest;
 
-/** Lets administrators read and edit {@code ha/rules.cfg}. */
+/** Lets administrators read and edit the rules, strict or not. */
 public final class HaRules {
   /** Properties that are flags; returned as numbers. */
   private static final Set<String> FLAGS = Set.of("strict", "disable");
@@ -51,12 +53,12 @@ public final class HaRules {
     RulesFile file = resources.rules();
     Optional<ServiceId> about = resource.map(ServiceId::parse);
     Map<String, String> problems = problems(file);
-    String digest = TextDigest.of(file.text());
+    String digest = TextDigest.of(file.combinedText());
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (Section section : file.sections()) {
+    for (Section section : sections(file)) {
       boolean isAbout =
           about.isEmpty()
-              || file.rule(section.id())
+              || readable(file, section.id())
                   .filter(rule -> rule.resources().contains(about.get()))
                   .isPresent();
       if (isAbout && (type.isEmpty() || type.get().equals(section.type()))) {
@@ -68,7 +70,7 @@ public final class HaRules {
 
   public Map<String, Object> one(String id) throws IOException {
     RulesFile file = resources.rules();
-    return row(find(file, id), problems(file), TextDigest.of(file.text()));
+    return row(find(file, id), problems(file), TextDigest.of(file.combinedText()));
   }
 
   /** Why rules have no effect, by rule. */
@@ -80,6 +82,12 @@ public final class HaRules {
                 file.problem(section.id()).ifPresent(why -> problems.put(section.id(), why)));
     infeasible(file, resources.members())
         .forEach((rule, why) -> problems.merge(rule, why, (one, more) -> one + "; " + more));
+    CompiledRules strict = Compilation.of(file.rules(), resources.members()).compiled();
+    for (Section section : file.nonStrict().sections()) {
+      file.nonStrict()
+          .problem(section.id(), strict)
+          .ifPresent(why -> problems.put(section.id(), why));
+    }
     return problems;
   }
 
@@ -115,12 +123,12 @@ public final class HaRules {
             Optional.empty(),
             file -> {
               refuseWhileThereAreGroups();
-              if (file.section(id).isPresent()) {
+              if (section(file, id).isPresent()) {
                 throw Refused.parameter(
                     "rule",
                     "a rule with this name already exists: choose another name or use 'rules set'");
               }
-              return accepted(file, rule(id, type, null, properties));
+              return accepted(file, rule(id, type, null, properties), isStrict(properties, true));
             });
   }
 
@@ -143,7 +151,8 @@ public final class HaRules {
               for (String key : delete) {
                 left = left.without(key);
               }
-              return accepted(file, rule(id, type, left, properties));
+              boolean strict = file.section(id).isPresent() || delete.contains("strict");
+              return accepted(file, rule(id, type, left, properties), isStrict(properties, strict));
             });
   }
 
@@ -168,7 +177,30 @@ public final class HaRules {
   }
 
   private static Section find(RulesFile file, String id) {
-    return file.section(id).orElseThrow(() -> ObjectKind.HA_RULE.missing(id));
+    return section(file, id).orElseThrow(() -> ObjectKind.HA_RULE.missing(id));
+  }
+
+  private static Optional<Section> section(RulesFile file, String id) {
+    return sections(file).stream().filter(section -> section.id().equals(id)).findFirst();
+  }
+
+  /** Those of both files, as the API shows them: only the file decides about strictness. */
+  private static List<Section> sections(RulesFile file) {
+    return Stream.concat(
+            file.sections().stream()
+                .map(
+                    one ->
+                        one.type().equals(ResourceAffinityRule.TYPE) ? one.without("strict") : one),
+            file.nonStrict().sections().stream().map(one -> one.with("strict", "0")))
+        .toList();
+  }
+
+  private static Optional<Rule> readable(RulesFile file, String id) {
+    return file.rule(id).or(() -> file.nonStrict().rule(id));
+  }
+
+  private static boolean isStrict(Map<String, String> given, boolean otherwise) {
+    return Optional.ofNullable(given.get("strict")).flatMap(Flag::parse).orElse(otherwise);
   }
 
   /** Builds the rule from the given properties, with the section's values as defaults. */
@@ -187,9 +219,6 @@ public final class HaRules {
       }
       case ResourceAffinityRule.TYPE -> {
         properties.refuse("nodes", NOT_THIS_TYPE + type);
-        if (!Flag.isOff(given.getOrDefault("strict", ""))) {
-          properties.refuse("strict", NOT_THIS_TYPE + type);
-        }
         Affinity affinity = properties.required("affinity", Affinity::parse);
         yield new ResourceAffinityRule(id, about, affinity, disabled, comment);
       }
@@ -237,8 +266,8 @@ public final class HaRules {
    * The file with the rule, provided that it is feasible and its newly referenced nodes and
    * resources exist.
    */
-  private RulesFile accepted(RulesFile file, Rule rule) throws IOException {
-    @Nullable Rule before = file.rule(rule.id()).orElse(null);
+  private RulesFile accepted(RulesFile file, Rule rule, boolean strict) throws IOException {
+    @Nullable Rule before = readable(file, rule.id()).orElse(null);
     for (ServiceId sid : rule.resources()) {
       if (before == null || !before.resources().contains(sid)) {
         refuseUnmanaged(sid);
@@ -250,6 +279,14 @@ public final class HaRules {
           resources.refuseUnknown(node, "nodes");
         }
       }
+    }
+    if (!strict && rule instanceof ResourceAffinityRule preference) {
+      RulesFile relaxed = file.withNonStrict(preference);
+      String problem = problems(relaxed).get(rule.id());
+      if (problem != null) {
+        throw Refused.parameter("resources", problem);
+      }
+      return relaxed;
     }
     RulesFile after = file.with(rule);
     refuseInfeasible("resources", after, resources.members(), rule.id()::equals);
