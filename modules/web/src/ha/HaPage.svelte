@@ -12,6 +12,7 @@
   import { moment } from '../ui/units';
   import { t } from '../ui/words';
   import { arm, disarm } from './arming';
+  import ByDefault from './ByDefault.svelte';
   import { bySid, mayChange, type HaResource } from './ha';
   import Probes from './Probes.svelte';
   import Resources from './Resources.svelte';
@@ -24,6 +25,7 @@
 
   const tabs = [
     { id: '', label: t('Resources') },
+    { id: 'default', label: t('HA by default') },
     { id: 'rules', label: t('Rules') },
     { id: 'order', label: t('Start order') },
     { id: 'probes', label: t('Health checks') },
@@ -72,6 +74,8 @@
   {/if}
   {#if tab === 'rules'}
     <Rules {guests} {managed} {nodes} />
+  {:else if tab === 'default'}
+    <ByDefault {guests} />
   {:else if tab === 'order'}
     <StartOrder {guests} {managed} />
   {:else if tab === 'probes'}

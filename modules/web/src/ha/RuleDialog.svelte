@@ -29,6 +29,7 @@
     nodes: Object.keys(parseNodes(rule?.nodes)),
     priorities: { ...Object.fromEntries(nodes.map(node => [node, ''])), ...parseNodes(rule?.nodes) },
     strict: Boolean(rule?.strict),
+    preference: rule?.type === 'resource-affinity' && rule.strict === 0,
     enabled: !rule?.disable,
     comment: rule?.comment ?? '',
   });
@@ -36,7 +37,7 @@
 
   const values = (from: typeof form): Record<string, string> => ({
     resources: from.resources.join(','),
-    ...(from.kind === 'nodes' ? { nodes: nodesText(from.nodes, from.priorities), strict: from.strict ? '1' : '' } : { affinity: from.kind }),
+    ...(from.kind === 'nodes' ? { nodes: nodesText(from.nodes, from.priorities), strict: from.strict ? '1' : '' } : { affinity: from.kind, strict: from.preference ? '0' : '' }),
     disable: from.enabled ? '' : '1',
     comment: from.comment,
   });
@@ -73,6 +74,8 @@
       </div>
     {/if}
     <Check name="strict" label={t('Strict')} bind:checked={form.strict} hint={t('The guests run only on these nodes, and are stopped if none is available.')} />
+  {:else}
+    <Check name="strict" label={t('Only a preference')} bind:checked={form.preference} hint={t('The rule never keeps a guest down or blocks a migration. HA satisfies it again when it can.')} />
   {/if}
   <Check name="disable" label={t('Enabled')} bind:checked={form.enabled} hint={t('HA migrates guests to satisfy an enabled rule.')} />
   <Field name="comment" label={t('Comment')} bind:value={form.comment} />

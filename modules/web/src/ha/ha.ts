@@ -66,6 +66,13 @@ export interface Site {
   problem?: string;
 }
 
+/** HA by default: its settings, and the guests that it concerns. */
+export interface HaDefault {
+  enable: number;
+  pools: { pool: string; enable: number; problem: string }[];
+  guests: { sid: string; node: string; state: string; reason: string }[];
+}
+
 export const mayChange = () => mayOn('/', 'Sys.Console');
 
 /** Refreshes the pages after a change. */

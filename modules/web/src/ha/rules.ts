@@ -19,5 +19,8 @@ export function kindWord(rule: Pick<HaRule, 'type' | 'strict' | 'affinity'>): st
   if (rule.type === 'node-affinity') {
     return rule.strict ? t('Node affinity (strict)') : t('Node affinity');
   }
+  if (rule.strict === 0) {
+    return rule.affinity === 'negative' ? t('Anti-affinity (preference)') : t('Affinity (preference)');
+  }
   return rule.affinity === 'negative' ? t('Anti-affinity') : t('Affinity');
 }

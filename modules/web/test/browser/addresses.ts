@@ -17,7 +17,7 @@ export const ADDRESSES = [
   '#/console/111',
   ...tabs('node/node2', 'guests shell network system certificates disks services updates log tasks permissions'),
   '#/shell/node2',
-  ...tabs('ha', 'rules order probes impairments fencing sites'),
+  ...tabs('ha', 'default rules order probes impairments fencing sites'),
   ...tabs('storage/vmstore', 'iso disks permissions'),
   ...tabs('storage/local', 'backups templates import snippets'),
   '#/storage/backup',

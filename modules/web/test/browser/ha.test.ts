@@ -119,6 +119,10 @@ story('rules, start order, health checks and sites', '#/ha/rules', async (_, { d
   await field('Strict').uncheck();
   await field('Enabled').uncheck();
   await sends('Save', 'PUT /rules/web', { type: 'node-affinity', disable: '1', delete: 'strict', digest });
+  await menu('db-apart', 'Edit…');
+  await field('Only a preference').check();
+  await sends('Save', 'PUT /rules/db-apart', { type: 'resource-affinity', strict: '0', digest });
+  await main.getByText('Anti-affinity (preference)').waitFor();
   await menu('db-apart', 'Remove…');
   await sends('Remove', 'DELETE /rules/db-apart');
 
@@ -168,6 +172,14 @@ story('impairments are explained, their actions enabled, and a node released', '
   await go('#/incident/99');
   await main.getByRole('heading', { name: 'HA evacuated 1 of 1 guest.' }).waitFor();
   await main.getByText('migrated live to node3').waitFor();
+});
+
+story('HA by default is enabled, and a guest opts out', '#/ha/default', async (_, { main, click, menu, sends }) => {
+  await click('Change the setting');
+  await sends('Save', 'POST /quorate/default', { action: 'enable' });
+  await menu('web-01 (100)', 'Exclude…');
+  await sends('Exclude', 'POST /quorate/default/vm:100', { action: 'exclude' });
+  await main.getByText('opted out').waitFor();
 });
 
 story('fence devices are added and tested, and power is cut only for a typed name', '#/ha/fencing', async (page, { cluster, dialog, main, writes, press, field, click, menu, sends }) => {

@@ -2,7 +2,7 @@
 import type { FenceDevice } from '../../src/fencing/devices';
 import type { Connection, FenceOptions } from '../../src/fencing/power';
 import type { Guest } from '../../src/guests/guests';
-import type { HaResource, HaRule, OrderRule, Probe, Site } from '../../src/ha/ha';
+import type { HaDefault, HaResource, HaRule, OrderRule, Probe, Site } from '../../src/ha/ha';
 import { Refusal, stateOf, type Answers } from './api';
 import { LOST_AGO, now, type Cluster } from './cluster';
 
@@ -21,6 +21,11 @@ export const haState = stateOf(() => ({
   ] as HaRule[],
   order: [{ rule: 'app-after-db', resources: 'vm:104', after: 'vm:102', ready: 'agent', timeout: 300 }] as OrderRule[],
   probes: [{ sid: 'vm:102', check: 'tcp:10.0.0.7:5432' }] as Probe[],
+  byDefault: {
+    enable: 0,
+    pools: [{ pool: 'shop', enable: 1, problem: '' }],
+    guests: [{ sid: 'vm:100', node: 'node1', state: 'enrolled', reason: '' }],
+  } as HaDefault,
   sites: [{ site: 'lyon', nodes: 'node1,node2' }, { site: 'paris', nodes: 'node3' }] as Site[],
   devices: [
     { device: 'bmc1', agent: 'fence_ipmilan', ip: '10.0.0.101', username: 'admin', options: 'lanplus=1 privlvl=operator', nodes: ['node1'], priority: 1 },
@@ -112,6 +117,14 @@ export const ha: Answers = {
   'POST /cluster/ha/resources': (cluster, _, { sid, ...wanted }) => configure(cluster, sid, wanted),
   'PUT /cluster/ha/resources/([^/]+)': (cluster, [sid], wanted) => configure(cluster, sid, wanted),
   'DELETE /cluster/ha/resources/([^/]+)': (cluster, [sid]) => void delete cluster.guest(sid.replace(/^\w+:/, '')).hastate,
+  'GET /cluster/ha/quorate/default': cluster => haState(cluster).byDefault,
+  'POST /cluster/ha/quorate/default': (cluster, _, { action, pool }) => {
+    const { byDefault } = haState(cluster);
+    const enable = Number(action === 'enable');
+    const others = byDefault.pools.filter(row => row.pool !== pool);
+    Object.assign(byDefault, pool ? { pools: action === 'inherit' ? others : [...others, { pool, enable, problem: '' }] } : { enable });
+  },
+  'POST /cluster/ha/quorate/default/([^/]+)': (cluster, [sid], { action }) => void Object.assign(haState(cluster).byDefault.guests.find(row => row.sid === sid) ?? {}, { state: action === 'exclude' ? 'excluded' : 'enrolled' }),
   ...editable('/cluster/ha/rules', 'rule', cluster => haState(cluster).rules),
   ...editable('/cluster/ha/quorate/order', 'rule', cluster => haState(cluster).order, { ready: 'delay:0', timeout: 300 }),
   ...editable('/cluster/ha/quorate/probes', 'sid', cluster => haState(cluster).probes),

@@ -2,7 +2,9 @@ package org.quorate.access.pool;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,5 +129,15 @@ public final class GuestPools {
     return file.all(UserEntry.Pool.class).stream()
         .filter(pool -> pool.name().equals(name))
         .findFirst();
+  }
+
+  /** The pool of each guest that is in one, by VMID. */
+  public static Map<String, String> byGuest(Tree tree) throws IOException {
+    Map<String, String> pools = new HashMap<>();
+    for (UserEntry.Pool pool :
+        UserFile.parse(tree.read(UserFile.PATH).orElse("")).all(UserEntry.Pool.class)) {
+      pool.guests().forEach(vmid -> pools.putIfAbsent(vmid, pool.name()));
+    }
+    return pools;
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.store.AccessStore;
@@ -195,6 +196,7 @@ public final class ApiDaemon implements AutoCloseable {
         guests.migrationConditions().arrivals(),
         node.clusterFs()::statusSet);
     guest.schedule(publisher::wake);
+    Consumer<ClusterEvent> enrolment = ha.scheduleEnrolment(node, guests);
     watch =
         node.clusterFs()
             .watch(
@@ -202,6 +204,7 @@ public final class ApiDaemon implements AutoCloseable {
                 event -> {
                   onEvent(event);
                   cluster.changes().see(event);
+                  enrolment.accept(event);
                 });
     cluster.start();
     storage.start();

@@ -11,13 +11,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.quorate.access.pool.GuestPools;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
 import org.quorate.api.ha.CrmCommandMethods;
 import org.quorate.api.ha.FencingMethods;
+import org.quorate.api.ha.HaDefaultMethods;
 import org.quorate.api.ha.HaFenceMethods;
 import org.quorate.api.ha.HaGroupMethods;
 import org.quorate.api.ha.HaImpairmentMethods;
@@ -27,16 +30,21 @@ import org.quorate.api.ha.HaProbeMethods;
 import org.quorate.api.ha.HaRuleMethods;
 import org.quorate.api.ha.HaSiteMethods;
 import org.quorate.api.ha.HaStartOrderMethods;
+import org.quorate.api.ha.IdleGuests;
 import org.quorate.api.ha.WatchdogDrillMethods;
 import org.quorate.clusterfs.client.ClusterDaemon;
+import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.fencing.agent.AgentRunner;
+import org.quorate.guest.vm.Guests;
 import org.quorate.ha.fencing.device.FenceControl;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.locks.EtcPveLocks;
 import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.enrolment.Enrolment;
+import org.quorate.ha.manage.enrolment.EnrolmentSurvey;
 import org.quorate.ha.manage.fence.FenceAuditLog;
 import org.quorate.ha.manage.fence.PowerCommands;
 import org.quorate.ha.manage.live.Evacuation;
@@ -134,6 +142,7 @@ final class HaWiring {
         new HaStartOrderMethods(resources),
         new HaSiteMethods(resources),
         new HaImpairmentMethods(resources, cluster, commands),
+        new HaDefaultMethods(resources, cluster, InstantSource.system()),
         new HaFenceMethods(resources, control),
         new FencingMethods(control, cluster, watchdogs, PowerCommands.Waits.DEFAULT, log),
         new WatchdogDrillMethods(new DrillRequests(run, SystemCalls::bootMs)));
@@ -154,6 +163,37 @@ final class HaWiring {
             LOG.info("HA is armed again: the disarm period has expired");
           }
         });
+  }
+
+  /** Starts HA by default for this node's guests; returns what must see the cluster's events. */
+  Consumer<ClusterEvent> scheduleEnrolment(NodeContext node, Guests guests) {
+    Enrolment enrolment =
+        new Enrolment(
+            node.name(),
+            resources,
+            cluster,
+            () -> GuestPools.byGuest(node.tree()),
+            new IdleGuests(guests, node.journal(), node.tasks()),
+            node.clock());
+    node.scheduler()
+        .every(
+            "ha-enrolment",
+            Enrolment.INTERVAL,
+            () -> {
+              if (info().isPresent()) {
+                if (cluster.published(node.name(), EnrolmentSurvey.KEY).isEmpty()) {
+                  node.clusterFs().statusSet(EnrolmentSurvey.KEY, new byte[] {'1'});
+                }
+                enrolment.run();
+              }
+            });
+    return event -> {
+      if (event instanceof ClusterEvent.Changed change) {
+        enrolment.changed(change.path());
+      } else if (event instanceof ClusterEvent.Connected) {
+        enrolment.changed("");
+      }
+    };
   }
 
   private Optional<ClusterInfo> info() {

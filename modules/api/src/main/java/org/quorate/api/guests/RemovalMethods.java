@@ -48,6 +48,7 @@ public record RemovalMethods(
       @Override
       public void beforeIdIsFree() throws InterruptedException {
         registrations.remove(configs.type(), vmid, purge, log);
+        ha.destroyed(vmid, log);
       }
     };
   }

@@ -1,6 +1,8 @@
 package org.quorate.api.ha;
 
+import java.io.IOException;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -13,6 +15,7 @@ import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.live.AdmissionControl;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaInsights;
+import org.quorate.model.ServiceId;
 
 /**
  * {@code /cluster/ha/quorate}: explains guests' placement, and forecasts the effect of node
@@ -23,12 +26,14 @@ public final class HaInsightMethods implements MethodSet {
   private final HaInsights insights;
   private final Evacuation evacuation;
   private final AdmissionControl admission;
+  private final HaDefaultMethods defaults;
 
   public HaInsightMethods(
       HaResources resources, ClusterView cluster, InstantSource clock, Evacuation evacuation) {
     this.evacuation = evacuation;
     this.resources = resources;
     this.admission = resources.admission();
+    this.defaults = new HaDefaultMethods(resources, cluster, clock);
     this.insights = new HaInsights(resources.files(), cluster, clock);
   }
 
@@ -46,6 +51,7 @@ public final class HaInsightMethods implements MethodSet {
                         "components",
                         "capacity",
                         "fence",
+                        "default",
                         "probes",
                         "order",
                         "stop",
@@ -56,7 +62,7 @@ public final class HaInsightMethods implements MethodSet {
             HaMethod.OWN + "/why/{sid}",
             "Explain a guest's HA state: its placement, what it is waiting for, and the next action.",
             Parameters.none(),
-            call -> insights.why(resources.resolve(call.path("sid")), evacuation)),
+            call -> why(resources.resolve(call.path("sid")))),
         HaMethod.read(
             HaMethod.OWN + "/forecast",
             "Simulate the failure of nodes, storages, networks or PDUs: show what happens to quorum, fencing and each guest.",
@@ -80,5 +86,13 @@ public final class HaInsightMethods implements MethodSet {
                 + " guests recovered, and the configured requirement.",
             Parameters.none(),
             call -> admission.data()));
+  }
+
+  private Map<String, Object> why(ServiceId sid) throws IOException {
+    Map<String, Object> why = new LinkedHashMap<>(insights.why(sid, evacuation));
+    if (why.get("because") instanceof List<?> reasons) {
+      why.put("because", Stream.concat(reasons.stream(), defaults.explain(sid).stream()).toList());
+    }
+    return why;
   }
 }

@@ -103,7 +103,9 @@ final class NoticeSources {
     add(
         "(user|domains|priv/(shadow|token|tfa|quorate-token|quorate-revoked-tickets)).cfg",
         IN_GROUP);
-    add("ha/(resources|rules|groups|fence|quorate-(order|probes|rules|sites)).cfg", IN_GROUP);
+    add(
+        "ha/(resources|rules|groups|fence|quorate-(default|order|probes|rules|sites)).cfg",
+        IN_GROUP);
     add(NotificationConfig.FILE, (_, _) -> NotificationConfig.read(tree).notices());
     add(
         NotificationConfig.PRIVATE_FILE,

@@ -125,6 +125,7 @@ abstract class HaStory {
                     (user, line) -> audit.add(user + " " + line)),
                 new HaSiteMethods(resources),
                 new HaImpairmentMethods(resources, cluster(), commands),
+                new HaDefaultMethods(resources, cluster(), InstantSource.system()),
                 new HaRuleMethods(resources)),
             user -> Optional.of((path, privilege) -> false));
     api =

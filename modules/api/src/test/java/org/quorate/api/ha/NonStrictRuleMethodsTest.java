@@ -1,6 +1,7 @@
 package org.quorate.api.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.ha.files.HaFileNotices;
 import org.quorate.ha.rules.NonStrictRules;
@@ -33,12 +35,12 @@ class NonStrictRuleMethodsTest extends HaStory {
     call(Verb.POST, RULES, preference("dns", "negative", "vm:100,vm:101,vm:102"));
     assertThat(directory.resolve(RulesFile.PATH)).doesNotExist();
     assertThat(dns()).containsEntry("strict", 0).doesNotContainKey("problem");
-    refused(
+    invalid(
         Verb.PUT,
         DNS,
         Map.of("type", TYPE, "strict", "1"),
         "more resources than the cluster has nodes");
-    refused(Verb.POST, RULES, preference("dns", "positive", "vm:100,vm:101"), "already exists");
+    invalid(Verb.POST, RULES, preference("dns", "positive", "vm:100,vm:101"), "already exists");
     call(Verb.DELETE, RESOURCES + "/vm:102", Map.of());
     assertThat(directory.resolve(NonStrictRules.PATH)).hasContent(TEXT);
   }
@@ -71,8 +73,8 @@ class NonStrictRuleMethodsTest extends HaStory {
   @Test
   void aPreferenceWithoutEffectIsRefused() throws IOException {
     write(RulesFile.PATH, TEXT);
-    refused(Verb.POST, RULES, preference("app", "positive", "vm:100"), "fewer than two");
-    refused(
+    invalid(Verb.POST, RULES, preference("app", "positive", "vm:100"), "fewer than two");
+    invalid(
         Verb.POST, RULES, preference("app", "positive", "vm:100,vm:101"), "another rule separates");
   }
 
@@ -116,5 +118,11 @@ class NonStrictRuleMethodsTest extends HaStory {
   private static Map<String, String> preference(String id, String affinity, String guests) {
     return Map.of(
         "rule", id, "type", TYPE, "affinity", affinity, "resources", guests, "strict", "0");
+  }
+
+  private void invalid(Verb verb, String path, Map<String, String> parameters, String why) {
+    assertThatThrownBy(() -> call(verb, path, parameters))
+        .isInstanceOfSatisfying(
+            ApiException.class, error -> assertThat(error.errors().toString()).contains(why));
   }
 }

@@ -177,6 +177,7 @@ class EveryFileTest {
         sections(
             "ha/quorate-rules.cfg",
             "resource-affinity: apart\n\tresources vm:100,ct:101\n\taffinity negative"),
+        sections("ha/quorate-default.cfg", "scope: cluster\n\tenable 1"),
         sections("ha/quorate-sites.cfg", "site: east\n\tnodes n1"),
         row(
             "ha/fence.cfg",

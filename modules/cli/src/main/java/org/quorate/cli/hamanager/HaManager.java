@@ -57,6 +57,7 @@ public final class HaManager implements Program {
     program.addSubcommand("rules", RuleCommands.spec(session, arguments));
     program.addSubcommand("probe", ProbeCommands.spec(session, arguments));
     program.addSubcommand("impairments", ImpairmentCommands.spec(session, arguments));
+    program.addSubcommand("default", DefaultCommands.spec(session, arguments));
     program.addSubcommand("site", SiteCommands.spec(session, arguments));
     program.addSubcommand("order", OrderCommands.spec(session, arguments));
     program.addSubcommand("crm-command", CrmCommands.spec(session, arguments));

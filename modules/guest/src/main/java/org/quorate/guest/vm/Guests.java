@@ -3,6 +3,7 @@ package org.quorate.guest.vm;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.quorate.guest.BootQueue;
+import org.quorate.guest.GuestLocks;
 import org.quorate.guest.MisplacedGuests;
 import org.quorate.guest.Ownership;
 import org.quorate.guest.backup.Backups;
@@ -278,5 +279,10 @@ public final class Guests {
   /** Finds this node's volumes for the source of a migration. */
   public VolumeLookup volumeLookup() {
     return wiring.migration.volumeLookup;
+  }
+
+  /** The locks of the VMs and containers. */
+  public GuestLocks locks() {
+    return wiring.runtime.locks;
   }
 }

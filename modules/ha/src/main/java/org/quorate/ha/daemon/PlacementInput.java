@@ -92,7 +92,9 @@ final class PlacementInput {
                     placementFiles.hasGroups() ? versions(nodes) : Map.of(),
                     replicas(
                         nodes,
-                        prioritized || !impairments.nodes().isEmpty() || placementFiles.hasNonStrictRules())));
+                        prioritized
+                            || !impairments.nodes().isEmpty()
+                            || placementFiles.hasNonStrictRules())));
     if (placement == null) {
       return PlacementReading.none();
     }

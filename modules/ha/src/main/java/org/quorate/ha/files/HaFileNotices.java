@@ -44,25 +44,18 @@ public final class HaFileNotices {
 
   /** The options of each section type. The files' parsers report other types and invalid values. */
   private static final Map<String, KnownOptions> OPTIONS =
-      Map.of(
-          "vm",
-          RESOURCE,
-          "ct",
-          RESOURCE,
-          "group",
-          KnownOptions.of("nodes restricted nofailback comment"),
-          "node-affinity",
-          KnownOptions.of("resources nodes strict disable comment order"),
-          "resource-affinity",
-          KnownOptions.of("resources affinity disable comment order"),
-          OrderRule.TYPE,
-          KnownOptions.of("resources after ready timeout disable comment"),
-          "probe",
-          KnownOptions.of("check " + String.join(" ", ProbesFile.OPTIONAL)),
-          PriorityFile.TYPE,
-          KnownOptions.of(String.join(" ", PriorityFile.KEYS)),
-          "site",
-          KnownOptions.of("nodes comment"));
+      Map.ofEntries(
+          Map.entry("vm", RESOURCE),
+          Map.entry("ct", RESOURCE),
+          Map.entry("group", KnownOptions.of("nodes restricted nofailback comment")),
+          Map.entry("node-affinity", KnownOptions.of("resources nodes strict disable comment order")),
+          Map.entry("resource-affinity", KnownOptions.of("resources affinity disable comment order")),
+          Map.entry(OrderRule.TYPE, KnownOptions.of("resources after ready timeout disable comment")),
+          Map.entry("probe", KnownOptions.of("check " + String.join(" ", ProbesFile.OPTIONAL))),
+          Map.entry(PriorityFile.TYPE, KnownOptions.of(String.join(" ", PriorityFile.KEYS))),
+          Map.entry(DefaultsFile.SCOPE, KnownOptions.of("enable")),
+          Map.entry(DefaultsFile.GUEST, KnownOptions.of("state")),
+          Map.entry("site", KnownOptions.of("nodes comment")));
 
   private final HaFiles files;
 
@@ -79,6 +72,7 @@ public final class HaFileNotices {
     readers.put(RulesFile.PATH, text -> RulesFile.parse(text).problems());
     readers.put(GroupsFile.PATH, text -> GroupsFile.parse(text).problems());
     readers.put(OrderFile.PATH, text -> OrderFile.parse(text).problems());
+    readers.put(DefaultsFile.PATH, text -> DefaultsFile.parse(text).problems());
     readers.put(Sites.PATH, text -> Sites.parse(text).problems());
     readers.put(ProbesFile.PATH, text -> ProbesFile.parse(text).problems());
     readers.put(PriorityFile.PATH, text -> List.of()); // reported with the resources

@@ -29,6 +29,7 @@ import org.quorate.health.checks.CephCheck;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.checks.ConfigurationChecks;
 import org.quorate.health.checks.DataProtectionChecks;
+import org.quorate.health.checks.EnrolmentFindings;
 import org.quorate.health.checks.FencingChecks;
 import org.quorate.health.checks.FirewallCheck;
 import org.quorate.health.checks.HaChecks;
@@ -221,7 +222,8 @@ public final class HealthModule {
         new HealthCheck("redundancy", Duration.ofMinutes(1), new RedundancyCheck(cluster)::run),
         new HealthCheck("ha", REGULARLY, ha::ha),
         new HealthCheck("impairments", REGULARLY, new ImpairmentCheck(cluster)::run),
-        new HealthCheck("failover", RARELY, ha::failover),
+        new HealthCheck(
+            "failover", RARELY, () -> new EnrolmentFindings(cluster).addTo(ha.failover())),
         new HealthCheck("guests", REGULARLY, ha::guests),
         new HealthCheck("backups", REGULARLY, data::backups),
         new HealthCheck("replication", REGULARLY, data::replication),

@@ -42,6 +42,7 @@ import org.quorate.ha.HaEvent;
 import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.ha.files.DecisionLogJson;
+import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.StartReportJson;
@@ -976,6 +977,19 @@ class ChecksTest {
             new StartReport(
                 Map.of(sid, "storage 'nas' is unreachable"), Set.of(sid), Set.of(), false)));
     assertThat(causes()).containsExactly("storages/nas");
+  }
+
+  @Test
+  void haByDefaultCannotAddAGuest() throws Throwable {
+    cluster.write("nodes/node1/qemu-server/101.conf", "scsi0: local:101/vm-101-disk-0.raw\n");
+    comesAndGoes(
+        "failover/default:vm:101",
+        WARNING,
+        "its disk scsi0 is on 'local'",
+        () -> cluster.write(DefaultsFile.PATH, "scope: cluster\n\tenable 1\n"),
+        () ->
+            cluster.write(
+                DefaultsFile.PATH, "scope: cluster\n\tenable 1\n\nguest: 101\n\tstate excluded\n"));
   }
 
   @Test

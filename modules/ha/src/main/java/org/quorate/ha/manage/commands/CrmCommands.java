@@ -64,11 +64,22 @@ public final class CrmCommands implements HaRequests {
 
   @Override
   public List<String> forget(ServiceId sid) throws IOException {
-    return resources.forget(sid);
+    return resources.defaults().release(sid);
+  }
+
+  @Override
+  public boolean isEnrolled(ServiceId sid) throws IOException {
+    return resources.defaults().isEnrolled(sid);
+  }
+
+  @Override
+  public void destroyed(ServiceId sid) throws IOException {
+    resources.defaults().forget(List.of(sid.name()));
   }
 
   @Override
   public boolean steered(ServiceId sid) throws IOException {
+    resources.defaults().gate().pass(sid);
     ManagerStatus status = resources.files().managerStatus();
     return managed(sid) && (!status.leavesAlone() || underWay(status.services().get(sid)));
   }

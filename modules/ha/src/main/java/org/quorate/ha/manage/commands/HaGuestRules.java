@@ -3,6 +3,7 @@ package org.quorate.ha.manage.commands;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
@@ -146,11 +147,11 @@ public final class HaGuestRules {
   /**
    * Checks a destroy operation before it begins.
    *
-   * @throws Refused if the guest is managed and is not to be purged
+   * @throws Refused if the guest was added to HA by hand and is not to be purged
    */
-  public void requireMayDestroy(VmId vmid, boolean purge) {
+  public void requireMayDestroy(VmId vmid, boolean purge) throws IOException {
     ServiceId sid = type.service(vmid);
-    if (ha.managed(sid) && !purge) {
+    if (ha.managed(sid) && !purge && !ha.isEnrolled(sid)) {
       throw new Refused(
           type.label(vmid)
               + " is managed by HA: remove it with 'ha-manager remove "
@@ -160,17 +161,35 @@ public final class HaGuestRules {
   }
 
   /**
-   * Removes a guest that is being destroyed from HA if it is to be purged.
+   * Removes a guest that is being destroyed from HA if it is to be purged, or was enrolled
+   * automatically.
    *
    * @throws IOException if it is not to be purged, but has become managed in the meantime
    */
   public void leave(VmId vmid, boolean purge, Progress log) throws IOException {
     ServiceId sid = type.service(vmid);
-    if (purge) {
+    if (purge || ha.isEnrolled(sid)) {
       ha.forget(sid).forEach(left -> log.line("removed " + type.label(vmid) + " from " + left));
     } else if (ha.managed(sid)) {
       throw new IOException(
           type.label(vmid) + " was added to HA while this operation was in progress");
+    }
+  }
+
+  /**
+   * Call right before the guest's ID becomes free. After a failure, the enrolment job cleans up.
+   */
+  public void destroyed(VmId vmid, Progress log) {
+    try {
+      ha.destroyed(type.service(vmid));
+    } catch (IOException | Refused failed) {
+      log.warn(
+          "cannot remove "
+              + type.label(vmid)
+              + " from "
+              + DefaultsFile.PATH
+              + ": "
+              + failed.getMessage());
     }
   }
 }

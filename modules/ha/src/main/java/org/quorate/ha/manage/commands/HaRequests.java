@@ -37,6 +37,14 @@ public interface HaRequests {
    */
   List<String> forget(ServiceId sid) throws IOException;
 
+  /** Whether HA by default has put the guest under HA management, and no administrator. */
+  default boolean isEnrolled(ServiceId sid) throws IOException {
+    return false;
+  }
+
+  /** Drops what HA by default knows about a guest whose ID is about to become free. */
+  default void destroyed(ServiceId sid) throws IOException {}
+
   /**
    * Whether the HA manager currently controls the guest: it is managed, and HA is not disarmed in
    * mode {@code ignore}, which leaves managed guests to the administrator.

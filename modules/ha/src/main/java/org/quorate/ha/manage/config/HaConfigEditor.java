@@ -162,14 +162,14 @@ public final class HaConfigEditor {
         });
   }
 
-  private void write(String path, String before, String after) throws IOException {
+  void write(String path, String before, String after) throws IOException {
     if (!after.equals(before)) {
       files.tree().directories("ha");
       files.tree().write(path, after);
     }
   }
 
-  private <T> void locked(Callable<T> work) {
+  <T> void locked(Callable<T> work) {
     if (!cluster.info().quorate()) {
       throw new Refused("cluster not ready - no quorum?");
     }

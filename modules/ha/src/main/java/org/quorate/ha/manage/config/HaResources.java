@@ -75,6 +75,7 @@ public final class HaResources {
   private final ClusterView cluster;
   private final AdmissionControl admission;
   private final GroupRules groups;
+  private final HaDefaults defaults;
 
   public HaResources(HaFiles files, EditLock lock, ClusterView cluster) {
     this.files = files;
@@ -82,6 +83,7 @@ public final class HaResources {
     this.cluster = cluster;
     this.admission = new AdmissionControl(files, cluster);
     this.groups = new GroupRules(this);
+    this.defaults = new HaDefaults(this);
   }
 
   /**
@@ -101,6 +103,10 @@ public final class HaResources {
 
   public HaConfigEditor edits() {
     return edits;
+  }
+
+  public HaDefaults defaults() {
+    return defaults;
   }
 
   public AdmissionControl admission() {
@@ -162,6 +168,7 @@ public final class HaResources {
     return NUMBERS.contains(key) && value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : value;
   }
 
+  /** Takes over a resource that HA by default has added: the caller cannot know about that. */
   public void add(ServiceId sid, Map<String, String> properties) {
     if (RequestedState.parse(properties.getOrDefault(STATE, "started")) == RequestedState.STARTED) {
       refuseTemplate(sid);
@@ -171,15 +178,24 @@ public final class HaResources {
         Optional.empty(),
         before -> {
           SectionConfig config = before.resources();
-          config.section(sid.name()).ifPresent(there -> refuseTaken(sid, there));
+          Optional<Section> old = config.section(sid.name());
+          if (old.isPresent() && !defaults.isEnrolled(sid)) {
+            refuseTaken(sid, old.get());
+          }
           refuseUnsupported(sid);
-          ServiceLimit.refuseAnother(sid, config, members());
+          if (old.isEmpty()) {
+            ServiceLimit.refuseAnother(sid, config, members());
+          }
           if (!files.homes().containsKey(sid)) {
             throw new Refused("guest '" + sid + "' does not exist in this cluster");
           }
-          Section section = with(Section.of(sid.type(), sid.name()), groups.written(properties));
-          return new HaConfigEditor.Placement(
-              config.with(section), regrouped(before.rules(), sid, properties, List.of()));
+          Section section =
+              with(
+                  old.orElse(Section.of(sid.type(), sid.name())).without(STATE),
+                  groups.written(properties));
+          RulesFile rules = regrouped(before.rules(), sid, properties, List.of());
+          defaults.addedByHand(sid);
+          return new HaConfigEditor.Placement(config.with(section), rules);
         },
         priorities -> priorities.with(sid, properties, List.of()));
   }
@@ -333,6 +349,7 @@ public final class HaResources {
           } catch (Refused missing) {
             throw missing.prefixed("cannot delete service '" + sid + "': ");
           }
+          defaults.removedByHand(sid);
           return new HaConfigEditor.Placement(
               before.resources().without(sid.name()),
               purge ? before.rules().without(sid) : before.rules());

@@ -10,7 +10,7 @@ import org.quorate.model.config.SectionConfig;
  * Keeps {@code ha/manager_status} within the size of a file in {@code /etc/pve}. A master that
  * cannot write it manages no guest at all.
  */
-final class ServiceLimit {
+public final class ServiceLimit {
   /**
    * A file has at most 1 MiB. The rest is for the fields that records have only for a while, as
    * during a failover.
@@ -26,15 +26,20 @@ final class ServiceLimit {
    * @throws Refused if the status has no room for the record of this service
    */
   static void refuseAnother(ServiceId sid, SectionConfig resources, Collection<NodeName> nodes) {
+    if (isReached(resources, nodes)) {
+      throw new Refused(
+          "cannot add '%s': HA has %d resources, and its status file has no room for more. Remove a resource with 'ha-manager remove' first"
+              .formatted(sid, resources.sections().size()));
+    }
+  }
+
+  /** Whether the status has no room for another record. */
+  public static boolean isReached(SectionConfig resources, Collection<NodeName> nodes) {
     int name = nodes.stream().mapToInt(node -> node.value().length()).max().orElse(0);
     int records =
         resources.sections().stream()
             .mapToInt(one -> RECORD_BYTES + name + (one.type() + ":" + one.id()).length())
             .sum();
-    if (records > RECORDS_BYTES_MAX) {
-      throw new Refused(
-          "cannot add '%s': HA has %d resources, and its status file has no room for more. Remove a resource with 'ha-manager remove' first"
-              .formatted(sid, resources.sections().size()));
-    }
+    return records > RECORDS_BYTES_MAX;
   }
 }

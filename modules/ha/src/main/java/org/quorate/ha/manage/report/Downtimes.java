@@ -28,7 +28,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.hold.HoldText;
 
 /** Finds guests whose published state contradicts their HA record. */
-final class Downtimes {
+public final class Downtimes {
 
   private final HaFiles files;
   private final ClusterView cluster;
@@ -40,7 +40,7 @@ final class Downtimes {
   private final Map<NodeName, Boolean> silent = new HashMap<>();
 
   /** Uses the current state. */
-  Downtimes(HaFiles files, ClusterView cluster, Instant now) {
+  public Downtimes(HaFiles files, ClusterView cluster, Instant now) {
     this.files = files;
     this.cluster = cluster;
     this.live = new LiveCluster(cluster);
@@ -83,7 +83,8 @@ final class Downtimes {
         .or(() -> Downtime.ofMemory(sid, status, config));
   }
 
-  boolean isSilent(NodeName node) throws IOException {
+  /** Whether the node's LRM has given no sign of life lately. */
+  public boolean isSilent(NodeName node) throws IOException {
     Boolean known = silent.get(node);
     if (known == null) {
       long seen =

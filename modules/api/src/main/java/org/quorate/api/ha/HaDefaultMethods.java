@@ -1,0 +1,161 @@
+package org.quorate.api.ha;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.access.pool.GuestPools;
+import org.quorate.access.users.UserFile;
+import org.quorate.api.Call;
+import org.quorate.api.Method;
+import org.quorate.api.MethodSet;
+import org.quorate.api.Parameters;
+import org.quorate.api.Type;
+import org.quorate.api.Verb;
+import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.files.DefaultsFile;
+import org.quorate.ha.manage.config.HaResources;
+import org.quorate.ha.manage.enrolment.EnrolmentSurvey;
+import org.quorate.ha.manage.enrolment.Standing;
+import org.quorate.model.NodeName;
+import org.quorate.model.Quoted;
+import org.quorate.model.Refused;
+import org.quorate.model.ServiceId;
+import tools.jackson.databind.json.JsonMapper;
+
+/** {@code /cluster/ha/quorate/default}: which guests are put under HA automatically. */
+public record HaDefaultMethods(HaResources resources, ClusterView cluster, InstantSource clock)
+    implements MethodSet {
+  private static final String DEFAULT = HaMethod.OWN + "/default";
+
+  /**
+   * @param enable the cluster's setting, 0 or 1
+   */
+  record Listing(int enable, List<PoolRow> pools, List<GuestRow> guests) {}
+
+  /**
+   * @param problem why the setting has no effect; empty if it has
+   */
+  record PoolRow(String pool, int enable, String problem) {}
+
+  /** As {@link Standing}. */
+  record GuestRow(String sid, String node, String state, String reason) {}
+
+  @Override
+  public List<Method> methods() {
+    return List.of(
+        HaMethod.read(
+            DEFAULT,
+            "Show where HA by default applies, and why guests in its scope are not under HA.",
+            Parameters.none(),
+            _ -> JsonMapper.shared().convertValue(listing(), Object.class)),
+        HaMethod.write(
+            Verb.POST,
+            DEFAULT,
+            "Enable or disable HA by default for the cluster or a pool.",
+            Parameters.builder()
+                .required(
+                    "action",
+                    Type.oneOf("enable", "disable", "inherit"),
+                    "The new setting; inherit removes that of a pool")
+                .optional("pool", Type.text(255), "The pool (default: the whole cluster)")
+                .build(),
+            this::setScope),
+        HaMethod.write(
+            Verb.POST,
+            DEFAULT + "/{sid}",
+            "Exclude a guest from HA by default, or include it again.",
+            Parameters.builder()
+                .required(
+                    "action",
+                    Type.oneOf("exclude", "include"),
+                    "exclude also removes a resource that was added automatically")
+                .build(),
+            this::setGuest));
+  }
+
+  private Listing listing() throws IOException {
+    DefaultsFile file = DefaultsFile.read(resources.files());
+    UserFile users = users();
+    return new Listing(
+        file.covers(Optional.empty()) ? 1 : 0,
+        file.pools().stream()
+            .map(
+                pool ->
+                    new PoolRow(
+                        pool,
+                        file.covers(Optional.of(pool)) ? 1 : 0,
+                        users.pool(pool).isPresent() ? "" : "the pool does not exist"))
+            .toList(),
+        survey().of(resources.files().homes()).stream()
+            .map(
+                guest ->
+                    new GuestRow(
+                        guest.sid().toString(),
+                        guest.node().value(),
+                        guest.state().text(),
+                        guest.reason()))
+            .toList());
+  }
+
+  /** What HA by default has to do with a guest, as a sentence for {@code why}. */
+  Optional<String> explain(ServiceId sid) throws IOException {
+    NodeName node =
+        resources.files().tree().exists(DefaultsFile.PATH)
+            ? resources.files().homes().get(sid)
+            : null;
+    return node == null
+        ? Optional.empty()
+        : survey().of(Map.of(sid, node)).stream()
+            .filter(guest -> guest.state() != Standing.State.MANUAL)
+            .findFirst()
+            .map(
+                guest ->
+                    guest.state() == Standing.State.ENROLLED
+                        ? "HA by default has added it"
+                        : "HA by default has not added it: " + guest.reason());
+  }
+
+  private EnrolmentSurvey survey() throws IOException {
+    return new EnrolmentSurvey(
+        resources.files(),
+        cluster,
+        () -> GuestPools.byGuest(resources.files().tree()),
+        clock.instant());
+  }
+
+  private UserFile users() throws IOException {
+    return UserFile.parse(resources.files().tree().read(UserFile.PATH).orElse(""));
+  }
+
+  private @Nullable Object setScope(Call call) throws IOException {
+    // An empty name, as from an unset variable, must not stand for the whole cluster.
+    Optional<String> pool = Optional.ofNullable(call.all().get("pool"));
+    boolean inherit = call.string("action").equals("inherit");
+    if (inherit && pool.isEmpty()) {
+      throw Refused.parameter("pool", "only a pool can inherit: name one, or use 'disable'");
+    }
+    if (pool.isPresent()
+        && users().pool(pool.get()).isEmpty()
+        && !(inherit && DefaultsFile.read(resources.files()).pools().contains(pool.get()))) {
+      throw Refused.parameter("pool", "pool '" + Quoted.of(pool.get()) + "' does not exist");
+    }
+    resources
+        .defaults()
+        .setScope(
+            pool, inherit ? Optional.empty() : Optional.of(call.string("action").equals("enable")));
+    return null;
+  }
+
+  private @Nullable Object setGuest(Call call) throws IOException {
+    ServiceId sid = resources.resolve(call.path("sid"));
+    if (call.string("action").equals("exclude")) {
+      resources.defaults().exclude(sid);
+    } else {
+      resources.defaults().include(sid);
+    }
+    return null;
+  }
+}
