@@ -60,6 +60,20 @@ class PriorityStoryTest {
   }
 
   @Test
+  void aPreferredNodeThatARuleExcludesDoesNotHideOneWithRoom() {
+    SizedCluster four = new SizedCluster(8, 8, 8, 8);
+    four.rules =
+        "node-affinity: near\n\tresources vm:100\n\tnodes node1,node2,node3\n\n"
+            + "resource-affinity: apart\n\tresources vm:100,vm:101\n\taffinity negative\n";
+    four.guest("vm:100", 3, 6, 10).guest("vm:101", 1, 1, 0).expendable("ct:200", 2, 6, 0);
+    four.rounds(6);
+    four.fail("node3");
+    four.rounds(10);
+    assertThat(four.stage.runs("vm:100", "node4")).isTrue();
+    assertThat(four.stage.runs("ct:200", "node2")).isTrue();
+  }
+
+  @Test
   void theHigherPriorityGetsTheRoom() {
     cluster
         .guest("vm:190", 1, 8, 0)

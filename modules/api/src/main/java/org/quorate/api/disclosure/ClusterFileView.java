@@ -27,7 +27,7 @@ public final class ClusterFileView {
   private static final Pattern PLAIN =
       Pattern.compile(
           "corosync\\.conf|quorate\\.cfg|ha/manager_status"
-              + "|ha/(resources|rules|groups|quorate-(default|order|probes|rules|sites))\\.cfg");
+              + "|ha/(resources|rules|groups|quorate-(default|order|priorities|probes|rules|sites))\\.cfg");
 
   /** Those of {@link #PLAIN} that hold probe URLs. */
   private static final Pattern PROBES = Pattern.compile("ha/quorate-(order|probes)\\.cfg");

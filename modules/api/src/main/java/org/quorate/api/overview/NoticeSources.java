@@ -104,7 +104,7 @@ final class NoticeSources {
         "(user|domains|priv/(shadow|token|tfa|quorate-token|quorate-revoked-tickets)).cfg",
         IN_GROUP);
     add(
-        "ha/(resources|rules|groups|fence|quorate-(default|order|probes|rules|sites)).cfg",
+        "ha/(resources|rules|groups|fence|quorate-(default|order|priorities|probes|rules|sites)).cfg",
         IN_GROUP);
     add(NotificationConfig.FILE, (_, _) -> NotificationConfig.read(tree).notices());
     add(

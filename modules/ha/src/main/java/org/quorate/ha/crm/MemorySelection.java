@@ -65,7 +65,7 @@ record MemorySelection(
     }
     Set<NodeName> nodes = new HashSet<>(online());
     nodes.removeIf(node -> !node.equals(current()) && !fitsNow(node, memory.movingBytes(node)));
-    return round.scheduling.chooseAmong(sid, nodes, Preference.NONE).orElse(usual);
+    return choose(nodes, Preference.NONE).orElse(usual);
   }
 
   /**
@@ -211,12 +211,21 @@ record MemorySelection(
   }
 
   private boolean isAllowed(NodeName node) {
-    return best(Set.of(node), _ -> true).isPresent();
+    return round.scheduling.chooseAmong(sid, Set.of(node), Preference.BEST_SCORE).isPresent();
   }
 
   private Optional<NodeName> best(Set<NodeName> nodes, Predicate<NodeName> suitable) {
-    return round.scheduling.chooseAmong(
-        sid, nodes.stream().filter(suitable).collect(Collectors.toSet()), Preference.BEST_SCORE);
+    return choose(
+        nodes.stream().filter(suitable).collect(Collectors.toSet()), Preference.BEST_SCORE);
+  }
+
+  /** The scheduler finds no node if negative affinity excludes the most preferred of them. */
+  private Optional<NodeName> choose(Set<NodeName> nodes, Preference preference) {
+    Optional<NodeName> first = round.scheduling.chooseAmong(sid, nodes, preference);
+    return first.isPresent()
+        ? first
+        : round.scheduling.chooseAmong(
+            sid, nodes.stream().filter(this::isAllowed).collect(Collectors.toSet()), preference);
   }
 
   boolean isReplicated() {
