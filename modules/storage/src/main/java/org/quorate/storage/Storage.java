@@ -179,6 +179,17 @@ public interface Storage {
   /** The storage's capacity and usage. */
   Space space() throws IOException;
 
+  /**
+   * Verifies the way to the volumes' data, which {@link #space} need not take. It may block for as
+   * long as the storage does.
+   *
+   * @return the host's block devices that complete the way, which the caller has to read
+   */
+  default List<Path> verifyDataPath() throws IOException {
+    var unused = space();
+    return List.of();
+  }
+
   /** In bytes. */
   record Space(long total, long used, long available) {
     /** The value for an unavailable storage. */

@@ -40,6 +40,7 @@ public final class StorageMethods implements MethodSet {
           .optional(
               "target", Type.NODE, "Only list storages that this node shares with the target node")
           .optional("format", Type.BOOLEAN, "Include the supported disk formats")
+          .optional("verify", Type.BOOLEAN, "Include the result of the periodic I/O check")
           .build();
 
   private static final String[] MAY_SEE = {"Datastore.Audit", "Datastore.AllocateSpace"};
@@ -160,13 +161,19 @@ public final class StorageMethods implements MethodSet {
                 call.optional("target")
                     .map(to -> status.isSharedWith(storage, new NodeName(to)))
                     .orElse(true))
-        .map(storage -> call.flag("format", false) ? withFormats(storage) : status.row(storage))
+        .map(storage -> row(storage, call))
         .toList();
   }
 
-  private Map<String, Object> withFormats(StorageDefinition storage) {
+  private Map<String, Object> row(StorageDefinition storage, Call call) {
     Map<String, Object> row = status.row(storage);
-    row.put("formats", Map.of("default", storage.defaultFormat(), "supported", storage.formats()));
+    if (call.flag("format", false)) {
+      row.put(
+          "formats", Map.of("default", storage.defaultFormat(), "supported", storage.formats()));
+    }
+    if (call.flag("verify", false)) {
+      status.addReachability(storage, row);
+    }
     return row;
   }
 }

@@ -369,19 +369,35 @@ class LateWritesTest {
     undo.push(() -> sh("exportfs -r"));
 
     sh("exportfs -u 127.0.0.1:" + NFS);
-    await().atMost(LIMIT).until(() -> !writes.serversRespond(vm.id, LIMIT));
+    await().atMost(LIMIT).until(() -> !writes.storagesRespond(vm.id, LIMIT));
 
     sh("exportfs -r");
-    await().atMost(LIMIT).until(() -> writes.serversRespond(vm.id, LIMIT));
+    await().atMost(LIMIT).until(() -> writes.storagesRespond(vm.id, LIMIT));
   }
 
   @Test
   void aSilentServerIsNoticedBeforeTheVmIsStopped() throws Exception {
     Vm vm = onServer("none io_uring", nfs3(), NFS);
-    assertThat(writes.serversRespond(vm.id, LIMIT)).isTrue();
+    assertThat(writes.storagesRespond(vm.id, LIMIT)).isTrue();
     sh("ip link set lo down");
-    assertThat(writes.serversRespond(vm.id, OUTAGE)).isFalse();
+    assertThat(writes.storagesRespond(vm.id, OUTAGE)).isFalse();
     sh("ip link set lo up");
-    await().atMost(LIMIT).until(() -> writes.serversRespond(vm.id, LIMIT));
+    await().atMost(LIMIT).until(() -> writes.storagesRespond(vm.id, LIMIT));
+  }
+
+  @Test
+  void aQueueingDeviceIsNoticedBeforeTheVmIsStopped() throws Exception {
+    for (String mode : List.of("none io_uring", "none native", "writeback threads")) {
+      assertThat(writes.storagesRespond(onMultipath(mode).id, LIMIT)).isTrue();
+    }
+    paths("fail_path");
+    for (Vm vm : vms) {
+      vm.write();
+      assertThat(writes.storagesRespond(vm.id, OUTAGE)).as(vm.name).isFalse();
+    }
+    paths("reinstate_path");
+    for (Vm vm : vms) {
+      await().atMost(LIMIT).until(() -> writes.storagesRespond(vm.id, LIMIT));
+    }
   }
 }

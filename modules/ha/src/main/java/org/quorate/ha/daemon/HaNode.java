@@ -162,8 +162,11 @@ final class HaNode implements Cluster.Listener, AutoCloseable {
             remedies,
             this::wakeLrm);
     this.healthRounds = new Rounds("health", settings.period(), health);
-    this.impairments = new ImpairmentRounds(node, storages.sensors());
-    this.lostStorages = new StorageRounds(node, storages, lrm::lastRound, remedies, this::wakeLrm);
+
+    this.lostStorages =
+        new StorageRounds(
+            node, storages, lrm::lastRound, remedies, this::wakeLrm, lrm::leasesCount);
+    this.impairments = new ImpairmentRounds(node, storages.sensors(), lostStorages::notes);
     this.storageRounds = new Rounds("lost-storages", settings.period(), lostStorages);
     this.watchRounds = new Rounds("nodes", settings.period(), crm.watched());
     this.haltedRounds =

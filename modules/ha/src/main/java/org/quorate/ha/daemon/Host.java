@@ -1,5 +1,6 @@
 package org.quorate.ha.daemon;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,10 +20,10 @@ import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.guestcalls.ApiGuests;
 import org.quorate.ha.guestcalls.ContainerFence;
 import org.quorate.ha.guestcalls.Guests;
+import org.quorate.ha.guestcalls.HostWorkload;
 import org.quorate.ha.guestcalls.LocalApi;
 import org.quorate.ha.guestcalls.LocalContainers;
 import org.quorate.ha.guestcalls.LocalStorages;
-import org.quorate.ha.guestcalls.RunningGuests;
 import org.quorate.ha.guestcalls.host.GuestAgent;
 import org.quorate.ha.guestcalls.host.HostGuests;
 import org.quorate.ha.hold.vm.VmHold;
@@ -36,6 +37,7 @@ import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.network.GuestProbes;
 import org.quorate.ha.sensor.HostSensors;
 import org.quorate.ha.sensor.Sensor;
+import org.quorate.ha.storage.NodeReset;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -143,7 +145,8 @@ interface Host {
     @Override
     public StorageRounds.Look storages(NodeName self) {
       LocalStorages storages = new LocalStorages(new LocalApi(settings.apiSocket()), self);
-      RunningGuests guests = new RunningGuests(settings.guestRun(), Path.of("/proc"));
+      HostWorkload guests =
+          new HostWorkload(settings.guestRun(), Path.of("/proc"), LocalContainers.ofThisHost());
       return new StorageRounds.Look() {
         @Override
         public List<Sensor> sensors() {
@@ -156,6 +159,11 @@ interface Host {
         @Override
         public boolean canEnd(ServiceId sid) {
           return guests.canEnd(sid);
+        }
+
+        @Override
+        public NodeReset.Workload workload() throws IOException {
+          return guests.read();
         }
       };
     }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.ImpairmentFiles;
@@ -36,6 +37,7 @@ final class ImpairmentRounds implements Rounds.Round {
   private final Node node;
   private final List<SensorRounds> sensors;
   private final List<Rounds> rounds;
+  private final Supplier<SensorReading> notes;
 
   /** As last read; kept while the file cannot be read. */
   private volatile ImpairmentSettings settings = ImpairmentSettings.REPORT_ONLY;
@@ -55,8 +57,9 @@ final class ImpairmentRounds implements Rounds.Round {
   /** The impairments that the cluster log has announced; removed when their fault ends. */
   private final Set<Facility> announced = new HashSet<>();
 
-  ImpairmentRounds(Node node, List<Sensor> sensors) {
+  ImpairmentRounds(Node node, List<Sensor> sensors, Supplier<SensorReading> notes) {
     this.node = node;
+    this.notes = notes;
     this.sensors =
         sensors.stream()
             .map(sensor -> new SensorRounds(sensor, () -> settings, node.monotonicMs()))
@@ -87,9 +90,7 @@ final class ImpairmentRounds implements Rounds.Round {
       readSettings();
     }
     SensorReading reading =
-        sensors.stream()
-            .map(SensorRounds::latest)
-            .reduce(SensorReading.NOTHING, SensorReading::and);
+        sensors.stream().map(SensorRounds::latest).reduce(notes.get(), SensorReading::and);
     long nowMs = node.monotonicMs().getAsLong();
     watch = watch.step(reading, settings, nowMs);
     ImpairmentReport report = watch.report(reading, nowMs);

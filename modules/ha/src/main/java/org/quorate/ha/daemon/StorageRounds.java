@@ -1,10 +1,17 @@
 package org.quorate.ha.daemon;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.HaEvent;
@@ -15,18 +22,28 @@ import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.placement.StartConstraints;
+import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.sensor.Sensor;
+import org.quorate.ha.shutdown.ShutdownView;
+import org.quorate.ha.storage.BlockedGuests;
 import org.quorate.ha.storage.ImpairedServices;
+import org.quorate.ha.storage.NodeReset;
 import org.quorate.ha.storage.StorageWatch;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.Rounds;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link StorageWatch}: restarts guests elsewhere that have lost a storage on this node. */
+/**
+ * Runs {@link BlockedGuests} and {@link StorageWatch}: restarts guests elsewhere that have lost a
+ * storage on this node.
+ */
 final class StorageRounds implements Rounds.Round {
   private static final Logger LOG = LoggerFactory.getLogger("storages");
   private static final Duration PERIOD = Duration.ofSeconds(5);
@@ -39,6 +56,21 @@ final class StorageRounds implements Rounds.Round {
     default boolean canEnd(ServiceId sid) {
       return true;
     }
+
+    /** What a reset of the host would interrupt. */
+    default NodeReset.Workload workload() throws IOException {
+      throw new IOException("this host does not list them");
+    }
+  }
+
+  private record Input(PlacementReading placement, LrmRounds.LastRound lrm) {
+    Map<ServiceId, StorageWatch.Impaired> impaired() {
+      return ImpairedServices.all(placement, lrm.reading(), lrm.memory());
+    }
+
+    Set<ServiceId> steady() {
+      return ImpairedServices.of(placement, lrm.reading(), lrm.memory()).keySet();
+    }
   }
 
   private final Node node;
@@ -46,45 +78,152 @@ final class StorageRounds implements Rounds.Round {
   private final Supplier<Optional<LrmRounds.LastRound>> lrm;
   private final RemedyQueue remedies;
   private final Runnable wakeLrm;
+  private final BooleanSupplier leasesCount;
+  private final ShutdownPeers peers;
   private final PlacementInput input;
   private final LogOnce once = new LogOnce(LOG);
 
   /** The state machine's memory; replaced by each step. */
   private StorageWatch.Memory memory = StorageWatch.Memory.NOTHING;
 
+  /** Replaced by each step. */
+  private BlockedGuests blocked = BlockedGuests.NONE;
+
+  /** Replaced by each step. */
+  private volatile Optional<String> note = Optional.empty();
+
   StorageRounds(
       Node node,
       Look look,
       Supplier<Optional<LrmRounds.LastRound>> lrm,
       RemedyQueue remedies,
-      Runnable wakeLrm) {
+      Runnable wakeLrm,
+      BooleanSupplier leasesCount) {
     this.node = node;
     this.look = look;
     this.lrm = lrm;
     this.remedies = remedies;
     this.wakeLrm = wakeLrm;
+    this.leasesCount = leasesCount;
+    this.peers = new ShutdownPeers(node);
     this.input = new PlacementInput(node, new PlacementFiles(node.files()), once);
   }
 
   @Override
-  public Duration run() {
-    Optional<ClusterInfo> info = node.cluster().info().filter(ClusterInfo::clustered);
-    if (info.isEmpty()) {
+  public Duration run() throws InterruptedException {
+    if (node.watchdog().state().over()) {
       return PERIOD;
     }
+    Set<ServiceId> asked = read().map(Input::impaired).orElse(Map.of()).keySet();
+    Set<ServiceId> unprovable = unprovable(asked);
+    Optional<Input> now = asked.isEmpty() ? Optional.empty() : read(); // seconds may have passed
     Map<ServiceId, StorageWatch.Impaired> impaired =
-        lacksStorage() && node.quorate() && node.synced()
-            ? ImpairedServices.withProofs(impaired(info.get()), look::canEnd)
-            : Map.of();
+        new TreeMap<>(now.map(Input::impaired).orElse(Map.of()));
+    impaired.keySet().retainAll(asked);
+    long nowMs = node.monotonicMs().getAsLong();
+    BlockedGuests.Stepped checked =
+        blocked.step(impaired, unprovable, () -> mayReset(now.orElseThrow()), nowMs);
+    blocked = checked.memory();
+    note = checked.note();
+    if (checked.resets()) {
+      reset(impaired);
+      return PERIOD;
+    }
+    Map<ServiceId, StorageWatch.Impaired> running = new TreeMap<>(checked.impaired());
+    running.keySet().retainAll(now.map(Input::steady).orElse(Set.of()));
     StorageWatch.Stepped stepped =
-        StorageWatch.step(
-            memory,
-            impaired,
-            remedies.takeTaken(RemedyQueue.Watch.STORAGES),
-            node.monotonicMs().getAsLong());
+        StorageWatch.step(memory, running, remedies.takeTaken(RemedyQueue.Watch.STORAGES), nowMs);
     memory = stepped.memory();
     stepped.commands().forEach(this::carryOut);
+    for (var migration : checked.migrations().entrySet()) {
+      migrate(migration.getKey(), migration.getValue());
+    }
     return PERIOD;
+  }
+
+  /** What the node's report says about guests that cannot be stopped. */
+  SensorReading notes() {
+    return new SensorReading(Map.of(), Set.of(), Set.of(), false, note.stream().toList());
+  }
+
+  private Set<ServiceId> unprovable(Set<ServiceId> guests) throws InterruptedException {
+    Set<ServiceId> unprovable = new ConcurrentSkipListSet<>(guests);
+    List<Thread> threads = new ArrayList<>();
+    for (ServiceId sid : guests) {
+      Runnable ask =
+          () -> {
+            if (look.canEnd(sid)) {
+              unprovable.remove(sid);
+            }
+          };
+      threads.add(Thread.ofVirtual().start(ask));
+    }
+    for (Thread thread : threads) {
+      thread.join();
+    }
+    return unprovable;
+  }
+
+  private NodeReset.Verdict mayReset(Input now) {
+    ShutdownView view = peers.view().filter(ShutdownView::quorate).orElse(null);
+    if (view == null) {
+      return new NodeReset.Forbidden("it has no quorum");
+    }
+    boolean hasLease =
+        leasesCount.getAsBoolean()
+            && node.watchdog().lease().isPresent()
+            && !node.watchdog().state().driver().equals(ProfileSettings.WATCHDOG_NONE);
+    try {
+      return new NodeReset(
+              now.placement(),
+              node.files().managerStatus(),
+              Objects.requireNonNullElse(now.lrm().reading().services(), Map.of()),
+              view,
+              hasLease,
+              look.workload())
+          .decide();
+    } catch (IOException | InvalidInput unknown) {
+      return new NodeReset.Forbidden("its guests are unknown (" + unknown.getMessage() + ")");
+    }
+  }
+
+  /** The reports come last, since the decision must not age while they wait for the cluster. */
+  private void reset(Map<ServiceId, StorageWatch.Impaired> impaired) {
+    try {
+      node.watchdog().resetHost();
+    } catch (IOException failed) {
+      once.warn("reset", "cannot reset this node: " + failed.getMessage());
+      return;
+    }
+    impaired.forEach(
+        (sid, how) -> {
+          String reason = "its node " + how.lack() + ", and is reset to discard its queued writes";
+          report(
+              HaEvent.of("health_order", "service", sid, "order", "fail over", "reason", reason),
+              "the watchdog will reset %s for %s: %s".formatted(node.self(), sid, reason));
+        });
+  }
+
+  private void migrate(ServiceId sid, NodeName target) throws InterruptedException {
+    try {
+      var unused =
+          node.edits()
+              .hold(
+                  node.id(),
+                  () -> {
+                    node.files().queueCommand("migrate " + sid + " " + target);
+                    return sid;
+                  });
+      String reason = "its node has to be reset for guests that have lost their storage";
+      report(
+          HaEvent.of("health_order", "service", sid, "order", "migrate", "reason", reason),
+          "migrating %s from %s to %s: %s".formatted(sid, node.self(), target, reason));
+    } catch (InterruptedException stop) {
+      throw stop;
+    } catch (Exception failed) {
+      blocked = blocked.notRequested(sid);
+      once.warn("migrate", "cannot request a migration, will retry: " + failed.getMessage());
+    }
   }
 
   private boolean lacksStorage() {
@@ -99,19 +238,19 @@ final class StorageRounds implements Rounds.Round {
                 one.kind() == ImpairmentKind.STORAGE && one.stage() == Impairment.Stage.CONFIRMED);
   }
 
-  private Map<ServiceId, StorageWatch.Impaired> impaired(ClusterInfo info) {
+  /** Empty unless this node has a confirmed storage fault, and may act on it. */
+  private Optional<Input> read() {
+    ClusterInfo info = node.cluster().info().filter(ClusterInfo::clustered).orElse(null);
     LrmRounds.LastRound last = lrm.get().orElse(null);
-    if (last == null) {
-      return Map.of();
+    if (info == null || last == null || !lacksStorage() || !node.quorate() || !node.synced()) {
+      return Optional.empty();
     }
     Reader reader = new Reader(once);
     List<NodeReading> nodes = Cluster.nodes(info);
     StartConstraints starts =
         input.starts(reader, reader.read(HaFiles.RESOURCES, node.files()::resources), nodes);
     PlacementReading placement = input.placement(reader, nodes, last.memory().seen()).with(starts);
-    return reader.fresh()
-        ? ImpairedServices.of(placement, last.reading(), last.memory())
-        : Map.of();
+    return reader.fresh() ? Optional.of(new Input(placement, last)) : Optional.empty();
   }
 
   /** Called when a file has changed. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -157,15 +158,21 @@ public final class GuestProcesses implements AutoCloseable {
 
   /** Whether any guest runs on this host, under HA or not. */
   public boolean anyGuest() throws IOException {
+    return !vms().isEmpty() || containers.any();
+  }
+
+  /** The VMs that have a process on this host, under HA or not. */
+  Set<ServiceId> vms() throws IOException {
+    Set<ServiceId> vms = new TreeSet<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(proc, "[1-9]*")) {
       for (Path entry : entries) {
         HostProcess process = new HostProcess(entry);
-        if (vmid(process.commandLine()).isPresent() && !process.inContainer()) {
-          return true;
-        }
+        vmid(process.commandLine())
+            .filter(_ -> !process.inContainer())
+            .ifPresent(id -> vms.add(new ServiceId(GuestType.VM.serviceType(), id)));
       }
     }
-    return containers.any();
+    return vms;
   }
 
   private void kill(long pid) throws IOException {

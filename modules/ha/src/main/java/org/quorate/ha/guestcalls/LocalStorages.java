@@ -2,8 +2,10 @@ package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.ha.impairment.Facility;
@@ -15,8 +17,16 @@ import tools.jackson.databind.JsonNode;
 
 /** The storages that this node's API reports as reachable or unreachable. */
 public final class LocalStorages implements Sensor {
+  /**
+   * A storage is unknown for a moment after each start, so that is noted only after two minutes.
+   */
+  static final int UNKNOWN_READINGS_MAX = 24;
+
   private final LocalApi api;
   private final NodeName self;
+
+  /** For how many readings in a row each storage has been unknown. */
+  private final Map<Facility, Integer> unknownReadings = new HashMap<>();
 
   public LocalStorages(LocalApi api, NodeName self) {
     this.api = api;
@@ -40,16 +50,30 @@ public final class LocalStorages implements Sensor {
 
   @Override
   public SensorReading read(ImpairmentSettings settings) throws IOException {
+    return reading(
+        api.call("GET", "/nodes/" + self + "/storage", Map.of("enabled", "1", "verify", "1")));
+  }
+
+  SensorReading reading(JsonNode rows) {
     Map<Facility, String> faults = new HashMap<>();
     Set<Facility> working = new HashSet<>();
-    for (JsonNode row : api.call("GET", "/nodes/" + self + "/storage", Map.of())) {
+    Set<Facility> unknown = new HashSet<>();
+    List<String> notes = new ArrayList<>();
+    for (JsonNode row : rows) {
       Facility storage = Facility.storage(row.path("storage").asString(""));
-      if (row.has("absent")) {
-        faults.put(storage, "");
-      } else if (row.path("active").asInt(0) == 1) {
-        working.add(storage);
+      String reason = row.path("reason").asString("its check has not ended");
+      switch (row.path("reachability").asString("")) {
+        case "reachable" -> working.add(storage);
+        case "unreachable" -> faults.put(storage, reason);
+        default -> {
+          unknown.add(storage);
+          if (unknownReadings.merge(storage, 1, Integer::sum) > UNKNOWN_READINGS_MAX) {
+            notes.add("cannot verify storage '" + storage.name() + "': " + reason);
+          }
+        }
       }
     }
-    return SensorReading.of(faults, working);
+    unknownReadings.keySet().retainAll(unknown);
+    return new SensorReading(faults, working, unknown, false, notes);
   }
 }

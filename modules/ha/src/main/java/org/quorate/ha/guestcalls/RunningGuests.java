@@ -32,8 +32,6 @@ public final class RunningGuests {
   /** The page cache may hold gigabytes of a guest. An interrupt ends the wait. */
   private static final Duration WRITES_LIMIT = Duration.ofSeconds(30);
 
-  private static final Duration SERVER_LIMIT = Duration.ofSeconds(1);
-
   private final Path run;
   private final Path proc;
   private final WriteRecorder recorder;
@@ -129,19 +127,6 @@ public final class RunningGuests {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       return writes.of(vmid, PendingWrites.Scope.ALL);
-    }
-  }
-
-  /** Whether a stop of this running guest could be proven now: its file servers respond. */
-  public boolean canEnd(ServiceId sid) {
-    VmId vmid = id(sid).orElse(null);
-    try {
-      return vmid == null || writes.serversRespond(vmid, SERVER_LIMIT);
-    } catch (IOException unknown) {
-      return false;
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

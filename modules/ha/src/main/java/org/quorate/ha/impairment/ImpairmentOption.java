@@ -29,6 +29,8 @@ public enum ImpairmentOption {
   MAX_NODES(1, 1, 32),
   /** Whether a guest may migrate to a node whose memory is all assigned to other guests. */
   OVERCOMMIT("0", "1"),
+  /** Whether a node may reset itself to discard the writes that keep its guests from leaving. */
+  STORAGE_RESET("0", "1"),
   /** {@code BRIDGE@ADDRESS;…}: an uplink is also lost when none of its addresses answers. */
   UPLINK_PROBES;
 
@@ -74,6 +76,8 @@ public enum ImpairmentOption {
       case QUARANTINE_FAILURES -> "Failures within an hour that quarantine a node";
       case QUARANTINE_TIME -> "Seconds without a failure that end a quarantine";
       case MAX_NODES -> "Nodes that are evacuated at a time";
+      case STORAGE_RESET ->
+          "Reset a node whose queued writes keep guests from leaving, if no other guest suffers";
       case OVERCOMMIT -> "Evacuate also to nodes whose memory is all assigned";
       case UPLINK_PROBES -> "Addresses that answer while an uplink works";
     };

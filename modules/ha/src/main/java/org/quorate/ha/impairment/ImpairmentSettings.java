@@ -19,7 +19,7 @@ public record ImpairmentSettings(Map<ImpairmentOption, String> values, List<Stri
 
   /** The line of a new cluster. */
   public static final String RECOMMENDED =
-      "uplink=migrate,storage=relocate,hardware=avoid,quarantine=avoid,pressure=migrate";
+      "uplink=migrate,storage=relocate,hardware=avoid,quarantine=avoid,pressure=migrate,storage-reset=1";
 
   public static final ImpairmentSettings REPORT_ONLY = new ImpairmentSettings(Map.of(), List.of());
 

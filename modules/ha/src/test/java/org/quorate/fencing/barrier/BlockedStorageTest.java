@@ -41,6 +41,8 @@ import org.quorate.model.hold.GuestHold;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.hold.StorageBarrier;
 import org.quorate.model.hold.WriteRoute;
+import org.quorate.model.writes.PendingWrites;
+import org.quorate.model.writes.StorageResponses;
 import org.quorate.model.writes.WriteRecorder;
 import org.quorate.testing.Suite;
 
@@ -383,5 +385,57 @@ class BlockedStorageTest {
   void aHeldContainerShowsAWriteOnTheServer(int version) throws Exception {
     Path image = imageOnNfs(version);
     showsAForeignWrite(new Container(image), "tune2fs -f -L foreign " + onServer(image));
+  }
+
+  @Test
+  void aContainerCannotEndWhileItsServerIsSilent() throws Exception {
+    Container container = new Container(imageOnNfs(4));
+    VolumeRecords volumes = VolumeRecords.below(dir);
+    assertThat(StorageResponses.respond(volumes, ID, LIMIT)).isTrue();
+    SERVER.disconnect();
+    container.beginWrite();
+    assertThat(StorageResponses.respond(volumes, ID, OUTAGE)).isFalse();
+    SERVER.reconnect();
+    await().atMost(LIMIT).until(() -> StorageResponses.respond(volumes, ID, LIMIT));
+    container.isUnharmed();
+  }
+
+  /** The initiator gives up first, then multipath, as at the end of {@code no_path_retry}. */
+  @Test
+  void aVmEndsWithoutItsStorageOnceTheKernelHasFailedItsWrites() throws Exception {
+    Path lun = SERVER.iscsi();
+    sh(
+        "modprobe -a dm-multipath dm-round-robin; dmsetup create lost --table '0 2048 multipath 3 queue_if_no_path queue_mode bio 0 1 1 round-robin 0 1 1 "
+            + lun
+            + " 1'; udevadm settle");
+    undo.push(() -> sh("dmsetup remove --retry lost"));
+    Vm vm = new Vm(Path.of("/dev/mapper/lost"));
+    PendingWrites writes = new PendingWrites(dir);
+    String timeout = "echo %d | tee /sys/class/iscsi_session/*/recovery_tmo";
+    sh(timeout.formatted(1));
+    undo.push(() -> sh(timeout.formatted(120)));
+    String before = digest(EXPORT.resolve("lun"));
+
+    SERVER.disconnect();
+    vm.beginWrite();
+    await()
+        .atMost(LIMIT)
+        .pollInterval(OUTAGE)
+        .until(() -> sh("dmsetup status lost").contains(" F "));
+    assertThat(writes.storagesRespond(ID, OUTAGE)).isFalse();
+    sh("dmsetup message lost 0 fail_if_no_path");
+    await().atMost(LIMIT).until(() -> writes.storagesRespond(ID, LIMIT));
+    vm.qemu.destroyForcibly();
+    assertThat(writes.await(ID, PendingWrites.Scope.ALL, LIMIT)).isEmpty();
+    assertThat(sh("ss -Htn dport 3260 | awk '$3 > 1'")).as("unsent data").isEmpty();
+
+    SERVER.reconnect();
+    await()
+        .atMost(LIMIT)
+        .pollInterval(OUTAGE)
+        .until(() -> sh("cat /sys/class/iscsi_session/*/state").equals("LOGGED_IN"));
+    sh("dmsetup message lost 0 reinstate_path " + lun);
+    Thread.sleep(RETRIES);
+    assertThat(digest(EXPORT.resolve("lun"))).isEqualTo(before);
   }
 }

@@ -89,6 +89,10 @@ final class StorageServer {
 
   /** A device mapper volume on the iSCSI disk. */
   Path iscsi() throws Exception {
+    Path volume = Path.of("/dev/mapper/held");
+    if (Files.exists(volume)) {
+      return volume;
+    }
     sh(
         "mkdir -p /run/lock/iscsi; echo InitiatorName=iqn.2026-01.example:host >/etc/iscsi/initiatorname.iscsi");
     // At its exit it signals its process group.
@@ -105,7 +109,7 @@ final class StorageServer {
     await().atMost(LIMIT).until(() -> Files.exists(disk));
     sh("dmsetup create held --table '0 2048 linear " + disk + " 0'; udevadm settle");
     undo.push(() -> sh("dmsetup remove --retry held"));
-    return Path.of("/dev/mapper/held");
+    return volume;
   }
 
   /** The link stays up, as when a switch further away fails. */

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,7 @@ final class FakeCluster implements AutoCloseable {
             keeper,
             guard,
             (guest, probe) -> answering.contains(guest),
-            List::of);
+            hosts.apply(id));
     if (Files.exists(corosyncKey())) {
       daemon.answerAt(
           new QueryPeers.Endpoint(
@@ -128,6 +129,12 @@ final class FakeCluster implements AutoCloseable {
 
   /** For daemons that are started afterwards. */
   long firstAnswerMs = 200;
+
+  /** The sensors and storages of daemons that are started afterwards. */
+  IntFunction<StorageRounds.Look> hosts = _ -> List::of;
+
+  /** Whether live migrations succeed. */
+  volatile boolean migrates;
 
   /** The node loses quorum and the membership, while its daemon runs on. */
   void stopCorosync(int id) {
@@ -466,7 +473,13 @@ final class FakeCluster implements AutoCloseable {
 
       @Override
       public boolean move(ServiceId sid, NodeName target, boolean live) {
-        return false;
+        return live
+            && migrates
+            && etcPve
+                .resolve(HaFiles.guestPath(sid, name(id)))
+                .toFile()
+                .renameTo(etcPve.resolve(HaFiles.guestPath(sid, target)).toFile())
+            && running.replace(sid, id, Integer.valueOf(target.value().substring("node".length())));
       }
     };
   }

@@ -81,17 +81,6 @@ class StorageWatchTest {
   }
 
   @Test
-  void aGuestWhoseEndCouldNotBeProvenKeepsItsMemory() {
-    Map<ServiceId, Impaired> found = Map.of(SID, impaired(StoragePolicy.RELOCATE, true));
-    assertThat(seconds(900, ImpairedServices.withProofs(found, sid -> false).get(SID), false))
-        .singleElement()
-        .isInstanceOfSatisfying(
-            Command.Tell.class, tell -> assertThat(tell.sentence()).contains("reset the node"));
-    assertThat(seconds(5, ImpairedServices.withProofs(found, sid -> true).get(SID), false))
-        .containsExactly(new Command.Relocate(SID, "its node " + LACK));
-  }
-
-  @Test
   void thePolicySaysWhatIsDone() {
     assertThat(seconds(600, impaired(StoragePolicy.WAIT, true), false)).isEmpty();
     seconds(5, null, false);

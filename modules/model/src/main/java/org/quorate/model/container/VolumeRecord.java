@@ -1,5 +1,6 @@
 package org.quorate.model.container;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,11 @@ public record VolumeRecord(
     if ((kind == Kind.LOOP || kind == Kind.DEVICE) && device.isEmpty()) {
       throw new InvalidInput("the record of '" + volume + "' names no device");
     }
+  }
+
+  /** The mount point as this process can open it. */
+  public Path reachableMount() throws IOException {
+    return MountNamespace.named(namespace).reach(mount);
   }
 
   /** The content of its file. */

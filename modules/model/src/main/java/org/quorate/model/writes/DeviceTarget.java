@@ -94,11 +94,16 @@ record DeviceTarget(BlockDevice device, long marker, boolean cached) implements 
    * only where a completed write may still be in a cache of this host: behind a loop or NBD device.
    */
   private void flush(OpenFile file) throws IOException {
-    if (marker == UNMARKED || hasHostCache()) {
+    if (needsDevice()) {
       file.sync();
     } else {
       file.writeBack();
     }
+  }
+
+  /** Whether the proof sends a request that has to succeed. */
+  boolean needsDevice() throws IOException {
+    return !device.isGone() && (marker == UNMARKED || hasHostCache());
   }
 
   private boolean hasHostCache() throws IOException {

@@ -109,17 +109,16 @@ public final class PendingWrites {
   }
 
   /**
-   * Whether the file servers of a running VM respond within the limit. If one does not, the VM's
+   * Whether the shared storages of a running VM respond within the limit. If one does not, the VM's
    * end could not be proven, so stopping it would gain nothing.
    */
-  public boolean serversRespond(VmId vmid, Duration limit)
+  public boolean storagesRespond(VmId vmid, Duration limit)
       throws IOException, InterruptedException {
     for (Path file : records.files(vmid)) {
       Entry entry = records.read(file).orElse(null);
       if (entry != null
-          && entry.target() instanceof FileTarget image
-          && image.isShared()
-          && !FileServers.responds(image, limit)) {
+          && entry.target().isShared()
+          && !StorageResponses.responds(entry.target(), limit)) {
         return false;
       }
     }

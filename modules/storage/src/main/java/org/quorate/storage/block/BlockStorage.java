@@ -339,6 +339,11 @@ public final class BlockStorage implements ImageStorage {
     return pool.space();
   }
 
+  @Override
+  public List<Path> verifyDataPath() throws IOException {
+    return pool.verifyDataPath();
+  }
+
   private void requireRaw(DiskFormat format) {
     if (format != DiskFormat.RAW && !(format == DiskFormat.SUBVOL && pool instanceof ZfsPool)) {
       throw new InvalidInput(

@@ -382,4 +382,9 @@ final class LvmPool implements Pool {
     }
     return Storage.Space.NONE;
   }
+
+  @Override
+  public List<Path> verifyDataPath() throws IOException {
+    return group.physicalVolumes();
+  }
 }

@@ -2,6 +2,7 @@ package org.quorate.storage.block;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -110,4 +111,10 @@ interface Pool {
   }
 
   Storage.Space space() throws IOException;
+
+  /** See {@link Storage#verifyDataPath}. */
+  default List<Path> verifyDataPath() throws IOException {
+    var unused = space();
+    return List.of();
+  }
 }

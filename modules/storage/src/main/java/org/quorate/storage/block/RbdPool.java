@@ -295,4 +295,11 @@ final class RbdPool implements Pool {
     }
     throw new IOException("Ceph pool '" + wanted + "' does not exist: see 'ceph osd pool ls'");
   }
+
+  /** The list of images comes from an OSD, whereas the monitors report the usage. */
+  @Override
+  public List<Path> verifyDataPath() throws IOException {
+    var unused = takenNames();
+    return List.of();
+  }
 }

@@ -1,11 +1,18 @@
 package org.quorate.storage.block;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.quorate.model.kernel.Sysfs;
 
 /**
  * Reads and changes a volume group's metadata. LVM's own locks cover one host only (lvmlockd(8)),
@@ -40,6 +47,42 @@ record VolumeGroup(
       volumes.put(row.getFirst(), LogicalVolume.of(row));
     }
     return volumes;
+  }
+
+  /**
+   * The physical volumes in use on this host; all of them if none is. The former come from sysfs,
+   * because LVM's commands also wait for the devices of other groups.
+   */
+  List<Path> physicalVolumes() throws IOException {
+    SortedSet<Path> used = new TreeSet<>();
+    try (DirectoryStream<Path> active = Files.newDirectoryStream(Path.of("/dev", name))) {
+      for (Path volume : active) {
+        addPhysical(volume, used);
+      }
+    } catch (NoSuchFileException noneActive) {
+      // LVM is asked instead.
+    }
+    return used.isEmpty()
+        ? report("vgs", "pv_name", name).stream().map(row -> Path.of(row.getFirst())).toList()
+        : List.copyOf(used);
+  }
+
+  private static void addPhysical(Path link, Set<Path> found) throws IOException {
+    try {
+      String device = String.valueOf(link.toRealPath().getFileName());
+      Path attributes = Path.of("/sys/class/block", device);
+      if (!Sysfs.read(attributes, "dm/uuid").startsWith("LVM-")) {
+        found.add(Path.of("/dev", device));
+        return;
+      }
+      try (DirectoryStream<Path> below = Files.newDirectoryStream(attributes.resolve("slaves"))) {
+        for (Path slave : below) {
+          addPhysical(slave, found);
+        }
+      }
+    } catch (NoSuchFileException deactivated) {
+      // It is no longer in use.
+    }
   }
 
   /** How LVM's commands name a volume. */

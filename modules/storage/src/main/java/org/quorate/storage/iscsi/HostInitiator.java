@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,5 +174,19 @@ final class HostInitiator implements Initiator {
             ? "by-path/ip-" + target.endpoint() + "-iscsi-" + target.name() + "-lun-" + number
             : "by-id/" + id;
     return disks.resolve(name).toString();
+  }
+
+  /** Opens no single path, since a multipath device works without it. */
+  @Override
+  public List<Path> hostDevices() throws IOException {
+    login();
+    List<Path> found = new ArrayList<>();
+    for (var device : devices().entrySet()) {
+      found.add(Path.of(address(device.getKey(), id(device.getValue()))));
+    }
+    if (found.isEmpty()) {
+      throw new IOException("iSCSI target '" + target.name() + "' shows no LUN");
+    }
+    return found;
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.storage.iscsi;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -22,6 +23,12 @@ interface Initiator {
 
   /** The LUNs by number. */
   SortedMap<Integer, Lun> luns() throws IOException;
+
+  /** Logs in, and returns the block devices through which the host uses the LUNs, if it has any. */
+  default List<Path> hostDevices() throws IOException {
+    var unused = luns();
+    return List.of();
+  }
 
   /** Looks up one LUN; empty if the target has none with that number. */
   Optional<Lun> lun(int number) throws IOException;

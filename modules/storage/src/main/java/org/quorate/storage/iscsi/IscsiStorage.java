@@ -200,4 +200,9 @@ public final class IscsiStorage implements ImageStorage {
     long total = initiator.luns().values().stream().mapToLong(lun -> lun.size().bytes()).sum();
     return new Space(total, total, 0);
   }
+
+  @Override
+  public List<Path> verifyDataPath() throws IOException {
+    return initiator.hostDevices();
+  }
 }

@@ -35,6 +35,8 @@ public final class StorageCapacities {
   /** A reason is published to all nodes with every status. */
   private static final int REASON_MAX = 200;
 
+  static final String SILENT = "it is not responding";
+
   /** Queries a storage. */
   public interface Source {
     public Storage.Space of(StorageDefinition storage) throws IOException;
@@ -101,9 +103,14 @@ public final class StorageCapacities {
     return Duration.ofNanos(now - seen.getOrDefault(storage, now));
   }
 
+  /** Whether an unavailable storage may only be slow to answer its first query. */
+  boolean isUndecided(StorageId storage) {
+    return !failures.containsKey(storage) && absence(storage).toNanos() < VALID_NANOS;
+  }
+
   /** Why an unavailable storage is unavailable. */
   public String reason(StorageId storage) {
-    String failure = failures.getOrDefault(storage, "it is not responding");
+    String failure = failures.getOrDefault(storage, SILENT);
     String name = "storage '" + storage + "': ";
     String reason = failure.startsWith(name) ? failure.substring(name.length()) : failure;
     return reason.substring(0, Math.min(reason.length(), REASON_MAX));

@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
@@ -16,6 +18,7 @@ public final class StorageStatus {
   private final Storages storages;
   private final NodeName node;
   private final StorageCapacities spaces;
+  private final DataPaths paths;
 
   private final Optional<NewDirectories> directories;
 
@@ -29,6 +32,7 @@ public final class StorageStatus {
     this.node = node;
     this.directories = directories;
     spaces = new StorageCapacities(this::query);
+    paths = new DataPaths(storages, node);
   }
 
   private Storage.Space query(StorageDefinition storage) throws IOException {
@@ -106,6 +110,36 @@ public final class StorageStatus {
     }
     tellAbsence(storage, space, out);
     return out;
+  }
+
+  /** Adds to an enabled storage's {@link #row} whether its data is reachable, without waiting. */
+  public void addReachability(StorageDefinition storage, Map<String, Object> row) {
+    if (!storage.disabled()) {
+      Reachability found = reachability(storage, row.containsKey("absent"));
+      row.put("reachability", found.state().name().toLowerCase(Locale.ROOT));
+      if (!found.reason().isEmpty()) {
+        row.put("reason", found.reason());
+      }
+    }
+  }
+
+  /** If only its management fails, running guests work, but a start may not. */
+  private Reachability reachability(StorageDefinition storage, boolean absent) {
+    String reason = spaces.reason(storage.id());
+    try {
+      if (paths.covers(storage)) {
+        Reachability data = paths.latest(storage);
+        return absent && data.equals(Reachability.REACHABLE) ? Reachability.unknown(reason) : data;
+      }
+    } catch (IOException | InvalidInput unreadable) {
+      return Reachability.unknown(String.valueOf(unreadable.getMessage()));
+    }
+    if (!absent) {
+      return Reachability.REACHABLE;
+    }
+    return spaces.isUndecided(storage.id())
+        ? Reachability.unknown(reason)
+        : Reachability.unreachable(reason);
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
@@ -127,5 +130,44 @@ class StorageStatusTest {
       assertThat(row.get("reason")).asString().doesNotStartWith("storage 'fresh': ");
       assertThat(directory.resolve("fresh")).doesNotExist();
     }
+  }
+
+  private Map<String, Object> verifiedRow() throws Exception {
+    start();
+    Callable<Map<String, Object>> verified =
+        () -> {
+          Map<String, Object> row = row();
+          status.addReachability(storages.definition(new StorageId("fresh")), row);
+          return row;
+        };
+    return await()
+        .until(
+            verified,
+            row -> row.containsKey("reason") || !"unknown".equals(row.get("reachability")));
+  }
+
+  @Test
+  void aSharedDirectoryIsVerifiedByAWriteNextToThatOfAnotherNode() throws Exception {
+    Path root = Files.createDirectory(directory.resolve("fresh"));
+    define("\tshared 1\n\tcontent images\n", Duration.ZERO);
+    assertThat(verifiedRow()).as("an empty mount point").containsEntry("reachability", "unknown");
+
+    Path other = Files.createFile(root.resolve(".quorate-probe-node1"));
+    assertThat(verifiedRow()).containsEntry("reachability", "reachable");
+
+    Files.delete(root.resolve(".quorate-probe-node2"));
+    Files.createSymbolicLink(root.resolve(".quorate-probe-node2"), other);
+    assertThat(verifiedRow())
+        .containsEntry("active", 1)
+        .containsEntry("reachability", "unreachable");
+    assertThat(other).isEmptyFile();
+  }
+
+  @Test
+  void aStorageIsLostOnlyWithAllOfItsDevices() {
+    Reachability lost = Reachability.unreachable("timeout");
+    assertThat(Reachability.ofDevices(List.of(lost, lost))).isEqualTo(lost);
+    assertThat(Reachability.ofDevices(List.of(lost, Reachability.REACHABLE)).state())
+        .isEqualTo(Reachability.State.UNKNOWN);
   }
 }

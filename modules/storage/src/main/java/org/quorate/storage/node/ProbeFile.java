@@ -1,0 +1,97 @@
+package org.quorate.storage.node;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.StreamSupport;
+import org.quorate.model.NodeName;
+import org.quorate.model.config.Flag;
+import org.quorate.model.io.ReadFailure;
+import org.quorate.storage.Storage;
+import org.quorate.storage.StorageDefinition;
+
+/**
+ * A node's file on a shared directory storage. Only a write shows that guests can write: statfs(2)
+ * is answered from memory on a block device and by the monitors on CephFS, and succeeds on a
+ * read-only export.
+ */
+record ProbeFile(StorageDefinition storage, NodeName node) {
+  private static final String PREFIX = ".quorate-probe-";
+
+  /** More than a jumbo frame, so that a path with too small an MTU fails. */
+  private static final int BYTES = 16_384;
+
+  private static final long FULL_BYTES = 1 << 20;
+
+  /**
+   * May block for as long as the storage does.
+   *
+   * @param space as the storage has just reported it
+   * @throws IOException if the storage fails
+   */
+  Reachability verify(Storage.Space space) throws IOException {
+    if (space.total() == 0) {
+      throw new IOException("directory '" + storage.directory() + "' does not exist");
+    }
+    try {
+      write();
+    } catch (IOException failed) {
+      String why = "cannot write '" + path() + "': " + ReadFailure.message(failed);
+      if (space.available() < FULL_BYTES
+          || why.contains("No space left")
+          || why.contains("quota exceeded")) {
+        return Reachability.unknown("it is full"); // which no relocation would change
+      }
+      if (!Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
+        throw new IOException(why, failed);
+      }
+      // A directory that no node can write is read-only on purpose.
+      return othersHaveWritten() ? Reachability.unknown(why) : Reachability.REACHABLE;
+    }
+    return isKnownToBeMounted() || othersHaveWritten()
+        ? Reachability.REACHABLE
+        : Reachability.unknown(
+            "no other node has written to '%s'. Mount the storage there, and set is_mountpoint"
+                .formatted(storage.directory()));
+  }
+
+  private boolean isKnownToBeMounted() {
+    return storage.isNetworkFileSystem()
+        || storage
+            .option("is_mountpoint")
+            .filter(value -> Flag.parse(value).orElse(true))
+            .isPresent();
+  }
+
+  private Path path() {
+    return storage.directory().resolve(PREFIX + node);
+  }
+
+  private void write() throws IOException {
+    try (FileChannel file =
+        FileChannel.open(
+            path(),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE,
+            LinkOption.NOFOLLOW_LINKS)) {
+      file.write(ByteBuffer.allocate(BYTES));
+      file.force(false);
+    }
+  }
+
+  private boolean othersHaveWritten() throws IOException {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(storage.directory(), PREFIX + "*")) {
+      return StreamSupport.stream(files.spliterator(), false)
+          .anyMatch(file -> !file.equals(path()));
+    } catch (DirectoryIteratorException failed) {
+      throw failed.getCause();
+    }
+  }
+}
