@@ -21,6 +21,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.storage.BlockedGuests;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -84,7 +85,10 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
     return switch (verdict) {
       case EvacuationVerdict.Stay stay -> "it stays, because " + stay.reason().text();
       case EvacuationVerdict.Leave leave when leave.cause().kind() == ImpairmentKind.STORAGE ->
-          "it is restarted on another node, provided that its node can rule out a late write";
+          BlockedGuests.noteOf(impairments(), record.node())
+              .map(why -> "it waits, because " + why)
+              .orElse(
+                  "it is restarted on another node, provided that its node can rule out a late write");
       case EvacuationVerdict.Leave leave ->
           ImpairmentText.olderMaster(impairments(), situation.status())
               .map(why -> "it stays, because " + why)

@@ -7,7 +7,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -62,7 +61,7 @@ public record BlockedGuests(
 
   /** The {@link Stepped#note} in a node's report; a clause. */
   public static Optional<String> noteOf(Impairments impairments, NodeName node) {
-    return Stream.ofNullable(impairments.reports().get(node))
+    return Optional.ofNullable(impairments.reports().get(node)).stream()
         .flatMap(report -> report.notes().stream())
         .filter(note -> note.startsWith(QUEUED))
         .findFirst();

@@ -3,6 +3,7 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.stream.StreamSupport;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Flag;
-import org.quorate.model.io.ReadFailure;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 
@@ -42,13 +42,21 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
     try {
       write();
     } catch (IOException failed) {
-      String why = "cannot write '" + path() + "': " + ReadFailure.message(failed);
+      String why =
+          "a test write failed: "
+              + (failed instanceof AccessDeniedException
+                  ? "permission denied"
+                  : failed.getMessage());
       if (space.available() < FULL_BYTES
           || why.contains("No space left")
           || why.contains("quota exceeded")) {
         return Reachability.unknown("it is full"); // which no relocation would change
       }
-      if (!Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
+      boolean refused =
+          failed instanceof AccessDeniedException
+              || why.contains("Read-only")
+              || why.contains("not permitted");
+      if (!refused || !Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
         throw new IOException(why, failed);
       }
       // A directory that no node can write is read-only on purpose.
