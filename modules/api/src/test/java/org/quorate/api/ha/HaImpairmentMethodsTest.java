@@ -189,7 +189,7 @@ class HaImpairmentMethodsTest extends HaStory {
     refused(Verb.PUT, OPTIONS, Map.of("uplink", "report", "digest", "0"), "");
     assertThat(directory.resolve("quorate.cfg"))
         .hasContent(
-            "# ours\nimpairments: later=1,uplink=avoid,storage=relocate,quarantine=avoid,pressure=migrate\nha: absorb=1\n");
+            "# ours\nimpairments: later=1,uplink=avoid,storage=relocate,quarantine=avoid,pressure=migrate,storage-reset=1\nha: absorb=1\n");
     set("delete", "later,uplink,storage,quarantine,pressure");
     assertThat(directory.resolve("quorate.cfg")).hasContent("# ours\nha: absorb=1\n");
   }
