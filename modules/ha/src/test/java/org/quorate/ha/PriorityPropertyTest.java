@@ -148,6 +148,7 @@ class PriorityPropertyTest {
               .isTrue();
           preempted.add((ServiceId) fields.get("service"));
           shutdowns++;
+          cluster.stage.locked.add(preempted.getLast()); // so that its shutdown takes time
         }
         default -> {}
       }
@@ -155,6 +156,9 @@ class PriorityPropertyTest {
 
     void rounds(int count) {
       for (int i = 0; i < count; i++) {
+        if (recovered.isEmpty()) {
+          cluster.stage.locked.clear();
+        }
         recovered.clear();
         cluster.rounds(1);
         for (NodeName node : cluster.nodeGib.keySet()) {
