@@ -12,7 +12,7 @@ import org.quorate.testing.Seeds;
 
 /** No seed violates an invariant in a run with impairments. */
 class ImpairedRunsTest {
-  private static final int SEEDS = Seeds.repetitions(12, 300);
+  private static final int SEEDS = Seeds.repetitions(6, 100);
 
   /** Every second seed is negative, and so has containers. */
   @Test

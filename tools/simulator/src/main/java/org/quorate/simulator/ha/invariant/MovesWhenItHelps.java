@@ -186,7 +186,9 @@ public final class MovesWhenItHelps extends Invariant {
                 .anyMatch(rule -> rule.resources().contains(guest));
     boolean canEnd =
         due.cause().equals(Facilities.STORAGE)
-            ? !node.isStuck(guest) && restartedMs.getOrDefault(guest, lookedMs) >= due.sinceMs()
+            ? !node.isStuck(guest)
+                && !node.cannotRelease(guest)
+                && restartedMs.getOrDefault(guest, lookedMs) >= due.sinceMs()
             : node.isStartable(guest) && !node.mayLackStorage();
     return canEnd
         && !mayWaitForOthers
