@@ -40,7 +40,7 @@ public final class AvoidsImpairedNodes extends Invariant {
     for (Move move : Move.of(world, round)) {
       if (move.isFailback(world, round.after()) || hasAlternative(world, round, move)) {
         check(!keepsCrashing(world, round.before(), move), () -> move + ", which keeps failing");
-        if (world.node(round.by()).writes(Facilities.LAG_MS)) {
+        if (world.node(round.by()).isPrompt(Facilities.LAG_MS)) {
           for (Facility facility : world.demands.monitoring().concerns(move.guest())) {
             check(
                 !lacks(world, move, facility),

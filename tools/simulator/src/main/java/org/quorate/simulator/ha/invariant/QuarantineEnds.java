@@ -40,7 +40,7 @@ public final class QuarantineEnds extends Invariant {
           times >= settings.number(ImpairmentOption.QUARANTINE_FAILURES),
           () -> node + " is quarantined after " + times + " absences");
       long stableMs = world.schedule.nowMs() - returnedMs.getOrDefault(node, 0L);
-      if (Placements.clocksAreRight(world) && world.node(round.by()).writes(ROUND_MS)) {
+      if (Placements.clocksAreRight(world) && world.node(round.by()).isPrompt(ROUND_MS)) {
         check(
             stableMs <= settings.number(ImpairmentOption.QUARANTINE_TIME) * 1000L + ROUND_MS,
             () -> node + " is still quarantined after " + stableMs / 1000 + " s in service");

@@ -89,7 +89,7 @@ public final class Facilities {
     return !self.isSound()
         || self.profile() != Profile.FAST
         || !self.hasOpenEpoch()
-        || !self.writes(LOOK_EVERY_MS)
+        || !self.isPrompt(LOOK_EVERY_MS)
         || !self.hears(self, LOOK_EVERY_MS)
         || self.nowMs() - self.daemonSinceMs() <= LOOK_EVERY_MS;
   }

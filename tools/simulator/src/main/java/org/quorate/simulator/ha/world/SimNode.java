@@ -85,6 +85,10 @@ public final class SimNode {
 
   private @Nullable HaProcess process;
   private long pausedUntilMs;
+
+  /** The latest end of any pause; steps that it has delayed wait even if it is cut short. */
+  private long delayedUntilMs;
+
   private Profile profile;
   private long filesSlowMs;
   private boolean filesFail;
@@ -302,6 +306,7 @@ public final class SimNode {
   public void pauseDaemon(long ms) {
     world.tell(() -> name + "'s HA daemon hangs for " + ms + " ms");
     pausedUntilMs = world.schedule.nowMs() + ms;
+    delayedUntilMs = Math.max(delayedUntilMs, pausedUntilMs);
     watchdog.keeperStops();
   }
 
@@ -691,6 +696,11 @@ public final class SimNode {
         && heldWrites == null
         && filesSlowMs == 0
         && world.schedule.nowMs() - sinceMs > forMs;
+  }
+
+  /** The same, and none of its steps was still delayed by a pause. */
+  public boolean isPrompt(long forMs) {
+    return writes(forMs) && world.schedule.nowMs() - delayedUntilMs > forMs;
   }
 
   public long nowMs() {
