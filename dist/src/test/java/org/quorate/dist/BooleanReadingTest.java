@@ -35,6 +35,9 @@ class BooleanReadingTest {
           Map.entry("model/config/Flag.java", "case "), // the one place
           Map.entry("ha/lrm/Jobs.java", "timeout"), // a number
           Map.entry("ha/manage/commands/RequestProgress.java", "timeout"), // a number
+          Map.entry("ha/sensor/BridgeUplinks.java", "carrier"), // sysfs
+          Map.entry("ha/sensor/NeighborQuery.java", "responses"), // a number
+          Map.entry("ha/sensor/SmartSensor.java", "size"), // a number
           Map.entry("guest/config/Memory.java", "shares"), // a number
           Map.entry("guest/backup/job/", "case \"0\" -> \"\""), // a choice of compression
           Map.entry("ha/files/Json.java", "asString"), // Perl's truth in Proxmox VE's JSON

@@ -1,6 +1,7 @@
 package org.quorate.corosync.conf;
 
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
@@ -30,6 +31,18 @@ public record LinkAddress(String value) {
   /** Whether it needs no name resolution. */
   public boolean isIp() {
     return isIp(value);
+  }
+
+  /** Whether the text is an IP address that another host can have. */
+  public static boolean isUnicast(String text) {
+    if (!isIp(text) || text.equals("255.255.255.255")) {
+      return false;
+    }
+    InetAddress address = InetAddress.ofLiteral(text);
+    return !address.isAnyLocalAddress()
+        && !address.isLoopbackAddress()
+        && !address.isMulticastAddress()
+        && address instanceof Inet6Address == text.contains(":");
   }
 
   private static boolean isIp(String text) {

@@ -48,9 +48,12 @@ public final class HaFileNotices {
           Map.entry("vm", RESOURCE),
           Map.entry("ct", RESOURCE),
           Map.entry("group", KnownOptions.of("nodes restricted nofailback comment")),
-          Map.entry("node-affinity", KnownOptions.of("resources nodes strict disable comment order")),
-          Map.entry("resource-affinity", KnownOptions.of("resources affinity disable comment order")),
-          Map.entry(OrderRule.TYPE, KnownOptions.of("resources after ready timeout disable comment")),
+          Map.entry(
+              "node-affinity", KnownOptions.of("resources nodes strict disable comment order")),
+          Map.entry(
+              "resource-affinity", KnownOptions.of("resources affinity disable comment order")),
+          Map.entry(
+              OrderRule.TYPE, KnownOptions.of("resources after ready timeout disable comment")),
           Map.entry("probe", KnownOptions.of("check " + String.join(" ", ProbesFile.OPTIONAL))),
           Map.entry(PriorityFile.TYPE, KnownOptions.of(String.join(" ", PriorityFile.KEYS))),
           Map.entry(DefaultsFile.SCOPE, KnownOptions.of("enable")),
