@@ -60,6 +60,7 @@ class ApiBoundaryTest {
           "update.RemoteNodes",
           // Adapters between modules that must not depend on each other.
           "bulk.HaBulkControl",
+          "ha.IdleGuests",
           "daemon.LocalGuestStates",
           "daemon.LocalGuests",
           "daemon.NodeState",

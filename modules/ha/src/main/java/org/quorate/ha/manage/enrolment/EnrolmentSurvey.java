@@ -43,7 +43,7 @@ import org.quorate.model.replication.ReplicaState;
  * check.
  */
 public final class EnrolmentSurvey {
-  /** The status value by which a node says that it enrols its guests. Earlier releases do not. */
+  /** The status value by which a node says that it enrols its guests. Release 0.3.0 does not. */
   public static final String KEY = "quorate-enrolment";
 
   /** Reads the pool of each guest that is in one, by VMID. */
