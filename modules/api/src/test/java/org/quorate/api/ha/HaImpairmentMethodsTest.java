@@ -190,7 +190,7 @@ class HaImpairmentMethodsTest extends HaStory {
     assertThat(directory.resolve("quorate.cfg"))
         .hasContent(
             "# ours\nimpairments: later=1,uplink=avoid,storage=relocate,quarantine=avoid,pressure=migrate,storage-reset=1\nha: absorb=1\n");
-    set("delete", "later,uplink,storage,quarantine,pressure");
+    set("delete", "later,uplink,storage,quarantine,pressure,storage-reset");
     assertThat(directory.resolve("quorate.cfg")).hasContent("# ours\nha: absorb=1\n");
   }
 

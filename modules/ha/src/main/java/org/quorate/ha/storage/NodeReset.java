@@ -63,7 +63,7 @@ public record NodeReset(
   /** The reset harms nothing. */
   public record Allowed() implements Verdict {}
 
-  /** It will be allowed once these VMs, and those that are under way, have migrated. */
+  /** It will be allowed once these VMs, and those that are in flight, have migrated. */
   public record AfterMigrations(Map<ServiceId, NodeName> targets) implements Verdict {}
 
   /** It is not allowed; the reason is a clause. */

@@ -56,7 +56,7 @@ final class DataPaths {
     this.node = node;
   }
 
-  /** The others have no guest that could leave, or connect anew for each query of their usage. */
+  /** The others have no guest that could leave, or reconnect for each query of their usage. */
   boolean covers(StorageDefinition storage) throws IOException {
     return storage.shared()
         && storage.holdsVolumes()
