@@ -30,6 +30,7 @@ import org.quorate.ha.impairment.ImpairmentWatch;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.NodeFailures;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.placement.ReplicaPlacement;
 import org.quorate.ha.rules.GroupsFile;
@@ -168,6 +169,52 @@ class ImpairedNodeStoryTest {
     rounds(4);
     fail("node2");
     assertThat(host(VM)).isNotEqualTo("node2");
+  }
+
+  @Test
+  void aFailoverPrefersAFailingDiskToNoMemory() {
+    lacks("node1", DISK);
+    stage.placement =
+        stage.placement.with(
+            ReplicaPlacement.NONE.with(
+                new NodeMemory(Map.of(node("node3"), 8L), Map.of(sid(VM), 16L), Map.of())));
+    fail("node2");
+    assertThat(host(VM)).isEqualTo("node1");
+  }
+
+  @Test
+  void anUplinkThatAllNodesLackHidesNoOtherFault() {
+    guest("vm:101", "node2", LAN, DMZ);
+    List.of("node1", "node3").forEach(name -> lacks(name, LAN));
+    lacks("node2", LAN, DMZ);
+    rounds(6);
+    assertThat(host("vm:101")).isNotEqualTo("node2");
+  }
+
+  @Test
+  void aGuestWhoseStorageFailsWithItsUplinkIsRestartedOnAVerifiedNode() {
+    rules(HOME);
+    readings.put(node("node1"), SensorReading.of(Map.of(), Set.of(LAN)));
+    readings.put(node("node2"), SensorReading.of(Map.of(LAN, ""), Set.of()));
+    rounds(3);
+    lacks("node2", LAN, NAS);
+    rounds(14);
+    assertThat(stage.serviceChanges).doesNotContain("started migrate");
+    stage.unhealthy.put(sid(VM), Remedy.RELOCATE);
+    rounds(8);
+    assertThat(host(VM)).isEqualTo("node3");
+  }
+
+  @Test
+  void aPrecautionDoesNotDelayGuestsWithoutNetwork() {
+    settings = ImpairmentSettings.parse("uplink=migrate,hardware=migrate,hardware-grace=0");
+    guest("vm:101", "node3", DMZ);
+    stage.at("node3").lrmRuns = false; // its migration does not end
+    lacks("node3", DISK);
+    lacks("node2", LAN);
+    rounds(5);
+    assertThat(stage.state("vm:101")).isEqualTo(ServiceState.MIGRATE);
+    assertThat(host(VM)).isEqualTo("node1");
   }
 
   @Test

@@ -217,6 +217,7 @@ public final class AffinityPlan {
     return !unavailable.test(sid, target)
         && !placement.starts().report(target).withoutLock()
         && !placement.impairments().isReloading(target)
+        && !placement.impairments().mayReset(target)
         && placement.impairments().of(sid, target).findAny().isEmpty()
         && !placement.eligibility().isUnfitForNow(sid, target, rules)
         && allowed(sid).preferred(sid, Set.of(record(sid).node(), target)).contains(target);

@@ -24,6 +24,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentOption;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.PastEvacuations;
+import org.quorate.ha.placement.Bundles;
 import org.quorate.ha.placement.Preference;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.scheduling.Occupancy;
@@ -46,6 +47,9 @@ public final class EvacuationPlan {
   /** A node that has stopped no guest this long after its grace period lets others go first. */
   private static final long TURN_SECONDS = 60;
 
+  /** A storage behind the same cable as an uplink is found unreachable within this time. */
+  private static final long STORAGE_CHECK_SECONDS = 60;
+
   private final PlacementReading placement;
   private final Impairments impairments;
   private final CompiledRules rules;
@@ -62,6 +66,9 @@ public final class EvacuationPlan {
 
   /** The nodes that guests are leaving; grows with the plan. */
   private final Set<NodeName> emptying = new HashSet<>();
+
+  /** Those of them whose guests are out of service; a precaution elsewhere must not delay these. */
+  private final Set<NodeName> urgent = new HashSet<>();
 
   private final Map<ServiceId, EvacuationVerdict> verdicts = new LinkedHashMap<>();
 
@@ -122,7 +129,7 @@ public final class EvacuationPlan {
                           if (record.state() == ServiceState.STARTED) {
                             concerned.add(Map.entry(sid, cause));
                           } else if (record.target() != null && isDue(sid, cause)) {
-                            emptying.add(record.node());
+                            countEvacuation(record.node(), cause);
                           }
                         }));
     concerned.sort(Map.Entry.comparingByKey(Importance.order(configs)));
@@ -133,6 +140,13 @@ public final class EvacuationPlan {
       }
     }
     return Collections.unmodifiableMap(verdicts);
+  }
+
+  private void countEvacuation(NodeName node, Impairment cause) {
+    emptying.add(node);
+    if (!cause.kind().concernsAllGuests()) {
+      urgent.add(node);
+    }
   }
 
   /** An unreachable storage comes first, because a migration would wait for it. */
@@ -148,7 +162,8 @@ public final class EvacuationPlan {
                     && (!one.kind().concernsAllGuests() || one.kind() == ImpairmentKind.HARDWARE))
         .min(
             Comparator.comparing((Impairment one) -> one.kind() != ImpairmentKind.STORAGE)
-                .thenComparing(one -> !isDue(sid, one)));
+                .thenComparing(one -> !isDue(sid, one))
+                .thenComparing(one -> impairments.isWidespread(one.facility())));
   }
 
   private boolean isDue(ServiceId sid, Impairment cause) {
@@ -182,7 +197,7 @@ public final class EvacuationPlan {
     if (verdict instanceof Leave(_, NodeName target)) {
       if (!restart
           || cause.seconds() < impairments.settings().graceSeconds(cause.kind()) + TURN_SECONDS) {
-        emptying.add(node);
+        countEvacuation(node, cause);
       }
       for (ServiceId member : leaving) {
         verdicts.put(member, verdict);
@@ -231,8 +246,25 @@ public final class EvacuationPlan {
 
   private boolean canMigrate(ServiceId sid, ServiceRecord record) {
     return record.running()
+        && !awaitsStorageCheck(sid, record.node())
         && !placement.starts().stalled().contains(record.node())
         && impairments.fault(sid, record.node(), ImpairmentKind.STORAGE).isEmpty();
+  }
+
+  /** A migration would hang if the storage has failed together with the uplink. */
+  private boolean awaitsStorageCheck(ServiceId sid, NodeName node) {
+    return impairments.of(node).stream()
+            .anyMatch(
+                one ->
+                    one.kind() == ImpairmentKind.UPLINK
+                        && one.isActive()
+                        && one.seconds() < STORAGE_CHECK_SECONDS)
+        && impairments.needs(sid).stream()
+            .filter(
+                need -> need.kind() == ImpairmentKind.STORAGE && !impairments.monitors(node, need))
+            .anyMatch(
+                need ->
+                    usage.nodes().stream().anyMatch(other -> impairments.monitors(other, need)));
   }
 
   private EvacuationVerdict place(ServiceId sid, List<ServiceId> bundle, Impairment cause) {
@@ -252,7 +284,8 @@ public final class EvacuationPlan {
     if (any.isEmpty()) {
       return new Stay(cause, Reason.NO_TARGET);
     }
-    targets.removeIf(target -> !fits(bundle, target));
+    targets.removeIf(
+        target -> !Bundles.fits(bundle, target, placement.replicas().memory(), services));
     Optional<NodeName> fitting = best(sid, targets);
     // A guest without its storage is down, and is placed as in a failover.
     if (fitting.isEmpty()
@@ -260,8 +293,9 @@ public final class EvacuationPlan {
         && impairments.settings().number(ImpairmentOption.OVERCOMMIT) == 0) {
       return new Stay(cause, Reason.NO_MEMORY);
     }
-    return emptying.contains(node)
-            || emptying.size() < impairments.settings().number(ImpairmentOption.MAX_NODES)
+    Set<NodeName> ahead = cause.kind().concernsAllGuests() ? emptying : urgent;
+    return ahead.contains(node)
+            || ahead.size() < impairments.settings().number(ImpairmentOption.MAX_NODES)
         ? new Leave(cause, fitting.orElse(any.get()))
         : new Stay(cause, Reason.NODE_LIMIT);
   }
@@ -271,12 +305,6 @@ public final class EvacuationPlan {
         .selection(rules.about(sid).within(Map.of(sid, targets)), usage, services)
         .choose(sid, record(sid), true, Preference.BEST_SCORE)
         .node();
-  }
-
-  private boolean fits(List<ServiceId> bundle, NodeName target) {
-    Map<ServiceId, ServiceRecord> after = bundle.size() == 1 ? services : new HashMap<>(services);
-    bundle.stream().skip(1).forEach(partner -> after.put(partner, moving(partner, target)));
-    return placement.replicas().memory().shortage(bundle.getFirst(), target, after).isEmpty();
   }
 
   private ServiceRecord moving(ServiceId sid, NodeName target) {

@@ -3,6 +3,7 @@ package org.quorate.ha.crm;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.quorate.ha.HaEvent;
@@ -106,12 +107,7 @@ final class RoundImpairments {
               leaving.put(sid, record.node());
             }
           });
-      EvacuationPlan.of(
-              round.reading.placement(),
-              round.rules.compiled(),
-              round.status(),
-              round.configs,
-              this::isUnavailable)
+      plan()
           .forEach(
               (sid, verdict) -> {
                 if (verdict instanceof EvacuationVerdict.Leave(Impairment cause, NodeName target)) {
@@ -123,6 +119,23 @@ final class RoundImpairments {
               });
     }
     past = past.step(leaving, round.reading.wallSeconds());
+  }
+
+  private Map<ServiceId, EvacuationVerdict> plan() {
+    return EvacuationPlan.of(
+        round.reading.placement(),
+        round.rules.compiled(),
+        round.status(),
+        round.configs,
+        this::isUnavailable);
+  }
+
+  /** Where a guest goes that its node has stopped for a lost storage. */
+  Optional<NodeName> restartTarget(ServiceId sid) {
+    return impairments.fault(sid, round.record(sid).node(), ImpairmentKind.STORAGE).isPresent()
+            && plan().get(sid) instanceof EvacuationVerdict.Leave leave
+        ? Optional.of(leave.target())
+        : Optional.empty();
   }
 
   /**

@@ -197,7 +197,10 @@ final class RoundPriorities {
       return usual;
     }
     if (usual.equals(current)) {
-      set(sid, null);
+      // Its preferred node may only be avoided for now, and still be full.
+      if (round.reading.placement().eligibility().avoided(sid, round.rules.compiled()).isEmpty()) {
+        set(sid, null);
+      }
       return usual;
     }
     return selection(sid, entry).failbackTarget(usual);

@@ -93,7 +93,11 @@ final class RoundScheduling {
   Optional<NodeName> choose(ServiceId sid, Preference preference) {
     ServiceRecord service = round.record(sid);
     Optional<NodeName> able =
-        preference == Preference.NONE ? nodeThatCanStart(sid, service) : Optional.empty();
+        switch (preference) {
+          case NONE -> nodeThatCanStart(sid, service);
+          case TRY_NEXT -> round.impairments.restartTarget(sid);
+          case BEST_SCORE -> Optional.empty();
+        };
     if (able.isPresent()) {
       return able;
     }

@@ -59,7 +59,7 @@ public final class ImpairmentJson {
       }
       return Optional.of(json.path("away"))
           .filter(JsonNode::isObject)
-          .map(ImpairmentJson::ofEarlierRelease);
+          .map(ImpairmentJson::ofStorages);
     } catch (InvalidInput | JacksonException damaged) {
       return Optional.empty();
     }
@@ -94,7 +94,7 @@ public final class ImpairmentJson {
         false);
   }
 
-  private static ImpairmentReport ofEarlierRelease(JsonNode away) {
+  private static ImpairmentReport ofStorages(JsonNode away) {
     List<Impairment> impairments = new ArrayList<>();
     for (Map.Entry<String, JsonNode> one : away.properties()) {
       long seconds = Math.max(0, one.getValue().asLong(0));

@@ -140,6 +140,18 @@ public record Impairments(
     return 2 * all.stream().filter(node -> of(node).stream().anyMatch(same)).count() > all.size();
   }
 
+  /** Whether the node may be emptying itself for a reset, which an optional move must not undo. */
+  public boolean mayReset(NodeName node) {
+    return settings.number(ImpairmentOption.STORAGE_RESET) == 1
+        && of(node).stream()
+            .anyMatch(
+                one ->
+                    one.kind() == ImpairmentKind.STORAGE
+                        && one.stage() == Impairment.Stage.CONFIRMED
+                        && !isWidespread(one.facility())
+                        && needs.values().stream().anyMatch(its -> its.contains(one.facility())));
+  }
+
   /** See {@link ImpairmentReport#monitors}. */
   public boolean monitors(NodeName node, Facility facility) {
     ImpairmentReport report = reports.get(node);

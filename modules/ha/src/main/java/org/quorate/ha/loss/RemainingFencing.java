@@ -14,7 +14,7 @@ import org.quorate.model.NodeName;
  * @param devices those of the priorities at which every device works
  * @param storages those that can reject its writes
  * @param lost the devices and storages that no longer can
- * @param skipped the number of priorities that are tried in vain first
+ * @param skipped the number of priorities that fail first
  */
 record RemainingFencing(
     List<String> devices, List<String> storages, List<String> lost, int skipped) {

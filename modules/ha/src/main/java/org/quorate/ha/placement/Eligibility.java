@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentAction;
 import org.quorate.ha.impairment.ImpairmentKind;
@@ -50,15 +51,13 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
     Optional<Impairment> storage = impairments.fault(sid, node, ImpairmentKind.STORAGE);
     if (storage.isPresent()
         || record.state() != ServiceState.STARTED
-        || !record.failedNodes().isEmpty()) {
+        || !record.failedNodes().isEmpty()
+        || starts.awaited(sid, record.node()).isPresent()) {
       return storage;
     }
     return objections(sid, node, rules)
         .filter(one -> one.kind() == ImpairmentKind.UPLINK && one.isActive())
-        .filter(
-            one ->
-                impairments.of(record.node()).stream()
-                    .noneMatch(own -> own.isActive() && own.facility().equals(one.facility())))
+        .filter(one -> !lacks(record.node(), one.facility()))
         .findFirst();
   }
 
@@ -146,24 +145,38 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
    * node that is quarantined or has failing hardware; {@link NodeSelection} prefers the others.
    */
   public boolean isVerified(ServiceId sid, NodeName own, NodeName target, Impairment cause) {
-    boolean precaution = cause.kind().concernsAllGuests();
     return impairments.reports().containsKey(target)
         && !impairments.isReloading(target)
         && !starts.stalled().contains(target)
         && !starts.report(target).withoutLock()
-        && impairments
-            .of(sid, target)
-            .allMatch(
-                one ->
-                    one.kind() == ImpairmentKind.PRESSURE
-                        || (!precaution && one.kind().concernsAllGuests()))
+        && impairments.of(sid, target).noneMatch(one -> matters(one.facility(), own, cause))
         && impairments.needs(sid).stream()
-            .filter(need -> impairments.monitors(own, need))
-            .filter(need -> need.kind() == cause.kind() || !isEarlierRelease(target))
+            .filter(need -> impairments.monitors(own, need) && matters(need, own, cause))
+            .filter(need -> need.kind() == cause.kind() || !reportsOnlyStorages(target))
             .allMatch(need -> impairments.monitors(target, need));
   }
 
-  private boolean isEarlierRelease(NodeName node) {
+  /** Whether a guest that leaves its node for this cause must find the facility intact. */
+  private boolean matters(Facility facility, NodeName own, Impairment cause) {
+    return switch (facility.kind()) {
+      case STORAGE -> true;
+      case UPLINK ->
+          facility.equals(cause.facility())
+              || (!lacks(own, facility)
+                  && (cause.kind() != ImpairmentKind.STORAGE
+                      || impairments.settings().action(ImpairmentKind.UPLINK)
+                          != ImpairmentAction.REPORT));
+      case HARDWARE, QUARANTINE -> cause.kind().concernsAllGuests();
+      case PRESSURE -> false;
+    };
+  }
+
+  private boolean lacks(NodeName node, Facility facility) {
+    return impairments.of(node).stream()
+        .anyMatch(one -> one.isActive() && one.facility().equals(facility));
+  }
+
+  private boolean reportsOnlyStorages(NodeName node) {
     ImpairmentReport report = impairments.reports().get(node);
     return report != null && report.storagesOnly();
   }

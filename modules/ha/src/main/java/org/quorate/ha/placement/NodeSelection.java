@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.scheduling.Usage;
@@ -90,8 +91,24 @@ public record NodeSelection(
     return avoided.isEmpty()
         ? Optional.empty()
         : without(avoided, sid, service, failback, preference)
+            .filter(narrowed -> !overloads(narrowed, sid, service, failback, preference))
             .or(() -> without(eligibility.unusable(sid, rules), sid, service, failback, preference))
             .or(() -> without(eligibility.starts().stalled(), sid, service, failback, preference));
+  }
+
+  /** A node that is only at risk is better than one without memory for the guest. */
+  private boolean overloads(
+      NodeSelection narrowed,
+      ServiceId sid,
+      ServiceRecord service,
+      boolean failback,
+      Preference preference) {
+    Predicate<NodeName> fits =
+        node ->
+            node.equals(service.node())
+                || replicas.memory().shortage(sid, node, services).isEmpty();
+    return narrowed.best(sid, service, failback, preference).node().filter(fits).isEmpty()
+        && best(sid, service, failback, preference).node().filter(fits).isPresent();
   }
 
   private Optional<NodeSelection> without(

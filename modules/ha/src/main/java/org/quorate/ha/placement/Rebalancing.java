@@ -1,6 +1,7 @@
 package org.quorate.ha.placement;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,7 +122,9 @@ public final class Rebalancing {
       NonStrictRules nonStrict) {
     Set<NodeName> stalled = eligibility.starts().stalled();
     Set<NodeName> pressured = pressured(eligibility);
-    Set<NodeName> busy = eligibility.impairments().pressured(Set.of(Impairment.Stage.values()));
+    Set<NodeName> busy =
+        new HashSet<>(eligibility.impairments().pressured(Set.of(Impairment.Stage.values())));
+    usage.nodes().stream().filter(eligibility.impairments()::mayReset).forEach(busy::add);
     Violations violations = new Violations(nonStrict, services, usage.nodes());
     List<Migration> migrations = new ArrayList<>();
     for (Map.Entry<ServiceId, SortedSet<ServiceId>> bundle :
