@@ -15,7 +15,6 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.live.Evacuation;
-import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.ha.status.Disarm;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -119,9 +118,8 @@ public final class CrmCommandMethods implements MethodSet {
   private Map<String, Object> move(Call call, String how) throws IOException {
     ServiceId sid = commands.resolve(call.path("sid"));
     NodeName target = new NodeName(call.string("node"));
-    Optional<LiveImpairments.Objection> objection = commands.objection(sid, target);
     Map<String, Object> answer = commands.order(sid, how, target).data();
-    objection.ifPresent(one -> answer.put("warning", one.warning()));
+    commands.objection(sid, target).ifPresent(one -> answer.put("warning", one.warning()));
     return answer;
   }
 
