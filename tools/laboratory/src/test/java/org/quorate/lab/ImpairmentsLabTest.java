@@ -45,6 +45,14 @@ class ImpairmentsLabTest {
   /** Longer than a round of the master, in which it would have moved a guest. */
   private static final Duration A_ROUND = Duration.ofSeconds(12);
 
+  private static final String MOUNT_FILER =
+      """
+      mkdir -p /srv/filer
+      setsid bindfs -f /mnt/shared /srv/filer </dev/null >/var/log/bindfs.log 2>&1 &
+      echo $! >/run/filer.pid
+      until mountpoint -q /srv/filer; do sleep 0.1; done
+      """;
+
   private OutageCluster cluster;
 
   /** Cleared while the cluster is being restored; if that fails, the other steps are skipped. */
@@ -60,7 +68,8 @@ class ImpairmentsLabTest {
         step("blocked write", this::blockedWrite),
         step("failing hardware", this::failingHardware),
         step("lasting pressure", this::lastingPressure),
-        step("repeated failures", this::repeatedFailures));
+        step("repeated failures", this::repeatedFailures),
+        step("queued write", this::queuedWrite));
   }
 
   private DynamicTest step(String name, ThrowingConsumer<OutageEffects> fault) {
@@ -203,6 +212,32 @@ class ImpairmentsLabTest {
 
     type("ha-manager impairments release node2");
     VM.awaitStartedOn(HOST);
+    type("ha-manager rules remove home");
+  }
+
+  /** A stopped FUSE daemon keeps a write in the kernel, as a hard NFS mount does. */
+  private void queuedWrite(OutageEffects effects) throws IOException {
+    for (LabNode node : cluster.members) {
+      LAB.run(node, "bash", "-ec", MOUNT_FILER);
+    }
+    type("pvesm add dir filer --path /srv/filer --shared 1 --is_mountpoint 1 --content images");
+    HeartbeatGuest guest = HeartbeatGuest.ofNode(LAB.plan, LAB.paths, HOST);
+    guest.create(HOST, "filer");
+    guest.makeHighlyAvailable(HOST);
+    String boot = guest.firstBeat(HOST);
+    String working = VM.boot();
+
+    LAB.run(HOST, "sh", "-c", "kill -STOP $(cat /run/filer.pid)");
+    awaitOutput("ha-manager why " + guest.service(), "is not reset: ct:200 cannot migrate live");
+    effects.assertHostsUp();
+
+    effects.expectPowerCut();
+    type("ha-manager relocate ct:200 node3");
+    awaitDeparture(effects, cluster.vm::host);
+    effects.await("a new instance", () -> !LAB.record(guest).boot().equals(boot));
+    LAB.awaitBeats(guest, PEER);
+    assertThat(LAB.record(guest).violations()).as("foreign writes").isZero();
+    assertThat(VM.boot()).as("the boot ID of the VM on another storage").isEqualTo(working);
   }
 
   private static void plug(LabNode node, boolean in) {
