@@ -37,6 +37,16 @@ record DrawnImpairments(SplittableRandom random, Plan base) {
   /** The share of the impairments that begin together with the one before. */
   private static final int COINCIDING_PERCENT = 35;
 
+  /** Listed, so that a new option does not change the plans of all seeds. */
+  private static final List<ImpairmentOption> VARIED =
+      List.of(
+          ImpairmentOption.UPLINK,
+          ImpairmentOption.STORAGE,
+          ImpairmentOption.HARDWARE,
+          ImpairmentOption.QUARANTINE,
+          ImpairmentOption.PRESSURE,
+          ImpairmentOption.OVERCOMMIT);
+
   Plan plan() {
     Map<ServiceId, List<String>> bridges = new TreeMap<>();
     guests()
@@ -73,8 +83,8 @@ record DrawnImpairments(SplittableRandom random, Plan base) {
     if (!chance(REPORT_ONLY_PERCENT)) {
       line.append(',').append(ImpairmentSettings.RECOMMENDED);
       line.append(chance(50) ? ",hardware=migrate" : "");
-      for (ImpairmentOption option : ImpairmentOption.values()) {
-        if (!option.words().isEmpty() && chance(30)) {
+      for (ImpairmentOption option : VARIED) {
+        if (chance(30)) {
           line.append(',').append(option.key()).append('=').append(any(option.words()));
         }
       }
