@@ -1,6 +1,7 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,10 @@ public final class StorageMethods implements MethodSet {
               "target", Type.NODE, "Only list storages that this node shares with the target node")
           .optional("format", Type.BOOLEAN, "Include the supported disk formats")
           .optional("verify", Type.BOOLEAN, "Include the result of the periodic I/O check")
+          .optional(
+              "verify-age",
+              Type.integer(0, 3_600_000),
+              "With verify: repeat a successful check that began more than this many milliseconds ago")
           .build();
 
   private static final String[] MAY_SEE = {"Datastore.Audit", "Datastore.AllocateSpace"};
@@ -172,7 +177,10 @@ public final class StorageMethods implements MethodSet {
           "formats", Map.of("default", storage.defaultFormat(), "supported", storage.formats()));
     }
     if (call.flag("verify", false)) {
-      status.addReachability(storage, row);
+      status.addReachability(
+          storage,
+          call.optional("verify-age").map(_ -> Duration.ofMillis(call.integer("verify-age", 0))),
+          row);
     }
     return row;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -13,6 +14,7 @@ import org.quorate.ha.files.ImpairmentFiles;
 import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.ImpairmentWatch;
@@ -40,7 +42,13 @@ final class ImpairmentRounds implements Rounds.Round {
   private final Supplier<SensorReading> notes;
 
   /** As last read; kept while the file cannot be read. */
-  private volatile ImpairmentSettings settings = ImpairmentSettings.REPORT_ONLY;
+  private volatile Optional<ImpairmentSettings> settings = Optional.empty();
+
+  /** Set once the previous daemon's report has been taken over, or overwritten. */
+  private boolean resumed;
+
+  /** The uplinks with a fault in the last round. */
+  private List<Facility> lostUplinks = List.of();
 
   /** Set when the settings or the membership may have changed; cleared by the next round. */
   private final AtomicBoolean outdated = new AtomicBoolean(true);
@@ -78,6 +86,10 @@ final class ImpairmentRounds implements Rounds.Round {
     return rounds;
   }
 
+  List<SensorRounds> sensors() {
+    return sensors;
+  }
+
   /** Makes the next round read the settings and publish. */
   void refresh() {
     outdated.set(true);
@@ -89,10 +101,15 @@ final class ImpairmentRounds implements Rounds.Round {
     if (refreshes) {
       readSettings();
     }
-    SensorReading reading =
-        sensors.stream().map(SensorRounds::latest).reduce(notes.get(), SensorReading::and);
+    if (!resumed) {
+      node.cluster()
+          .published(node.self(), ImpairmentJson.KEY)
+          .flatMap(ImpairmentJson::parse)
+          .ifPresent(this::resume);
+    }
+    SensorReading reading = read();
     long nowMs = node.monotonicMs().getAsLong();
-    watch = watch.step(reading, settings, nowMs);
+    watch = watch.step(reading, settings.orElse(ImpairmentSettings.REPORT_ONLY), nowMs);
     ImpairmentReport report = watch.report(reading, nowMs);
     long againMs = report.impairments().isEmpty() ? SHOWN_AGAIN_MS : IMPAIRED_AGAIN_MS;
     if (refreshes || !report.undated().equals(shown) || nowMs - shownMs >= againMs) {
@@ -101,14 +118,43 @@ final class ImpairmentRounds implements Rounds.Round {
               ? report.undated()
               : null;
       shownMs = nowMs;
+      resumed |= shown != null;
       report.impairments().forEach(this::announce);
     }
     return PERIOD;
   }
 
+  private void resume(ImpairmentReport previous) {
+    resumed = true;
+    List<Impairment> lasting =
+        previous.impairments().stream().filter(Impairment::isActive).toList();
+    watch = watch.resumed(lasting, node.monotonicMs().getAsLong());
+    sensors.forEach(sensor -> sensor.inherit(lasting));
+    lasting.stream()
+        .filter(one -> one.stage() == Impairment.Stage.CONFIRMED)
+        .forEach(one -> announced.add(one.facility()));
+  }
+
+  /** Never has a new uplink fault beside a storage that was verified before it. */
+  private SensorReading read() {
+    while (true) {
+      SensorReading reading =
+          sensors.stream().map(SensorRounds::latest).reduce(notes.get(), SensorReading::and);
+      List<Facility> before = lostUplinks;
+      lostUplinks =
+          reading.faults().keySet().stream()
+              .filter(one -> one.kind() == ImpairmentKind.UPLINK)
+              .toList();
+      if (before.containsAll(lostUplinks)) {
+        return reading;
+      }
+      sensors.forEach(SensorRounds::uplinkLost);
+    }
+  }
+
   private void readSettings() {
     try {
-      settings = new ImpairmentFiles(node.files()).settings();
+      settings = Optional.of(new ImpairmentFiles(node.files()).settings());
     } catch (IOException | InvalidInput unreadable) {
       refresh();
     }

@@ -2,8 +2,17 @@ package org.quorate.ha.daemon;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.sensor.Sensor;
@@ -12,45 +21,88 @@ import org.quorate.model.InvalidInput;
 
 /** Runs one sensor, and keeps its latest reading. */
 final class SensorRounds implements Rounds.Round {
-  private record Taken(SensorReading reading, long atMs) {}
+  private record Taken(SensorReading reading, long atMs, int uplinkLosses) {}
 
   private final Sensor sensor;
-  private final Supplier<ImpairmentSettings> settings;
+  private final Supplier<Optional<ImpairmentSettings>> settings;
   private final LongSupplier monotonicMs;
+  private final Rounds rounds;
+
+  /** Counts the uplink faults that have invalidated the sensor's readings. */
+  private final AtomicInteger uplinkLosses = new AtomicInteger();
+
+  /** The previous daemon's faults; set once, and cleared by a reading with the real settings. */
+  private volatile Set<Facility> inherited = Set.of();
 
   /** Replaced by each round. */
   private volatile Taken last;
 
-  SensorRounds(Sensor sensor, Supplier<ImpairmentSettings> settings, LongSupplier monotonicMs) {
+  SensorRounds(
+      Sensor sensor, Supplier<Optional<ImpairmentSettings>> settings, LongSupplier monotonicMs) {
     this.sensor = sensor;
     this.settings = settings;
     this.monotonicMs = monotonicMs;
-    this.last = new Taken(SensorReading.NOTHING, monotonicMs.getAsLong());
+    this.last = new Taken(SensorReading.NOTHING, monotonicMs.getAsLong(), 0);
+    this.rounds = new Rounds(sensor.name(), sensor.period(), this);
   }
 
   Rounds rounds() {
-    return new Rounds(sensor.name(), sensor.period(), this);
+    return rounds;
+  }
+
+  /**
+   * Reports those of the faults that may be this sensor's as unknown, until it has measured them.
+   */
+  void inherit(List<Impairment> faults) {
+    inherited =
+        faults.stream()
+            .map(Impairment::facility)
+            .filter(sensor::measures)
+            .collect(Collectors.toUnmodifiableSet());
+    rounds.wake();
+  }
+
+  /** See {@link Sensor#uplinkLost}. */
+  void uplinkLost() {
+    if (sensor.uplinkLost()) {
+      uplinkLosses.incrementAndGet();
+      rounds.wake();
+    }
   }
 
   @Override
   public Duration run() throws InterruptedException {
-    SensorReading reading;
-    try {
-      reading = sensor.read(settings.get());
-    } catch (IOException | InvalidInput failed) {
-      reading = last.reading().outdated(note(String.valueOf(failed.getMessage())));
+    int losses = uplinkLosses.get();
+    Optional<ImpairmentSettings> real = settings.get();
+    boolean resumes = real.isPresent() && !inherited.isEmpty();
+    if (resumes) {
+      sensor.resume(inherited);
     }
-    last = new Taken(reading, monotonicMs.getAsLong());
+    try {
+      SensorReading reading = sensor.read(real.orElse(ImpairmentSettings.REPORT_ONLY));
+      last = new Taken(reading, monotonicMs.getAsLong(), losses);
+      if (resumes) {
+        inherited = Set.of();
+      }
+    } catch (IOException | InvalidInput failed) {
+      SensorReading reading = last.reading().outdated(note(String.valueOf(failed.getMessage())));
+      last = new Taken(reading, monotonicMs.getAsLong(), losses);
+    }
     return sensor.period();
   }
 
   /** Never waits for the sensor. */
   SensorReading latest() {
+    Set<Facility> unknown = new HashSet<>(inherited); // first, since a round clears it last
     Taken taken = last;
-    return monotonicMs.getAsLong() - taken.atMs()
-            > sensor.period().plus(sensor.timeout()).toMillis()
-        ? taken.reading().outdated(note("the check has timed out"))
-        : taken.reading();
+    if (taken.uplinkLosses() != uplinkLosses.get()) {
+      unknown.addAll(taken.reading().working());
+    }
+    SensorReading reading =
+        monotonicMs.getAsLong() - taken.atMs() > sensor.period().plus(sensor.timeout()).toMillis()
+            ? taken.reading().outdated(note("the check has timed out"))
+            : taken.reading();
+    return reading.and(new SensorReading(Map.of(), Set.of(), unknown, false, List.of()));
   }
 
   private String note(String why) {

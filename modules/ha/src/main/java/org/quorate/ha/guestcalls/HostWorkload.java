@@ -58,7 +58,7 @@ public record HostWorkload(Path run, Path proc, LocalContainers containers) {
     }
     ContainerCgroup.running(containers.cgroups())
         .forEach(vmid -> guests.add(GuestType.CONTAINER.service(vmid)));
-    return new NodeReset.Workload(guests, server());
+    return new NodeReset.Workload(guests, server(), StorageResponses.isAnySlow());
   }
 
   private Optional<String> server() throws IOException {

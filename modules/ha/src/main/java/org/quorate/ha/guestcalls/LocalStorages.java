@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.sensor.Sensor;
@@ -22,11 +23,20 @@ public final class LocalStorages implements Sensor {
    */
   static final int UNKNOWN_READINGS_MAX = 24;
 
+  /** After the loss of an uplink, results are collected every second for this long. */
+  private static final Duration URGENT = Duration.ofSeconds(10);
+
+  /** The API uses no check that began longer ago. */
+  private static final Duration CHECK_AGE_MAX = Duration.ofMinutes(2);
+
   private final LocalApi api;
   private final NodeName self;
 
   /** For how many readings in a row each storage has been unknown. */
   private final Map<Facility, Integer> unknownReadings = new HashMap<>();
+
+  /** When the last uplink fault began; set by {@link #uplinkLost}. */
+  private volatile long uplinkLostNanos = System.nanoTime() - CHECK_AGE_MAX.toNanos();
 
   public LocalStorages(LocalApi api, NodeName self) {
     this.api = api;
@@ -40,7 +50,7 @@ public final class LocalStorages implements Sensor {
 
   @Override
   public Duration period() {
-    return Duration.ofSeconds(5);
+    return Duration.ofSeconds(sinceUplinkLost().compareTo(URGENT) < 0 ? 1 : 5);
   }
 
   @Override
@@ -49,9 +59,33 @@ public final class LocalStorages implements Sensor {
   }
 
   @Override
+  public boolean measures(Facility facility) {
+    return facility.kind() == ImpairmentKind.STORAGE;
+  }
+
+  @Override
   public SensorReading read(ImpairmentSettings settings) throws IOException {
-    return reading(
-        api.call("GET", "/nodes/" + self + "/storage", Map.of("enabled", "1", "verify", "1")));
+    return reading(api.call("GET", "/nodes/" + self + "/storage", parameters()));
+  }
+
+  /** A storage may use the same cable. */
+  @Override
+  public boolean uplinkLost() {
+    uplinkLostNanos = System.nanoTime();
+    return true;
+  }
+
+  private Duration sinceUplinkLost() {
+    return Duration.ofNanos(System.nanoTime() - uplinkLostNanos);
+  }
+
+  Map<String, String> parameters() {
+    Map<String, String> parameters = new HashMap<>(Map.of("enabled", "1", "verify", "1"));
+    Duration age = sinceUplinkLost();
+    if (age.compareTo(CHECK_AGE_MAX) < 0) {
+      parameters.put("verify-age", Long.toString(age.toMillis()));
+    }
+    return parameters;
   }
 
   SensorReading reading(JsonNode rows) {

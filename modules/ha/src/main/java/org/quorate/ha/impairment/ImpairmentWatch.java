@@ -57,6 +57,20 @@ public record ImpairmentWatch(Map<Facility, Tracked> tracked) {
     tracked = Map.copyOf(tracked);
   }
 
+  /** Takes over the lasting faults of the previous daemon. Their grace periods begin again. */
+  public ImpairmentWatch resumed(List<Impairment> lasting, long nowMs) {
+    Map<Facility, Tracked> next = new HashMap<>(tracked);
+    for (Impairment one : lasting) {
+      // Reported pressure is no peak.
+      int confirmations = one.kind() == ImpairmentKind.PRESSURE ? 1 : 0;
+      next.put(
+          one.facility(),
+          new Tracked(
+              Stage.SUSPECTED, nowMs - one.seconds() * 1000, nowMs, confirmations, one.detail()));
+    }
+    return new ImpairmentWatch(next);
+  }
+
   /** Call about once a second, with the latest reading of all sensors. */
   public ImpairmentWatch step(SensorReading reading, ImpairmentSettings settings, long nowMs) {
     Map<Facility, Tracked> next = new HashMap<>(tracked);

@@ -19,6 +19,8 @@ import org.quorate.model.process.Program;
 
 /** Reports the sensors of the host's own BMC that have crossed a critical threshold. */
 record BmcSensor(Path root) implements Sensor {
+  private static final String PREFIX = "sensor ";
+
   /** A BMC takes some tenths of a second for each sensor. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -42,6 +44,11 @@ record BmcSensor(Path root) implements Sensor {
   @Override
   public Duration timeout() {
     return Duration.ofMinutes(3);
+  }
+
+  @Override
+  public boolean measures(Facility facility) {
+    return facility.kind() == ImpairmentKind.HARDWARE && facility.name().startsWith(PREFIX);
   }
 
   @Override
@@ -70,7 +77,7 @@ record BmcSensor(Path root) implements Sensor {
     for (Matcher row = ROW.matcher(listing); row.find(); ) {
       if (CRITICAL.matcher(row.group(2)).matches()) {
         faults.put(
-            new Facility(ImpairmentKind.HARDWARE, "sensor " + Quoted.of(row.group(1).strip())),
+            new Facility(ImpairmentKind.HARDWARE, PREFIX + Quoted.of(row.group(1).strip())),
             "the BMC reports a critical value");
       }
     }

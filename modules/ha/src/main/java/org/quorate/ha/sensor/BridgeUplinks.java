@@ -16,6 +16,7 @@ import org.quorate.model.kernel.Sysfs;
 
 /** Follows bridges down to their uplinks. An instance reads each interface once. */
 final class BridgeUplinks {
+  /** Exact names, not prefixes: {@code veth0} can be an uplink, and {@code vnet1} a bridge. */
   private static final Pattern GUEST_PORT =
       Pattern.compile("(tap|veth|ifb|fwbr|fwln|fwpr)[0-9]+[ip][0-9]+");
 

@@ -20,7 +20,7 @@ public final class HostSensors {
             Thread.ofPlatform().daemon().name("uplink-record").factory());
     return List.of(
         new UplinkSensor(root, run, SystemCalls::bootMs, diskWriter),
-        new UplinkProbeSensor(root, run));
+        new UplinkProbeSensor(root, run, diskWriter));
   }
 
   /**

@@ -32,6 +32,11 @@ record MemoryErrorSensor(Path root) implements Sensor {
   }
 
   @Override
+  public boolean measures(Facility facility) {
+    return facility.equals(MEMORY);
+  }
+
+  @Override
   public SensorReading read(ImpairmentSettings settings) {
     Path controllers = root.resolve("sys/devices/system/edac/mc");
     List<String> evidence = new ArrayList<>();

@@ -83,6 +83,16 @@ final class PressureSensor implements Sensor {
   }
 
   @Override
+  public boolean measures(Facility facility) {
+    return facility.kind() == ImpairmentKind.PRESSURE;
+  }
+
+  @Override
+  public void resume(Set<Facility> faults) {
+    pressured = faults;
+  }
+
+  @Override
   public SensorReading read(ImpairmentSettings settings) throws IOException {
     Map<String, Double> stalls = Pressure.ofHostLastMinute(proc).percentages();
     if (stalls.isEmpty() && Files.exists(proc.resolve("cmdline"))) {
@@ -90,7 +100,9 @@ final class PressureSensor implements Sensor {
     }
     double memory = stalls.getOrDefault("pressurememoryfull", 0.0);
     Map<Facility, String> faults = new HashMap<>();
-    if (reaches(CPU, sampleBusyPercent(), CPU_BUSY_PERCENT)
+    // The average since boot says nothing about a resumed fault.
+    boolean resumed = ticks.isEmpty() && pressured.contains(CPU);
+    if ((reaches(CPU, sampleBusyPercent(), CPU_BUSY_PERCENT) || resumed)
         && reaches(CPU, stalls.getOrDefault("pressurecpusome", 0.0), CPU_SOME_PERCENT)) {
       faults.put(CPU, "the CPUs are saturated and tasks wait for them");
     }

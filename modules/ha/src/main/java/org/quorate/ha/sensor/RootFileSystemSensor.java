@@ -43,6 +43,11 @@ final class RootFileSystemSensor implements Sensor {
   }
 
   @Override
+  public boolean measures(Facility facility) {
+    return facility.equals(ROOT);
+  }
+
+  @Override
   public SensorReading read(ImpairmentSettings settings) throws IOException {
     return fault()
         .map(why -> SensorReading.of(Map.of(ROOT, why), Set.of()))

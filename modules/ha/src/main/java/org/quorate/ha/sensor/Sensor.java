@@ -2,6 +2,8 @@ package org.quorate.ha.sensor;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
+import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
 
@@ -20,4 +22,21 @@ public interface Sensor {
    * @throws IOException if nothing could be measured
    */
   SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException;
+
+  /** Whether a fault of this facility can come from this sensor. */
+  default boolean measures(Facility facility) {
+    return true;
+  }
+
+  /** Passes those of its faults that lasted when the daemon was restarted; a reading follows. */
+  default void resume(Set<Facility> faults) {}
+
+  /**
+   * Called from another thread when an uplink fault begins.
+   *
+   * @return whether what has worked so far must be verified again
+   */
+  default boolean uplinkLost() {
+    return false;
+  }
 }

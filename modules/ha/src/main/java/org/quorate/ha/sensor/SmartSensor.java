@@ -27,6 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
  * it also queries SAN disks, and its scan for OSDs wakes disks in standby.
  */
 final class SmartSensor implements Sensor {
+  private static final String PREFIX = "disk ";
+
   /** The default of smartd. */
   static final long INTERVAL_MS = 1_800_000;
 
@@ -80,6 +82,17 @@ final class SmartSensor implements Sensor {
   }
 
   @Override
+  public boolean measures(Facility facility) {
+    return facility.kind() == ImpairmentKind.HARDWARE && facility.name().startsWith(PREFIX);
+  }
+
+  @Override
+  public void resume(Set<Facility> faults) {
+    faults.forEach(
+        disk -> disks.put(disk.name().substring(PREFIX.length()), new Status(true, false, 0)));
+  }
+
+  @Override
   public SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException {
     List<String> present =
         Sysfs.list(root.resolve("sys/block")).stream()
@@ -100,7 +113,7 @@ final class SmartSensor implements Sensor {
       }
       if (status.failed()) {
         faults.put(
-            new Facility(ImpairmentKind.HARDWARE, "disk " + disk),
+            new Facility(ImpairmentKind.HARDWARE, PREFIX + disk),
             "its SMART health check has failed");
       } else if (status.silent()) {
         silent.add(disk);

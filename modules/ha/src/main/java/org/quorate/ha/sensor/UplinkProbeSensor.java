@@ -12,24 +12,35 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.impairment.UplinkProbe;
 
 /** Reports the bridges on which the configured addresses have all stopped answering. */
 final class UplinkProbeSensor implements Sensor {
+  private static final String FILE = "ha-uplink-probes";
+
   private final NeighborQuery query;
   private final SeenWorking answered;
+  private final SeenWorking onDisk;
+  private final Executor diskWriter;
+
+  /** Set by the first reading with probes. */
+  private boolean started;
 
   /** The uplinks whose last conclusive reading was a fault; replaced by each reading. */
   private Set<Facility> failing = Set.of();
 
-  UplinkProbeSensor(Path root, Path run) {
+  UplinkProbeSensor(Path root, Path run, Executor diskWriter) {
+    this.diskWriter = diskWriter;
     query = new NeighborQuery(root);
-    answered = new SeenWorking(run.resolve("ha-uplink-probes"));
+    answered = new SeenWorking(run.resolve(FILE));
+    onDisk = new SeenWorking(root.resolve("var/lib/quorate", FILE));
   }
 
   @Override
@@ -48,13 +59,23 @@ final class UplinkProbeSensor implements Sensor {
   }
 
   @Override
+  public boolean measures(Facility facility) {
+    return facility.kind() == ImpairmentKind.UPLINK;
+  }
+
+  @Override
+  public void resume(Set<Facility> faults) {
+    failing = faults;
+  }
+
+  @Override
   public SensorReading read(ImpairmentSettings settings) throws InterruptedException {
     List<UplinkProbe> probes = settings.probes().stream().distinct().toList();
     if (probes.isEmpty()) {
       failing = Set.of();
       return SensorReading.NOTHING; // keeps the file: the settings may not have been read yet
     }
-    Set<String> known = new HashSet<>(answered.get());
+    Set<String> known = new HashSet<>(started || answered.exists() ? answered.get() : onDisk.get());
     known.retainAll(probes.stream().map(UplinkProbe::text).toList());
     Map<Facility, String> faults = new HashMap<>();
     Set<Facility> working = new HashSet<>();
@@ -72,7 +93,7 @@ final class UplinkProbeSensor implements Sensor {
               uplink,
               (_, text) -> (text == null ? "no answer from " : text + ", ") + probe.address());
         } else {
-          notes.add(withoutEffect(probe, "it has not answered since boot; check the address"));
+          notes.add(withoutEffect(probe, "it has not answered yet; check the address"));
         }
       } catch (ExecutionException failed) {
         notes.add(
@@ -85,7 +106,11 @@ final class UplinkProbeSensor implements Sensor {
         }
       }
     }
+    if (!started || !known.equals(answered.get())) {
+      diskWriter.execute(() -> onDisk.set(known));
+    }
     answered.set(known);
+    started = true;
     faults.keySet().removeIf(uplink -> working.contains(uplink) || unknown.contains(uplink));
     // A probe that cannot run keeps its own fault open, but does not overrule the carrier.
     unknown.removeIf(uplink -> working.contains(uplink) || !failing.contains(uplink));

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.impairment.UplinkProbe;
@@ -63,6 +64,11 @@ final class UplinkSensor implements Sensor {
   @Override
   public Duration timeout() {
     return Duration.ofSeconds(5);
+  }
+
+  @Override
+  public boolean measures(Facility facility) {
+    return facility.kind() == ImpairmentKind.UPLINK;
   }
 
   @Override

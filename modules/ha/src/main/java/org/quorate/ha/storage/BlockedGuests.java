@@ -28,8 +28,8 @@ public record BlockedGuests(
   /** A storage that has returned is reported as working within this time. */
   static final long SETTLING_MS = 60_000;
 
-  /** One slow read must not cause a reset. */
-  static final long NOTICE_MS = 10_000;
+  /** A slow read completes within this time, and {@link NodeReset} then forbids the reset. */
+  static final long NOTICE_MS = 30_000;
 
   /** The master takes a command within this time. */
   static final long COMMAND_MS = 30_000;

@@ -54,8 +54,13 @@ public record NodeReset(
    *
    * @param guests all that run on the host, under HA or not
    * @param server a program that may serve storage to other hosts
+   * @param slowStorage a request that seemed blocked has recently completed
    */
-  public record Workload(Set<ServiceId> guests, Optional<String> server) {}
+  public record Workload(Set<ServiceId> guests, Optional<String> server, boolean slowStorage) {
+    public Workload(Set<ServiceId> guests, Optional<String> server) {
+      this(guests, server, false);
+    }
+  }
 
   /** The decision. */
   public sealed interface Verdict {}
@@ -76,6 +81,9 @@ public record NodeReset(
     }
     if (!hasLease) {
       return new Forbidden("it has no watchdog with a lease");
+    }
+    if (workload.slowStorage()) {
+      return new Forbidden("its storage is slow, but completes requests");
     }
     if (workload.server().isPresent()) {
       return new Forbidden("it may serve storage (" + workload.server().get() + ")");

@@ -37,4 +37,12 @@ class LocalStoragesTest {
     }
     assertThat(sensor.reading(rows).notes()).singleElement().asString().contains("'new'");
   }
+
+  @Test
+  void theLossOfAnUplinkDemandsANewCheck() {
+    var sensor = new LocalStorages(new LocalApi(Path.of("unused")), new NodeName("node1"));
+    assertThat(sensor.parameters()).doesNotContainKey("verify-age");
+    assertThat(sensor.uplinkLost()).isTrue();
+    assertThat(sensor.parameters()).containsKey("verify-age");
+  }
 }

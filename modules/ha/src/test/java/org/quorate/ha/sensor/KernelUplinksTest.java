@@ -121,7 +121,7 @@ class KernelUplinksTest {
 
   @Test
   void probesNeedNoAddressOnTheBridgeAndFailOnlyAfterAnAnswer() throws Exception {
-    Sensor probes = new UplinkProbeSensor(root, root.resolve("run"));
+    Sensor probes = new UplinkProbeSensor(root, root.resolve("run"), Runnable::run);
     ImpairmentSettings both =
         ImpairmentSettings.parse("uplink-probes=upbr0@192.0.2.1;upbr0@2001:db8::1");
     SensorReading never = probes.read(both);
@@ -133,7 +133,7 @@ class KernelUplinksTest {
     run("ip addr add 192.0.2.2/24 dev upbr0; ip -n upswitch -6 addr flush dev port");
     assertThat(probes.read(both)).isEqualTo(works);
     run("ip -n upswitch addr flush dev port");
-    Sensor restarted = new UplinkProbeSensor(root, root.resolve("run"));
+    Sensor restarted = new UplinkProbeSensor(root, root.resolve("run"), Runnable::run);
     assertThat(restarted.read(ImpairmentSettings.REPORT_ONLY)).isEqualTo(SensorReading.NOTHING);
     assertThat(restarted.read(both).faults())
         .containsEntry(BRIDGE, "no answer from 192.0.2.1, 2001:db8::1");

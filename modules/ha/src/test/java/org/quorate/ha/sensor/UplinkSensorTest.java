@@ -138,4 +138,23 @@ class UplinkSensorTest {
     }
     assertThat(ImpairmentSettings.parse("uplink-probes=a@192.0.2.1;b@fe80::1").probes()).hasSize(2);
   }
+
+  @Test
+  void aNameThatOnlyBeginsLikeAGuestsPortIsMonitored() throws Exception {
+    host.link("veth0");
+    host.link("vnet1", "bridge", "lower_veth0");
+    assertThat(read().working()).contains(Facility.uplink("vnet1"));
+  }
+
+  @Test
+  void anAddressThatAnsweredBeforeTheBootIsExpectedToAnswer() throws Exception {
+    var settings = ImpairmentSettings.parse("uplink-probes=vmbr0@192.0.2.1");
+    host.program("usr/bin/arping", "echo Received 1 response");
+    new UplinkProbeSensor(root, root.resolve("run"), Runnable::run).read(settings);
+    host.delete("run/ha-uplink-probes");
+    host.program("usr/bin/arping", "echo Received 0 response");
+    assertThat(
+            new UplinkProbeSensor(root, root.resolve("run"), Runnable::run).read(settings).faults())
+        .containsOnlyKeys(BRIDGE);
+  }
 }

@@ -35,7 +35,8 @@ class BlockedGuestsTest {
     assertThat(at(20, true, ALLOWED).resets()).isFalse();
     assertThat(at(30, true, new NodeReset.Forbidden("")).resets()).isFalse();
     assertThat(at(40, true, ALLOWED).resets()).isFalse();
-    assertThat(at(50, true, ALLOWED).resets()).isTrue();
+    assertThat(at(69, true, ALLOWED).resets()).isFalse();
+    assertThat(at(70, true, ALLOWED).resets()).isTrue();
   }
 
   @Test

@@ -51,6 +51,7 @@ class NodeResetTest {
   private String settings = ImpairmentSettings.RECOMMENDED;
   private String rules = "";
   private boolean hasLease = true;
+  private boolean slowStorage;
   private Optional<String> server = Optional.empty();
   private final ServiceId blocked = add("ct:100", ONE, NAS);
 
@@ -109,7 +110,7 @@ class NodeResetTest {
             configs,
             view,
             hasLease,
-            new NodeReset.Workload(running, server))
+            new NodeReset.Workload(running, server, slowStorage))
         .decide();
   }
 
@@ -185,5 +186,11 @@ class NodeResetTest {
     records.put(
         add("vm:101", TWO, SAN), ServiceRecord.of(ServiceState.MIGRATE, TWO, "u").withTarget(ONE));
     assertThat(decide()).isEqualTo(new NodeReset.AfterMigrations(Map.of()));
+  }
+
+  @Test
+  void aSlowStorage() {
+    slowStorage = true;
+    isForbidden("slow");
   }
 }

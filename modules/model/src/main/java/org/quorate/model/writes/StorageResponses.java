@@ -24,9 +24,22 @@ public final class StorageResponses {
   /** The queries in progress, so that one which hangs is not repeated; each removes itself. */
   private static final Map<Object, Query> QUERIES = new ConcurrentHashMap<>();
 
+  /** How long a late success shows that a storage is only slow. */
+  private static final Duration SLOW_VALID = Duration.ofMinutes(1);
+
+  /** Set by each query that succeeds after its limit. */
+  private static volatile long slowUntilNanos = System.nanoTime();
+
   private record Query(Thread thread, long beganNanos, AtomicBoolean served) {}
 
   private StorageResponses() {}
+
+  /**
+   * Whether a storage that did not respond in time has recently completed the request after all.
+   */
+  public static boolean isAnySlow() {
+    return slowUntilNanos - System.nanoTime() > 0;
+  }
 
   /** For the volumes of a container; see {@link PendingWrites#storagesRespond} for a VM. */
   public static boolean respond(VolumeRecords records, VmId vmid, Duration limit)
@@ -91,23 +104,27 @@ public final class StorageResponses {
   }
 
   @FunctionalInterface
-  private interface Question {
+  interface Question {
     boolean answer() throws IOException;
   }
 
-  private static boolean ask(Object key, Duration limit, Question question)
-      throws InterruptedException {
-    Query query = QUERIES.computeIfAbsent(key, _ -> start(key, question));
+  static boolean ask(Object key, Duration limit, Question question) throws InterruptedException {
+    Query query = QUERIES.computeIfAbsent(key, _ -> start(key, limit, question));
     return query.thread.join(limit.minusNanos(System.nanoTime() - query.beganNanos))
         && query.served.get();
   }
 
-  private static Query start(Object key, Question question) {
+  private static Query start(Object key, Duration limit, Question question) {
+    long began = System.nanoTime();
     AtomicBoolean served = new AtomicBoolean();
     Runnable ask =
         () -> {
           try {
             served.set(question.answer());
+            long now = System.nanoTime();
+            if (served.get() && now - began >= limit.toNanos()) {
+              slowUntilNanos = now + SLOW_VALID.toNanos();
+            }
           } catch (IOException unknown) {
             // Unknown is no proof.
           } finally {

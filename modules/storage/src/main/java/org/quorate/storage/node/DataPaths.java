@@ -7,11 +7,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
+import org.quorate.model.io.ReadFailure;
 import org.quorate.model.kernel.PathHandle;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
@@ -29,21 +34,34 @@ final class DataPaths {
   /** An older result is unknown. It outlasts a pause and the two steps of a check. */
   private static final Duration VALID = Duration.ofSeconds(60);
 
+  /** After a late success, silence is no fault for this long, or until a timely answer. */
+  private static final Duration SLOW_VALID = Duration.ofMinutes(2);
+
+  static final Reachability SLOW = Reachability.unknown("it is slow");
+
   private static final Set<String> BLOCK_TYPES = Set.of("rbd", "lvm", "iscsi");
 
-  private record Result(Reachability reachability, long endedNanos) {
+  private record Result(Reachability reachability, long beganNanos, long endedNanos) {
     boolean isOlderThan(Duration age) {
       return System.nanoTime() - endedNanos >= age.toNanos();
     }
   }
 
   /** The first step of a check, and the devices that the second one reads. */
-  private record Reached(Reachability reachability, List<Path> devices) {}
+  record Reached(Reachability reachability, List<Path> devices) {}
 
   private final Storages storages;
   private final NodeName node;
   private final BoundedQueries<StorageDefinition, Reached> queries = new BoundedQueries<>();
-  private final BoundedQueries<Path, Reachability> reads = new BoundedQueries<>();
+
+  /** A device completes its queued reads when it returns, so more threads would gain nothing. */
+  private final BoundedQueries<Path, Reachability> reads = new BoundedQueries<>(1);
+
+  /** When a storage or device last succeeded late; set by the queries, even abandoned ones. */
+  private final Map<Object, Long> slowNanos = new ConcurrentHashMap<>();
+
+  /** Each storage's devices; replaced whenever they have been listed. */
+  private final Map<StorageId, List<Path>> listed = new ConcurrentHashMap<>();
 
   /** Set by each check, and removed when no longer valid. */
   private final Map<StorageDefinition, Result> results = new ConcurrentHashMap<>();
@@ -64,19 +82,44 @@ final class DataPaths {
         && (BLOCK_TYPES.contains(storage.type()) || storages.hasFiles(storage));
   }
 
-  /** The latest result. Starts the next check if it is due, and does not wait. */
-  Reachability latest(StorageDefinition storage) {
+  /**
+   * The latest result. Starts the next check if it is due, and does not wait.
+   *
+   * @param ageMax a success counts only if its check began within this time
+   */
+  Reachability latest(StorageDefinition storage, Optional<Duration> ageMax) {
     results.values().removeIf(result -> result.isOlderThan(VALID));
     Result last = results.get(storage);
+    if (last != null
+        && last.reachability().equals(Reachability.REACHABLE)
+        && ageMax.isPresent()
+        && System.nanoTime() - last.beganNanos() > ageMax.get().toNanos()) {
+      last = null;
+    }
     if ((last == null || last.isOlderThan(PAUSE)) && checking.add(storage)) {
       Thread.ofVirtual().name("verify-" + storage.id()).start(() -> refresh(storage));
     }
-    return last == null ? Reachability.unknown("") : last.reachability();
+    if (last == null) {
+      return Reachability.unknown("");
+    }
+    return last.reachability().state() == Reachability.State.UNREACHABLE
+            && succeededAfter(storage, last)
+        ? SLOW
+        : last.reachability();
+  }
+
+  private boolean succeededAfter(StorageDefinition storage, Result result) {
+    return Stream.<Object>concat(
+            Stream.of(storage), listed.getOrDefault(storage.id(), List.of()).stream())
+        .anyMatch(
+            probed ->
+                slowNanos.getOrDefault(probed, result.beganNanos()) - result.beganNanos() > 0);
   }
 
   private void refresh(StorageDefinition storage) {
+    long began = System.nanoTime();
     try {
-      results.put(storage, new Result(check(storage, LIMIT), System.nanoTime()));
+      results.put(storage, new Result(check(storage, LIMIT), began, System.nanoTime()));
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     } finally {
@@ -86,24 +129,71 @@ final class DataPaths {
 
   /** Checks now, and returns within twice the limit. */
   Reachability check(StorageDefinition storage, Duration limit) throws InterruptedException {
+    return check(storage, limit, () -> reach(storage));
+  }
+
+  Reachability check(StorageDefinition storage, Duration limit, Supplier<Reached> firstStep)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    slowNanos.values().removeIf(at -> began - at >= SLOW_VALID.toNanos());
+    Supplier<Reached> query =
+        () -> {
+          Reached found = firstStep.get();
+          if (found.devices().isEmpty()) {
+            return new Reached(timed(storage, found.reachability(), began, limit), List.of());
+          }
+          listed.put(storage.id(), found.devices());
+          return found;
+        };
+    queries.forget(storage);
     Reached reached =
-        queries
-            .start(new VolumeProbe.Group(storage), storage, limit, () -> reach(storage))
-            .get()
-            .orElse(new Reached(Reachability.unreachable(StorageCapacities.SILENT), List.of()));
+        queries.start(new VolumeProbe.Group(storage), storage, limit, query).get().orElse(null);
+    if (reached != null) {
+      return reached.devices().isEmpty()
+          ? reached.reachability()
+          : readAll(reached.devices(), limit);
+    }
+    List<Path> devices = listed.get(storage.id());
+    if (devices == null) {
+      return silent(storage, StorageCapacities.SILENT);
+    }
+    Reachability data = readAll(devices, limit); // only their listing may hang
+    return data.equals(Reachability.REACHABLE) ? SLOW : data;
+  }
+
+  private Reachability readAll(List<Path> devices, Duration limit) throws InterruptedException {
+    long began = System.nanoTime();
     Map<Path, BoundedQueries.Pending<Reachability>> pending = new TreeMap<>();
-    reached
-        .devices()
-        .forEach(
-            device -> pending.put(device, reads.start(device, device, limit, () -> read(device))));
-    List<Reachability> devices = new ArrayList<>();
+    for (Path device : devices) {
+      reads.forget(device);
+      pending.put(
+          device,
+          reads.start(device, device, limit, () -> timed(device, read(device), began, limit)));
+    }
+    List<Reachability> found = new ArrayList<>();
     for (var read : pending.entrySet()) {
-      devices.add(
+      found.add(
           read.getValue()
               .get()
-              .orElse(Reachability.unreachable("'" + read.getKey() + "' is not responding")));
+              .orElseGet(() -> silent(read.getKey(), "'" + read.getKey() + "' is not responding")));
     }
-    return devices.isEmpty() ? reached.reachability() : Reachability.ofDevices(devices);
+    return Reachability.ofDevices(found);
+  }
+
+  /** Records a late success, for which nobody waits any more. */
+  private Reachability timed(Object probed, Reachability found, long beganNanos, Duration limit) {
+    long now = System.nanoTime();
+    if (now - beganNanos < limit.toNanos()) {
+      slowNanos.remove(probed);
+    } else if (found.state() != Reachability.State.UNREACHABLE) {
+      slowNanos.put(probed, now);
+      return SLOW;
+    }
+    return found;
+  }
+
+  private Reachability silent(Object probed, String reason) {
+    return slowNanos.containsKey(probed) ? SLOW : Reachability.unreachable(reason);
   }
 
   private Reached reach(StorageDefinition definition) {
@@ -114,9 +204,8 @@ final class DataPaths {
           : new Reached(Reachability.REACHABLE, storage.verifyDataPath());
     } catch (IOException | UncheckedIOException failed) {
       return new Reached(
-          Reachability.unreachable(
-              String.valueOf(failed.getMessage())
-                  .replace("storage '" + definition.id() + "': ", "")),
+          Reachability.ofError(
+              ReadFailure.message(failed).replace("storage '" + definition.id() + "': ", "")),
           List.of());
     } catch (InvalidInput misconfigured) { // which harms no running guest
       return new Reached(
@@ -129,7 +218,7 @@ final class DataPaths {
       var unused = disk.readDirect(0, 1);
       return Reachability.REACHABLE;
     } catch (IOException failed) {
-      return Reachability.unreachable(String.valueOf(failed.getMessage()));
+      return Reachability.ofError(ReadFailure.message(failed));
     }
   }
 }

@@ -33,11 +33,11 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
    * May block for as long as the storage does.
    *
    * @param space as the storage has just reported it
-   * @throws IOException if the storage fails
+   * @throws IOException if the storage or only this file fails
    */
   Reachability verify(Storage.Space space) throws IOException {
     if (space.total() == 0) {
-      throw new IOException("directory '" + storage.directory() + "' does not exist");
+      return Reachability.unreachable("directory '" + storage.directory() + "' does not exist");
     }
     try {
       write();

@@ -1,6 +1,7 @@
 package org.quorate.storage.node;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Whether this node reaches the data of a storage.
@@ -9,6 +10,20 @@ import java.util.List;
  */
 record Reachability(State state, String reason) {
   static final Reachability REACHABLE = new Reachability(State.REACHABLE, "");
+
+  /** Errors of the check's own programs, configuration and resources. */
+  private static final Pattern CHECK_FAILURE =
+      Pattern.compile(
+          "(?i)cannot run program|failed to execute|install the package|shared librar|symbol lookup"
+              + "|too many open files|cannot allocate memory|/etc/pve/");
+
+  /** Errors of the storage or the path to it. Neither Java nor programs give more than a text. */
+  private static final Pattern OUTAGE =
+      Pattern.compile(
+          "(?i)input/output error|remote i/o error|stale file handle|read-only file system|no such device"
+              + "|timed out|transport endpoint|host is down|no route to host|network is (unreachable|down)"
+              + "|connection (refused|reset)|errno (52|67|110|121)\\b"
+              + "|nothing is mounted|mount failed|cannot log in to iSCSI|shows no LUN|volume group \\S+ not found");
 
   /** What is known. */
   enum State {
@@ -34,7 +49,20 @@ record Reachability(State state, String reason) {
       return REACHABLE;
     }
     return failed.size() == devices.size()
-        ? failed.getFirst()
+        ? failed.stream()
+            .filter(one -> one.state() == State.UNKNOWN)
+            .findFirst()
+            .orElse(failed.getFirst())
         : unknown("only some of its devices work: " + failed.getFirst().reason());
+  }
+
+  /** For a failed check. Guests are stopped for a fault, so an unfamiliar error is none. */
+  static Reachability ofError(String message) {
+    return OUTAGE.matcher(message).find() ? ofAbsence(message) : unknown(message);
+  }
+
+  /** For a storage that is unavailable, unless the reason lies in the query itself. */
+  static Reachability ofAbsence(String reason) {
+    return CHECK_FAILURE.matcher(reason).find() ? unknown(reason) : unreachable(reason);
   }
 }

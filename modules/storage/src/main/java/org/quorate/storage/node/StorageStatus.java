@@ -2,6 +2,7 @@ package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,10 +113,15 @@ public final class StorageStatus {
     return out;
   }
 
-  /** Adds to an enabled storage's {@link #row} whether its data is reachable, without waiting. */
-  public void addReachability(StorageDefinition storage, Map<String, Object> row) {
+  /**
+   * Adds to an enabled storage's {@link #row} whether its data is reachable, without waiting.
+   *
+   * @param ageMax a shared storage is reachable only by a check that began within this time
+   */
+  public void addReachability(
+      StorageDefinition storage, Optional<Duration> ageMax, Map<String, Object> row) {
     if (!storage.disabled()) {
-      Reachability found = reachability(storage, row.containsKey("absent"));
+      Reachability found = reachability(storage, row.containsKey("absent"), ageMax);
       row.put("reachability", found.state().name().toLowerCase(Locale.ROOT));
       if (!found.reason().isEmpty()) {
         row.put("reason", found.reason());
@@ -124,22 +130,28 @@ public final class StorageStatus {
   }
 
   /** If only its management fails, running guests work, but a start may not. */
-  private Reachability reachability(StorageDefinition storage, boolean absent) {
+  private Reachability reachability(
+      StorageDefinition storage, boolean absent, Optional<Duration> ageMax) {
     String reason = spaces.reason(storage.id());
     try {
       if (paths.covers(storage)) {
-        Reachability data = paths.latest(storage);
+        Reachability data = paths.latest(storage, ageMax);
         return absent && data.equals(Reachability.REACHABLE) ? Reachability.unknown(reason) : data;
       }
     } catch (IOException | InvalidInput unreadable) {
       return Reachability.unknown(String.valueOf(unreadable.getMessage()));
     }
     if (!absent) {
-      return Reachability.REACHABLE;
+      boolean unverified =
+          ageMax.isPresent()
+              && storage.shared()
+              && storage.holdsVolumes()
+              && !paths.latest(storage, ageMax).equals(Reachability.REACHABLE);
+      return unverified ? Reachability.unknown("") : Reachability.REACHABLE;
     }
     return spaces.isUndecided(storage.id())
         ? Reachability.unknown(reason)
-        : Reachability.unreachable(reason);
+        : Reachability.ofAbsence(reason);
   }
 
   /**

@@ -57,13 +57,22 @@ public final class BoundedQueries<K, V> {
   private final Set<Object> silent = new HashSet<>();
 
   private final Duration retry;
+  private final int abandonedMax;
 
   public BoundedQueries() {
-    this(RETRY);
+    this(ABANDONED_MAX);
   }
 
-  BoundedQueries(Duration retry) {
+  /**
+   * @param abandonedMax for each group; the query after those is kept until it returns
+   */
+  public BoundedQueries(int abandonedMax) {
+    this(RETRY, abandonedMax);
+  }
+
+  BoundedQueries(Duration retry, int abandonedMax) {
     this.retry = retry;
+    this.abandonedMax = abandonedMax;
   }
 
   /** A query that was started or joined. */
@@ -102,7 +111,7 @@ public final class BoundedQueries<K, V> {
     Duration interval = retry.multipliedBy(Math.min(blocked + 1, RETRY_FACTOR_MAX));
     List<Query<V>> due =
         queries.values().stream().filter(query -> isOverdue(query, group, interval, now)).toList();
-    if (!due.isEmpty() && blocked < ABANDONED_MAX) {
+    if (!due.isEmpty() && blocked < abandonedMax) {
       queries.values().removeAll(due);
       abandoned.addAll(due);
       silent.add(group);

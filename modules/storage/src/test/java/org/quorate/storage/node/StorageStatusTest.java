@@ -1,6 +1,7 @@
 package org.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -13,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
+import org.quorate.model.process.Program;
+import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.block.ProgramRunner;
 
 class StorageStatusTest {
   @TempDir Path directory;
@@ -137,7 +142,8 @@ class StorageStatusTest {
     Callable<Map<String, Object>> verified =
         () -> {
           Map<String, Object> row = row();
-          status.addReachability(storages.definition(new StorageId("fresh")), row);
+          status.addReachability(
+              storages.definition(new StorageId("fresh")), Optional.empty(), row);
           return row;
         };
     return await()
@@ -157,9 +163,7 @@ class StorageStatusTest {
 
     Files.delete(root.resolve(".quorate-probe-node2"));
     Files.createSymbolicLink(root.resolve(".quorate-probe-node2"), other);
-    assertThat(verifiedRow())
-        .containsEntry("active", 1)
-        .containsEntry("reachability", "unreachable");
+    assertThat(verifiedRow()).containsEntry("active", 1).containsEntry("reachability", "unknown");
     assertThat(other).isEmptyFile();
   }
 
@@ -167,7 +171,70 @@ class StorageStatusTest {
   void aStorageIsLostOnlyWithAllOfItsDevices() {
     Reachability lost = Reachability.unreachable("timeout");
     assertThat(Reachability.ofDevices(List.of(lost, lost))).isEqualTo(lost);
+    assertThat(Reachability.ofDevices(List.of(lost, DataPaths.SLOW))).isEqualTo(DataPaths.SLOW);
     assertThat(Reachability.ofDevices(List.of(lost, Reachability.REACHABLE)).state())
         .isEqualTo(Reachability.State.UNKNOWN);
+  }
+
+  @Test
+  void aFailureOfTheCheckItselfIsNoFault() {
+    String missing =
+        catchThrowable(() -> ProgramRunner.REAL.run(List.of(directory + "/rbd"))).getMessage();
+    assertThat(Reachability.ofAbsence(missing)).isEqualTo(Reachability.unknown(missing));
+    assertThat(
+            List.of(
+                missing,
+                "rbd failed: ",
+                "/etc/pve/ceph.conf: Transport endpoint is not connected",
+                "cannot open /dev/sda: errno 24",
+                "a test write failed: permission denied"))
+        .allMatch(error -> Reachability.ofError(error).equals(Reachability.unknown(error)));
+  }
+
+  @Test
+  void anIoErrorOrAProgramThatNeverEndsIsAFault() {
+    String killed =
+        catchThrowable(() -> Program.run(List.of("sleep", "60"), Duration.ofMillis(1)))
+            .getMessage();
+    assertThat(List.of(killed, "a test write failed: Input/output error"))
+        .allMatch(error -> Reachability.ofError(error).equals(Reachability.unreachable(error)));
+  }
+
+  private StorageDefinition shared() throws IOException {
+    Files.createFile(
+        Files.createDirectory(directory.resolve("fresh")).resolve(".quorate-probe-node1"));
+    define("\tshared 1\n\tcontent images\n", Duration.ZERO);
+    start();
+    return storages.definition(new StorageId("fresh"));
+  }
+
+  @Test
+  void aLateSuccessInterruptsTheFault() throws Exception {
+    StorageDefinition storage = shared();
+    var paths = new DataPaths(storages, NODE);
+    var late = new CompletableFuture<DataPaths.Reached>();
+    var next = new CompletableFuture<DataPaths.Reached>();
+    assertThat(paths.check(storage, Duration.ZERO, late::join).state())
+        .isEqualTo(Reachability.State.UNREACHABLE);
+    late.complete(new DataPaths.Reached(Reachability.REACHABLE, List.of()));
+    await().until(() -> paths.check(storage, Duration.ZERO, next::join), DataPaths.SLOW::equals);
+    next.complete(late.join());
+    await()
+        .until(() -> paths.check(storage, Duration.ofMinutes(1)), Reachability.REACHABLE::equals);
+  }
+
+  @Test
+  void aCheckThatBeganTooEarlyIsRepeated() throws Exception {
+    StorageDefinition storage = shared();
+    var paths = new DataPaths(storages, NODE);
+    await().until(() -> paths.latest(storage, Optional.empty()), Reachability.REACHABLE::equals);
+    Path probe = directory.resolve("fresh/.quorate-probe-node2");
+    Files.delete(probe);
+    long lost = System.nanoTime();
+    await()
+        .until(
+            () -> paths.latest(storage, Optional.of(Duration.ofNanos(System.nanoTime() - lost))),
+            Reachability.REACHABLE::equals);
+    assertThat(probe).exists();
   }
 }

@@ -28,7 +28,7 @@ class BoundedQueriesTest {
 
   @Test
   void aQueryThatNeverReturnsIsAbandoned() throws Exception {
-    BoundedQueries<String, String> queries = new BoundedQueries<>(SHORT);
+    BoundedQueries<String, String> queries = new BoundedQueries<>(SHORT, 1);
     CompletableFuture<String> never = new CompletableFuture<>();
     CompletableFuture<String> back = new CompletableFuture<>();
     try {
@@ -40,5 +40,16 @@ class BoundedQueriesTest {
     } finally {
       never.complete("");
     }
+  }
+
+  @Test
+  void noMoreQueriesAreAbandonedThanAllowed() throws Exception {
+    var queries = new BoundedQueries<String, String>(Duration.ZERO, 1);
+    var hang = new CompletableFuture<String>();
+    assertThat(queries.start("lun", "a", Duration.ZERO, hang::join).get()).isEmpty();
+    assertThat(queries.start("lun", "a", Duration.ZERO, hang::join).get()).isEmpty();
+    var third = queries.start("lun", "a", LONG, () -> "a third thread");
+    hang.complete("joined");
+    assertThat(third.get()).contains("joined");
   }
 }

@@ -1,0 +1,134 @@
+package org.quorate.ha.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.files.ImpairmentJson;
+import org.quorate.ha.impairment.Facility;
+import org.quorate.ha.impairment.Impairment;
+import org.quorate.ha.impairment.Impairment.Stage;
+import org.quorate.ha.impairment.ImpairmentReport;
+import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.sensor.Sensor;
+import org.quorate.model.tree.Tree;
+
+/** The rounds of a node and its sensors, run in one thread. */
+class ImpairmentRoundsTest {
+  private static final Facility LAN = Facility.uplink("vmbr0");
+  private static final Facility NAS = Facility.storage("nas");
+  private static final int UPLINKS = 0;
+  private static final int STORAGES = 1;
+
+  @TempDir Path directory;
+  private final Set<Facility> broken = new HashSet<>();
+  private FakeCluster cluster;
+  private Node node;
+  private ImpairmentRounds rounds;
+
+  private record FakeSensor(Facility own, Set<Facility> broken) implements Sensor {
+    @Override
+    public String name() {
+      return own.name();
+    }
+
+    @Override
+    public Duration period() {
+      return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public Duration timeout() {
+      return period();
+    }
+
+    @Override
+    public boolean measures(Facility facility) {
+      return facility.equals(own);
+    }
+
+    @Override
+    public boolean uplinkLost() {
+      return own.equals(NAS);
+    }
+
+    @Override
+    public SensorReading read(ImpairmentSettings settings) {
+      return broken.contains(own)
+          ? SensorReading.of(Map.of(own, ""), Set.of())
+          : SensorReading.of(Map.of(), Set.of(own));
+    }
+  }
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster = new FakeCluster(directory);
+    node =
+        new Node(
+            FakeCluster.name(1),
+            cluster.clusterOf(1),
+            new HaFiles(new Tree(cluster.etcPve, Duration.ofSeconds(5))),
+            null,
+            null,
+            null,
+            null,
+            null,
+            () -> 0);
+    restart();
+  }
+
+  @AfterEach
+  void end() {
+    cluster.close();
+  }
+
+  private void restart() {
+    rounds =
+        new ImpairmentRounds(
+            node,
+            List.of(new FakeSensor(LAN, broken), new FakeSensor(NAS, broken)),
+            () -> SensorReading.NOTHING);
+  }
+
+  private ImpairmentReport after(int sensor) throws InterruptedException {
+    rounds.sensors().get(sensor).run();
+    rounds.run();
+    return node.cluster()
+        .published(node.self(), ImpairmentJson.KEY)
+        .flatMap(ImpairmentJson::parse)
+        .orElseThrow();
+  }
+
+  @Test
+  void aStorageIsVerifiedAgainWhenAnUplinkFaultBegins() throws Exception {
+    assertThat(after(STORAGES).working()).containsOnly(NAS);
+    broken.add(LAN);
+    assertThat(after(UPLINKS).working()).isEmpty();
+    assertThat(after(STORAGES).working()).containsOnly(NAS);
+    assertThat(after(UPLINKS).working()).containsOnly(NAS);
+  }
+
+  @Test
+  void aFaultOutlastsARestartUntilItsSensorHasMeasuredItWithTheRealSettings() throws Exception {
+    broken.add(LAN);
+    after(UPLINKS);
+    restart();
+    broken.clear();
+    assertThat(after(UPLINKS).impairments()).map(Impairment::stage).containsOnly(Stage.SUSPECTED);
+    assertThat(after(STORAGES).impairments()).map(Impairment::stage).containsOnly(Stage.SUSPECTED);
+    assertThat(after(UPLINKS).impairments()).map(Impairment::stage).containsOnly(Stage.RECOVERING);
+    restart();
+    assertThat(after(STORAGES).impairments()).isEmpty();
+  }
+}
