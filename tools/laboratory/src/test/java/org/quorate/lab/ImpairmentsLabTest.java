@@ -178,6 +178,7 @@ class ImpairmentsLabTest {
 
   /** No imbalance exceeds this threshold, so only the pressure moves the VM. */
   private void lastingPressure(OutageEffects effects) {
+    LAB.run(HOST, "pct", "set", "200", "--cores", "1"); // without a limit, it counts as no load
     type("ha-manager set ct:200 --auto-rebalance 0");
     type(
         "pvesh set /cluster/options --crs ha=static,ha-auto-rebalance=1,ha-auto-rebalance-threshold=100,ha-auto-rebalance-hold-duration=1");
