@@ -83,7 +83,8 @@ public record StorageChecks(ClusterFacts cluster) {
     }
     for (Map<String, Object> row : cluster.storages()) {
       long total = ClusterFacts.number(row, "maxdisk");
-      double ratio = total == 0 ? 0 : (double) ClusterFacts.number(row, "disk") / total;
+      boolean fixed = StorageTrait.FIXED_VOLUMES.appliesTo(String.valueOf(row.get("plugintype")));
+      double ratio = total == 0 || fixed ? 0 : (double) ClusterFacts.number(row, "disk") / total;
       highest = Math.max(highest, ratio);
       if (ratio >= NEARLY_FULL) {
         Finding finding = storage(row, ratio, roots);

@@ -624,6 +624,16 @@ class ChecksTest {
   }
 
   @Test
+  void anIscsiStorageIsNotReportedAsFull() throws Throwable {
+    String full =
+        TestCluster.STORAGES.formatted("node1", "\"status\":\"available\",\"disk\":1000", 10);
+    for (String type : List.of("iscsi", "iscsidirect", "lvm")) {
+      cluster.publish(1, PublishedStatus.STORAGES, full.replace("nfs", type));
+      assertThat(outcome("space").findings()).as(type).hasSize(type.equals("lvm") ? 1 : 0);
+    }
+  }
+
+  @Test
   void aSharedStorageIsOneFindingForAllNodes() throws Throwable {
     comesAndGoes(
         "space/storage:nas",

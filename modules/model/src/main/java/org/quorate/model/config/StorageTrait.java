@@ -40,6 +40,9 @@ public enum StorageTrait {
   /** The host can reserve the LUNs of its {@code target}. */
   RESERVABLE_TARGET("iscsi"),
 
+  /** Its volumes are whole LUNs, so it never has free space. */
+  FIXED_VOLUMES("iscsi", "iscsidirect"),
+
   /** Its LUNs are never devices of the host. */
   DIRECT_LUNS("iscsidirect"),
 
