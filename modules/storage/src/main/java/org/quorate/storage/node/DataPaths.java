@@ -17,7 +17,6 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ReadFailure;
-import org.quorate.model.kernel.PathHandle;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.process.BoundedQueries;
@@ -214,8 +213,8 @@ final class DataPaths {
   }
 
   private static Reachability read(Path device) {
-    try (PathHandle disk = PathHandle.open(device, PathHandle.DIRECT)) {
-      var unused = disk.readDirect(0, 1);
+    try {
+      ProbeRequests.read(device);
       return Reachability.REACHABLE;
     } catch (IOException failed) {
       return Reachability.ofError(ReadFailure.message(failed));

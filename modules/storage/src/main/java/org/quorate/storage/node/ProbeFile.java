@@ -1,15 +1,11 @@
 package org.quorate.storage.node;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.stream.StreamSupport;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Flag;
@@ -40,20 +36,16 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
       return Reachability.unreachable("directory '" + storage.directory() + "' does not exist");
     }
     try {
-      write();
+      ProbeRequests.write(path(), BYTES);
     } catch (IOException failed) {
-      String why =
-          "a test write failed: "
-              + (failed instanceof AccessDeniedException
-                  ? "permission denied"
-                  : failed.getMessage());
+      String why = "a test write failed: " + failed.getMessage();
       if (space.available() < FULL_BYTES
           || why.contains("No space left")
           || why.contains("quota exceeded")) {
         return Reachability.unknown("it is full"); // which no relocation would change
       }
       boolean refused =
-          failed instanceof AccessDeniedException
+          why.contains("Permission denied")
               || why.contains("Read-only")
               || why.contains("not permitted");
       if (!refused || !Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
@@ -79,18 +71,6 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
 
   private Path path() {
     return storage.directory().resolve(PREFIX + node);
-  }
-
-  private void write() throws IOException {
-    try (FileChannel file =
-        FileChannel.open(
-            path(),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            LinkOption.NOFOLLOW_LINKS)) {
-      file.write(ByteBuffer.allocate(BYTES));
-      file.force(false);
-    }
   }
 
   private boolean othersHaveWritten() throws IOException {
