@@ -75,7 +75,9 @@ public final class RunningTask implements Progress {
       return new TaskEnd.Failed("interrupted by signal");
     } catch (Exception failure) {
       return new TaskEnd.Failed(sentence(failure));
-    } catch (StackOverflowError | OutOfMemoryError failure) {
+    } catch (
+        Error failure) { // such as a class that an upgrade has removed; the task must still end
+      LOG.error("task {} failed", upid, failure);
       return new TaskEnd.Failed(failure.toString());
     }
   }
