@@ -98,7 +98,9 @@ final class ContainerNode {
             switch (method.getName()) {
               case "managed", "steered" -> managed.contains((ServiceId) arguments[0]);
               case "obstacle" -> obstacle;
-              case "await", "awaitStart", "requireReady", "warning" -> Optional.empty();
+              case "await", "awaitStart", "requireReady", "warning", "objection" ->
+                  Optional.empty();
+              case "isEnrolled", "destroyed" -> false;
               default -> {
                 requests.add(method.getName() + " " + Arrays.toString(arguments));
                 yield List.of();
