@@ -6,11 +6,17 @@ import static org.quorate.ha.Stage.sid;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.StartReport;
+import org.quorate.model.ServiceId;
 
 /** Which guests run when node3 fails and memory is short. */
 class PriorityStoryTest {
@@ -46,6 +52,30 @@ class PriorityStoryTest {
     returnNode3();
     assertThat(stage.runs("ct:200", "node3")).isTrue();
     assertThat(stage.status.extra()).doesNotContainKey(Displacement.FIELD);
+  }
+
+  @Test
+  void anExpendableGuestWhoseStartIsDelayedDoesNotReturnToAFullNode() {
+    full();
+    failNode3();
+    ServiceId guest = sid("ct:200");
+    stage.powerOn("node3");
+    for (int round = 0; round < 25 && stage.state("ct:200") != ServiceState.STARTED; round++) {
+      cluster.rounds(1);
+    }
+    cluster.starts =
+        new StartConstraints(
+            Map.of(),
+            Map.of(
+                node("node3"),
+                    new StartReport(
+                        Map.of(guest, "quorate-api is not running"),
+                        Set.of(guest),
+                        Set.of(),
+                        false),
+                node("node2"), new StartReport(Map.of(), Set.of(), Set.of(guest), false)));
+    cluster.rounds(25);
+    assertThat(stage.record("ct:200").node()).isEqualTo(node("node3"));
   }
 
   @Test

@@ -14,6 +14,7 @@ import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.StatusJson;
 import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.placement.ReplicaPlacement;
+import org.quorate.ha.placement.StartConstraints;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.scheduling.SchedulerSettings;
@@ -34,6 +35,7 @@ final class SizedCluster {
 
   final Map<ServiceId, Integer> guestGib = new TreeMap<>();
   String rules = "";
+  StartConstraints starts = StartConstraints.NONE;
 
   SizedCluster(int... gib) {
     stage =
@@ -75,6 +77,7 @@ final class SizedCluster {
                   SchedulerSettings.DEFAULTS,
                   PlacementReading.Loads.none(),
                   Map.of())
+              .with(starts)
               .with(ReplicaPlacement.NONE.with(new NodeMemory(nodes, guests, running())));
       stage.rounds(1);
       if (stage.status.extra().containsKey(Displacement.FIELD)) {

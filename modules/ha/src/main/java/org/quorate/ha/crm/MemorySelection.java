@@ -82,6 +82,12 @@ record MemorySelection(
                 && fitsNow(node, memory.movingBytes(node)));
   }
 
+  /** For a guest whose start is blocked on its node. */
+  Optional<NodeName> startingNodeWithRoom() {
+    return best(
+        round.reading.placement().eligibility().verifiedToStart(sid, current()), this::fits);
+  }
+
   /** For a guest that waits for memory; its present node comes first. */
   Optional<NodeName> restartNode() {
     Set<NodeName> roomy = new HashSet<>(online());

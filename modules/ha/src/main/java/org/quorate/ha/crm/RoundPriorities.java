@@ -192,6 +192,12 @@ final class RoundPriorities {
     if (!round.isOnline(current)) {
       return selection(sid, displace(sid, Optional.empty())).evacuationTarget(usual);
     }
+    if (!usual.equals(current)
+        && round.reading.placement().starts().awaited(sid, current).isPresent()) {
+      return selection(sid, displace(sid, Optional.empty()))
+          .startingNodeWithRoom()
+          .orElse(round.importance(sid).expendable() ? current : usual);
+    }
     Displacement entry = displaced.get(sid);
     if (entry == null || round.reading.placement().starts().awaited(sid, current).isPresent()) {
       return usual;

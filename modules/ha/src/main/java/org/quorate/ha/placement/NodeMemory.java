@@ -61,7 +61,7 @@ public record NodeMemory(
         ? Optional.empty()
         : Optional.of(
             "not enough memory: it needs %s, %s are free"
-                .formatted(gib(neededBytes), gib(Math.max(0, free))));
+                .formatted(text(neededBytes), text(Math.max(0, free))));
   }
 
   /** The part of a node's memory that guests may use. */
@@ -69,7 +69,9 @@ public record NodeMemory(
     return totalBytes - Math.min(HOST_BYTES_MAX, totalBytes / HOST_SHARE);
   }
 
-  private static String gib(long bytes) {
-    return String.format(Locale.ROOT, "%.1f GiB", bytes / GIB);
+  private static String text(long bytes) {
+    return bytes > 0 && bytes < GIB / 10
+        ? Math.ceilDiv(bytes, 1 << 20) + " MiB"
+        : String.format(Locale.ROOT, "%.1f GiB", bytes / GIB);
   }
 }
