@@ -44,12 +44,11 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
           || why.contains("quota exceeded")) {
         return Reachability.unknown("it is full"); // which no relocation would change
       }
-      boolean refused =
-          why.contains("Permission denied")
-              || why.contains("Read-only")
-              || why.contains("not permitted");
-      if (!refused || !Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
+      if (!isRefusal(why)) {
         throw new IOException(why, failed);
+      }
+      if (!Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
+        return refusesNewFiles() ? Reachability.unreachable(why) : Reachability.unknown(why);
       }
       // A directory that no node can write is read-only on purpose.
       return othersHaveWritten() ? Reachability.unknown(why) : Reachability.REACHABLE;
@@ -59,6 +58,24 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
         : Reachability.unknown(
             "no other node has written to '%s'. Mount the storage there, and set is_mountpoint"
                 .formatted(storage.directory()));
+  }
+
+  private static boolean isRefusal(String error) {
+    return error.contains("Permission denied")
+        || error.contains("Read-only")
+        || error.contains("not permitted");
+  }
+
+  /** NFSv3 reports a read-only export as EACCES, which may also concern only the probe file. */
+  private boolean refusesNewFiles() {
+    Path fresh = storage.directory().resolve(".quorate-test-" + node);
+    try {
+      ProbeRequests.write(fresh, BYTES);
+      Files.delete(fresh);
+      return false;
+    } catch (IOException failed) {
+      return isRefusal(String.valueOf(failed.getMessage()));
+    }
   }
 
   private boolean isKnownToBeMounted() {
