@@ -183,12 +183,12 @@ class ImpairedNodeStoryTest {
   }
 
   @Test
-  void anUplinkThatAllNodesLackHidesNoOtherFault() {
+  void aGuestStaysIfNoNodeHasAllItsUplinks() {
     guest("vm:101", "node2", LAN, DMZ);
     List.of("node1", "node3").forEach(name -> lacks(name, LAN));
     lacks("node2", LAN, DMZ);
     rounds(6);
-    assertThat(host("vm:101")).isNotEqualTo("node2");
+    assertThat(host("vm:101")).isEqualTo("node2");
   }
 
   @Test

@@ -162,8 +162,7 @@ public final class EvacuationPlan {
                     && (!one.kind().concernsAllGuests() || one.kind() == ImpairmentKind.HARDWARE))
         .min(
             Comparator.comparing((Impairment one) -> one.kind() != ImpairmentKind.STORAGE)
-                .thenComparing(one -> !isDue(sid, one))
-                .thenComparing(one -> impairments.isWidespread(one.facility())));
+                .thenComparing(one -> !isDue(sid, one)));
   }
 
   private boolean isDue(ServiceId sid, Impairment cause) {

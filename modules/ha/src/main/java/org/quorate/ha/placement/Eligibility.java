@@ -149,23 +149,21 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
         && !impairments.isReloading(target)
         && !starts.stalled().contains(target)
         && !starts.report(target).withoutLock()
-        && impairments.of(sid, target).noneMatch(one -> matters(one.facility(), own, cause))
+        && impairments.of(sid, target).noneMatch(one -> matters(one.facility(), cause))
         && impairments.needs(sid).stream()
-            .filter(need -> impairments.monitors(own, need) && matters(need, own, cause))
+            .filter(need -> impairments.monitors(own, need) && matters(need, cause))
             .filter(need -> need.kind() == cause.kind() || !reportsOnlyStorages(target))
             .allMatch(need -> impairments.monitors(target, need));
   }
 
   /** Whether a guest that leaves its node for this cause must find the facility intact. */
-  private boolean matters(Facility facility, NodeName own, Impairment cause) {
+  private boolean matters(Facility facility, Impairment cause) {
     return switch (facility.kind()) {
       case STORAGE -> true;
+      // With uplinks only reported, a relocation for a storage ignores them, as in 0.3.0.
       case UPLINK ->
-          facility.equals(cause.facility())
-              || (!lacks(own, facility)
-                  && (cause.kind() != ImpairmentKind.STORAGE
-                      || impairments.settings().action(ImpairmentKind.UPLINK)
-                          != ImpairmentAction.REPORT));
+          cause.kind() != ImpairmentKind.STORAGE
+              || impairments.settings().action(ImpairmentKind.UPLINK) != ImpairmentAction.REPORT;
       case HARDWARE, QUARANTINE -> cause.kind().concernsAllGuests();
       case PRESSURE -> false;
     };
