@@ -1,11 +1,28 @@
 // French for the API's messages, by code.
 import access from './access.json';
 import api from './api.json';
+import backup from './backup.json';
+import ceph from './ceph.json';
 import cluster from './cluster.json';
+import containers from './containers.json';
 import guests from './guests.json';
 import ha from './ha.json';
 import health from './health.json';
 import host from './host.json';
 import storage from './storage.json';
+import update from './update.json';
 
-export default { ...access, ...api, ...cluster, ...guests, ...ha, ...health, ...host, ...storage };
+export default {
+  ...access,
+  ...api,
+  ...backup,
+  ...ceph,
+  ...cluster,
+  ...containers,
+  ...guests,
+  ...ha,
+  ...health,
+  ...host,
+  ...storage,
+  ...update,
+};
