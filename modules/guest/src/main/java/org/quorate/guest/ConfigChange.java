@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /**
@@ -31,7 +32,10 @@ public record ConfigChange(
   /** Refuses a configuration that has changed since the caller read it. */
   public static void requireDigest(GuestConfig config, Optional<String> digest) {
     if (digest.filter(seen -> !seen.equals(config.digest())).isPresent()) {
-      throw new Refused("detected modified configuration - file changed by other user? Try again.");
+      throw new Refused(
+          Message.of(
+              "file.modified",
+              "detected modified configuration - file changed by other user? Try again."));
     }
   }
 

@@ -119,9 +119,10 @@ public final class CalendarEvent {
 
   private static InvalidInput refused(String text) {
     return new InvalidInput(
-        "'"
-            + Quoted.of(text)
-            + "' is not a valid schedule: use for example 'mon..fri 02:00', '*/15' or 'daily'");
+        Message.of(
+            "value.schedule",
+            "'{value}' is not a valid schedule: use for example 'mon..fri 02:00', '*/15' or 'daily'",
+            Quoted.of(text)));
   }
 
   private static BitSet weekdays(String text) {

@@ -14,9 +14,10 @@ public record NodeName(String value) implements Comparable<NodeName> {
   public NodeName {
     if (!isLabel(value)) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(value)
-              + "' is not a node name: use 1 to 63 letters, digits and inner hyphens");
+          Message.of(
+              "value.node-name",
+              "'{value}' is not a node name: use 1 to 63 letters, digits and inner hyphens",
+              Quoted.of(value)));
     }
   }
 

@@ -16,7 +16,10 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
   public ServiceId {
     if (!isType(type) || !isName(name)) {
       throw new InvalidInput(
-          "'" + Quoted.of(type + ":" + name) + "' is not a service id: use vm:ID or ct:ID");
+          Message.of(
+              "value.service-id",
+              "'{value}' is not a service id: use vm:ID or ct:ID",
+              Quoted.of(type + ":" + name)));
     }
   }
 
@@ -52,7 +55,11 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
     }
     int colon = text.indexOf(':');
     if (colon < 1) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a service id: use vm:ID or ct:ID");
+      throw new InvalidInput(
+          Message.of(
+              "value.service-id",
+              "'{value}' is not a service id: use vm:ID or ct:ID",
+              Quoted.of(text)));
     }
     return new ServiceId(text.substring(0, colon), text.substring(colon + 1));
   }

@@ -9,9 +9,10 @@ public record StorageId(String value) implements Comparable<StorageId> {
   public StorageId {
     if (!value.matches("[A-Za-z][A-Za-z0-9_.-]{0,98}[A-Za-z0-9]")) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(value)
-              + "' is not a storage id: use a letter, then letters, digits, '-', '_' or '.'");
+          Message.of(
+              "value.storage-id",
+              "'{value}' is not a storage id: use a letter, then letters, digits, '-', '_' or '.'",
+              Quoted.of(value)));
     }
   }
 

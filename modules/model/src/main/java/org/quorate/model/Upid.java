@@ -22,14 +22,16 @@ public record Upid(
   public Upid {
     String text = format(node, pid, pstart, startTime, type, id, user);
     if (pid < 0 || !FORM.matcher(text).matches()) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a task id (UPID)");
+      throw new InvalidInput(
+          Message.of("value.upid", "'{value}' is not a task id (UPID)", Quoted.of(text)));
     }
   }
 
   public static Upid parse(String text) {
     Matcher m = FORM.matcher(text);
     if (!m.matches() || m.group(2).charAt(0) > '7') {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a task id (UPID)");
+      throw new InvalidInput(
+          Message.of("value.upid", "'{value}' is not a task id (UPID)", Quoted.of(text)));
     }
     return new Upid(
         new NodeName(m.group(1)),

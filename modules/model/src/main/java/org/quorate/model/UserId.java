@@ -45,9 +45,11 @@ public record UserId(String name, String realm, String token) {
     }
     if (token.length() > TOKEN_MAX || !TOKEN.matcher(token).matches()) {
       throw new InvalidInput(
-          ("'%s' is not a user id: a token's name begins with a letter and has at most %d letters,"
-                  + " digits and . _ -")
-              .formatted(Quoted.of(format(name, realm, token)), TOKEN_MAX));
+          Message.of(
+              "value.token-name",
+              "'{value}' is not a user id: a token's name begins with a letter and has at most {max} letters, digits and . _ -",
+              Quoted.of(format(name, realm, token)),
+              TOKEN_MAX));
     }
   }
 
@@ -152,6 +154,7 @@ public record UserId(String name, String realm, String token) {
   }
 
   private static InvalidInput refused(String text) {
-    return new InvalidInput("'" + Quoted.of(text) + "' is not a user id: use NAME@REALM");
+    return new InvalidInput(
+        Message.of("value.user-id", "'{value}' is not a user id: use NAME@REALM", Quoted.of(text)));
   }
 }

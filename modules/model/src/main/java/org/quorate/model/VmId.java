@@ -18,7 +18,9 @@ public record VmId(int value) implements Comparable<VmId> {
 
   public VmId {
     if (value < MIN || value > MAX) {
-      throw new InvalidInput("VM id " + value + " is outside " + MIN + " to " + MAX);
+      throw new InvalidInput(
+          Message.of(
+              "value.vmid-range", "VM id {value} is outside {min} to {max}", value, MIN, MAX));
     }
   }
 
@@ -30,7 +32,12 @@ public record VmId(int value) implements Comparable<VmId> {
   public static VmId parse(String text) {
     if (!isValid(text)) {
       throw new InvalidInput(
-          "'" + Quoted.of(text) + "' is not a VM id: use a number from " + MIN + " to " + MAX);
+          Message.of(
+              "value.vmid",
+              "'{value}' is not a VM id: use a number from {min} to {max}",
+              Quoted.of(text),
+              MIN,
+              MAX));
     }
     return new VmId(Integer.parseInt(text));
   }

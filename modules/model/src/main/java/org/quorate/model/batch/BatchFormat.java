@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * The bytes of a batch, on the socket and between nodes. Each step is a type byte, its path and its
@@ -90,7 +91,9 @@ public final class BatchFormat {
    */
   public static Steps parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
-      throw new InvalidInput("a batch of changes exceeds the limit of " + BYTES_MAX + " bytes");
+      throw new InvalidInput(
+          Message.of(
+              "batch.too-large", "a batch of changes exceeds the limit of {max} bytes", BYTES_MAX));
     }
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     Optional<String> lock = Optional.empty();
@@ -101,7 +104,8 @@ public final class BatchFormat {
     List<BatchStep> steps = new ArrayList<>();
     while (in.hasRemaining()) {
       if (steps.size() == STEPS_MAX) {
-        throw new InvalidInput("a batch exceeds the limit of " + STEPS_MAX + " changes");
+        throw new InvalidInput(
+            Message.of("batch.too-many", "a batch exceeds the limit of {max} changes", STEPS_MAX));
       }
       byte type = in.get();
       String path = new String(field(in), UTF_8);
@@ -112,7 +116,10 @@ public final class BatchFormat {
             case MOVE -> new BatchStep.Move(path, new String(argument, UTF_8));
             case REMOVE -> new BatchStep.Remove(path);
             case DIRECTORIES -> new BatchStep.Directories(path);
-            default -> throw new InvalidInput("a batch has a change of unknown type " + type);
+            default ->
+                throw new InvalidInput(
+                    Message.of(
+                        "batch.unknown-type", "a batch has a change of unknown type {type}", type));
           });
     }
     return new Steps(lock, steps);
@@ -136,7 +143,7 @@ public final class BatchFormat {
       in.get(field);
       return field;
     } catch (BufferUnderflowException cut) {
-      throw new InvalidInput("a batch of changes is truncated");
+      throw new InvalidInput(Message.of("batch.truncated", "a batch of changes is truncated"));
     }
   }
 }

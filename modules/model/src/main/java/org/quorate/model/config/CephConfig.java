@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -59,7 +60,9 @@ public record CephConfig(List<String> lines) {
   /** A copy with this value set. A missing section is appended. */
   public CephConfig with(String section, String key, String value) {
     if (value.chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("'" + Quoted.of(value) + "' is not a valid value in ceph.conf");
+      throw new InvalidInput(
+          Message.of(
+              "value.ceph-conf", "'{value}' is not a valid value in ceph.conf", Quoted.of(value)));
     }
     String entry = "\t" + key + " = " + value;
     List<Integer> places = places(section, key);

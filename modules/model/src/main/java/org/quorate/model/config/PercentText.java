@@ -5,6 +5,7 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** Free text on one line of a file, percent-encoded as in the files of Proxmox VE. */
@@ -35,7 +36,10 @@ public final class PercentText {
   public static String encodeComment(String text) {
     if (!isComment(text)) {
       throw new InvalidInput(
-          "the comment '" + Quoted.of(text) + "' contains a control character: remove it");
+          Message.of(
+              "value.comment",
+              "the comment '{value}' contains a control character: remove it",
+              Quoted.of(text)));
     }
     return encode(text);
   }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -59,7 +60,9 @@ public final class PropertyString {
               ? new Part(defaultKey, part.strip(), true)
               : new Part(key, part.substring(equals + 1).strip(), false);
       if (result.get(read.key()).isPresent()) {
-        throw new InvalidInput("'" + Quoted.of(text) + "' sets '" + read.key() + "' twice");
+        throw new InvalidInput(
+            Message.of(
+                "property.repeated", "'{value}' sets '{key}' twice", Quoted.of(text), read.key()));
       }
       result = result.adding(read);
     }
@@ -83,11 +86,11 @@ public final class PropertyString {
                     .orElseThrow(
                         () ->
                             new InvalidInput(
-                                "'"
-                                    + key
-                                    + "' is '"
-                                    + Quoted.of(text)
-                                    + "': use 1 or 0 (on/off, yes/no, true/false)")))
+                                Message.of(
+                                    "property.flag",
+                                    "'{key}' is '{value}': use 1 or 0 (on/off, yes/no, true/false)",
+                                    key,
+                                    Quoted.of(text)))))
         .orElse(fallback);
   }
 
@@ -106,15 +109,17 @@ public final class PropertyString {
    */
   public PropertyString with(String key, String value) {
     if (!KEY.matcher(key).matches()) {
-      throw new InvalidInput("'" + Quoted.of(key) + "' is not a valid key in a property string");
+      throw new InvalidInput(
+          Message.of(
+              "property.key", "'{key}' is not a valid key in a property string", Quoted.of(key)));
     }
     if (value.isBlank() || value.indexOf(',') >= 0) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(value)
-              + "' is not a valid value for '"
-              + key
-              + "': it must not be empty or contain a comma");
+          Message.of(
+              "property.value",
+              "'{value}' is not a valid value for '{key}': it must not be empty or contain a comma",
+              Quoted.of(value),
+              key));
     }
     List<Part> changed = new ArrayList<>(parts);
     for (int i = 0; i < changed.size(); i++) {
@@ -141,7 +146,11 @@ public final class PropertyString {
 
   private static Part checked(Part part) {
     if (part.value().chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("'" + Quoted.of(part.toString()) + "' contains a control character");
+      throw new InvalidInput(
+          Message.of(
+              "property.control-character",
+              "'{value}' contains a control character",
+              Quoted.of(part.toString())));
     }
     boolean readsAsKey =
         part.bare()

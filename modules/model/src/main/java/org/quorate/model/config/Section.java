@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -73,7 +74,10 @@ public final class Section {
   public static Section of(String type, String id) {
     if (!TYPE.matcher(type).matches() || !ID.matcher(id).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(type + ": " + id) + "' is not a valid section header: use 'type: id'");
+          Message.of(
+              "section.header",
+              "'{header}' is not a valid section header: use 'type: id'",
+              Quoted.of(type + ": " + id)));
     }
     return new Section(0, type, id, type + ": " + id, List.of());
   }
@@ -130,15 +134,13 @@ public final class Section {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "'"
-                        + key
-                        + "' of '"
-                        + type
-                        + ": "
-                        + Quoted.of(id)
-                        + "' is '"
-                        + Quoted.of(text.get())
-                        + "': use 1 or 0"));
+                    Message.of(
+                        "section.flag",
+                        "'{key}' of '{type}: {id}' is '{value}': use 1 or 0",
+                        key,
+                        type,
+                        Quoted.of(id),
+                        Quoted.of(text.get()))));
   }
 
   /** Key to value in the order of the file. */
@@ -167,9 +169,10 @@ public final class Section {
         || text.isEmpty()
         || text.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(key + " " + value)
-              + "' is not a valid property: use one line 'key value'");
+          Message.of(
+              "section.property",
+              "'{line}' is not a valid property: use one line 'key value'",
+              Quoted.of(key + " " + value)));
     }
     Line written =
         new Line("\t" + key + " " + text, key, encoded ? PercentText.decode(text) : text);

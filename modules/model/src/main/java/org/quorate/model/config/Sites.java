@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
@@ -66,7 +67,7 @@ public final class Sites {
 
   private void read(Section section) {
     if (!section.type().equals(TYPE)) {
-      throw new InvalidInput("its type is not " + TYPE);
+      throw new InvalidInput(Message.of("site.wrong-type", "its type is not {type}", TYPE));
     }
     String site = checked(section.id());
     List<NodeName> nodes = new ArrayList<>();
@@ -76,7 +77,7 @@ public final class Sites {
       }
     }
     if (nodes.isEmpty()) {
-      throw new InvalidInput("option 'nodes' is missing");
+      throw new InvalidInput(Message.of("site.nodes-missing", "option 'nodes' is missing"));
     }
     for (NodeName node : nodes) {
       String other = siteOf.putIfAbsent(node, site);
@@ -97,9 +98,10 @@ public final class Sites {
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(name)
-              + "' is not a valid name: use a letter, then letters, digits, - and _");
+          Message.of(
+              "site.invalid-name",
+              "'{name}' is not a valid name: use a letter, then letters, digits, - and _",
+              Quoted.of(name)));
     }
     return name;
   }
@@ -139,19 +141,25 @@ public final class Sites {
    */
   public Sites with(String site, Collection<NodeName> nodes) {
     if (nodes.isEmpty()) {
-      throw new InvalidInput("site '" + Quoted.of(site) + "' needs at least one node");
+      throw new InvalidInput(
+          Message.of("site.empty", "site '{site}' needs at least one node", Quoted.of(site)));
     }
     for (NodeName node : nodes) {
       String other = siteOf.get(node);
       if (other != null && !other.equals(site)) {
         throw new InvalidInput(
-            node
-                + " already belongs to site '"
-                + other
-                + "': remove it from that site first, or remove the site");
+            Message.of(
+                "site.node-taken",
+                "{node} already belongs to site '{other}': remove it from that site first, or remove the site",
+                node,
+                other));
       }
       if (node.value().equals(site)) {
-        throw new InvalidInput("a site cannot have the same name as its node '" + node + "'");
+        throw new InvalidInput(
+            Message.of(
+                "site.named-like-node",
+                "a site cannot have the same name as its node '{node}'",
+                node));
       }
     }
     List<String> names = new TreeSet<>(nodes).stream().map(NodeName::value).toList();

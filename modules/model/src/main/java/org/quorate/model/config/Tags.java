@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -36,8 +37,10 @@ public final class Tags {
     for (String tag : split(given)) {
       if (!TAG.matcher(tag).matches()) {
         throw new InvalidInput(
-            "invalid tag '%s': use the letters A to Z and a to z, digits and '_', and after the first character also '-', '+' and '.'"
-                .formatted(Quoted.of(tag)));
+            Message.of(
+                "value.tag",
+                "invalid tag '{tag}': use the letters A to Z and a to z, digits and '_', and after the first character also '-', '+' and '.'",
+                Quoted.of(tag)));
       }
     }
     return joined(given);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.KernelException;
 import org.quorate.model.kernel.PathHandle;
@@ -24,7 +25,9 @@ public record BlockDevice(Path path, String number, long sequence) {
 
   public BlockDevice {
     if (!path.isAbsolute() || !number.matches("[0-9]{1,9}:[0-9]{1,9}")) {
-      throw new InvalidInput("'" + path + "' (" + number + ") is not a block device");
+      throw new InvalidInput(
+          Message.of(
+              "value.block-device", "'{path}' ({number}) is not a block device", path, number));
     }
   }
 

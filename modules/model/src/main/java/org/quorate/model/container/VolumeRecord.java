@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * One thing that is mounted or mapped for a container. It is written before that happens, and
@@ -49,13 +50,20 @@ public record VolumeRecord(
 
   public VolumeRecord {
     if (!mount.isAbsolute() || mount.getNameCount() < 2 || !mount.normalize().equals(mount)) {
-      throw new InvalidInput("'" + mount + "' is not a mount point of a container");
+      throw new InvalidInput(
+          Message.of(
+              "volume-record.mount", "'{mount}' is not a mount point of a container", mount));
     }
     if ((volume + mount + namespace + source).chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("the name of a volume contains a control character");
+      throw new InvalidInput(
+          Message.of(
+              "volume-record.control-character",
+              "the name of a volume contains a control character"));
     }
     if ((kind == Kind.LOOP || kind == Kind.DEVICE) && device.isEmpty()) {
-      throw new InvalidInput("the record of '" + volume + "' names no device");
+      throw new InvalidInput(
+          Message.of(
+              "volume-record.no-device", "the record of '{volume}' names no device", volume));
     }
   }
 
@@ -92,7 +100,8 @@ public record VolumeRecord(
         || !lines.getFirst().equals(FORMAT)
         || !lines.getLast().equals(END)
         || !lines.get(5).matches("r[ow]")) {
-      throw new InvalidInput("it is incomplete or has an unknown format");
+      throw new InvalidInput(
+          Message.of("volume-record.format", "it is incomplete or has an unknown format"));
     }
     try {
       return new VolumeRecord(
@@ -108,7 +117,7 @@ public record VolumeRecord(
                   new BlockDevice(
                       Path.of(lines.get(7)), lines.get(8), Long.parseLong(lines.get(9)))));
     } catch (IllegalArgumentException malformed) {
-      throw new InvalidInput("it has an invalid value");
+      throw new InvalidInput(Message.of("volume-record.value", "it has an invalid value"));
     }
   }
 }

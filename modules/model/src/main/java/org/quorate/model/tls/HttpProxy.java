@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 
 /**
@@ -52,8 +53,9 @@ public record HttpProxy(String host, int port, Optional<Secret> authorization) {
     int port = !url.matches() ? 0 : url.group(3) == null ? 80 : Integer.parseInt(url.group(3));
     if (port < 1 || port > MAX_PORT) {
       throw new InvalidInput(
-          "http_proxy in datacenter.cfg is not valid. Set it to"
-              + " http://HOST:PORT/ or http://USER:PASSWORD@HOST:PORT/");
+          Message.of(
+              "value.http-proxy",
+              "http_proxy in datacenter.cfg is not valid. Set it to http://HOST:PORT/ or http://USER:PASSWORD@HOST:PORT/"));
     }
     return new HttpProxy(
         url.group(2), port, Optional.ofNullable(url.group(1)).map(HttpProxy::basic));

@@ -3,6 +3,7 @@ package org.quorate.model.tree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 
@@ -36,14 +37,14 @@ public interface FileLock {
             return null;
           });
     } catch (UncheckedIOException failed) {
-      throw new Refused(ErrorText.describe(failed));
+      throw new Refused(ErrorText.message(failed));
     } catch (RuntimeException fromEdit) {
       throw fromEdit;
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new Refused("interrupted");
+      throw new Refused(Message.of("file.edit-interrupted", "interrupted"));
     } catch (Exception failed) {
-      throw new Refused(ErrorText.describe(failed));
+      throw new Refused(ErrorText.message(failed));
     }
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /**
@@ -72,8 +73,10 @@ public final class FileReserve {
 
   private static Refused full(String path) {
     return new Refused(
-        ("/etc/pve/%s would exceed %d KiB, and the remaining space is reserved for"
-                + " administrators: ask an administrator to remove unused entries")
-            .formatted(path, MAX_SELF_SERVICE_KIB));
+        Message.of(
+            "file.reserve",
+            "/etc/pve/{path} would exceed {max} KiB, and the remaining space is reserved for administrators: ask an administrator to remove unused entries",
+            path,
+            MAX_SELF_SERVICE_KIB));
   }
 }

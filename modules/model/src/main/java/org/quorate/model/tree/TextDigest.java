@@ -2,6 +2,7 @@ package org.quorate.model.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileDigest;
 
@@ -20,7 +21,10 @@ public final class TextDigest {
    */
   public static void require(Optional<String> seen, String text) {
     if (seen.isPresent() && !seen.get().equals(of(text))) {
-      throw new Refused("detected modified configuration - file changed by other user? Try again.");
+      throw new Refused(
+          Message.of(
+              "file.modified",
+              "detected modified configuration - file changed by other user? Try again."));
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.config.FileText;
 
@@ -104,7 +105,12 @@ public final class Tree implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(FILE_MAX + 1);
     while (file.read(buffer) >= REQUEST_MAX) {
       if (!buffer.hasRemaining()) {
-        throw new InvalidInput(path + " is larger than the limit of " + FILE_MAX + " bytes");
+        throw new InvalidInput(
+            Message.of(
+                "file.too-large",
+                "{path} is larger than the limit of {max} bytes",
+                path,
+                FILE_MAX));
       }
     }
     return Arrays.copyOf(buffer.array(), buffer.position());

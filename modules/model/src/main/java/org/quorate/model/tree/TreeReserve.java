@@ -1,5 +1,6 @@
 package org.quorate.model.tree;
 
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.kernel.FileSystemSpace;
 
@@ -23,20 +24,28 @@ public final class TreeReserve {
   public static void require(FileSystemSpace space) {
     if (space.freeBytes() < RESERVED_BYTES) {
       throw full(
-          "%d of its %d MiB"
-              .formatted((space.bytes() - space.freeBytes()) >> 20, space.bytes() >> 20));
+          Message.of(
+              "file.tree-bytes",
+              "{used} of its {total} MiB",
+              (space.bytes() - space.freeBytes()) >> 20,
+              space.bytes() >> 20));
     }
     // Some file systems report no number of files.
     if (space.files() > 0 && space.freeFiles() < RESERVED_FILES) {
-      throw full("%d of its %d files".formatted(space.files() - space.freeFiles(), space.files()));
+      throw full(
+          Message.of(
+              "file.tree-files",
+              "{used} of its {total} files",
+              space.files() - space.freeFiles(),
+              space.files()));
     }
   }
 
-  private static Refused full(String used) {
+  private static Refused full(Message used) {
     return new Refused(
-        "cannot create or extend a guest configuration: /etc/pve is nearly full ("
-            + used
-            + " used), and the rest is reserved for root@pam and HA. Delete unused guests or"
-            + " snapshots, or shorten long option values.");
+        Message.of(
+            "file.tree-full",
+            "cannot create or extend a guest configuration: /etc/pve is nearly full ({used} used), and the rest is reserved for root@pam and HA. Delete unused guests or snapshots, or shorten long option values.",
+            used));
   }
 }
