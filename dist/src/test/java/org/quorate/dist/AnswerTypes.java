@@ -54,7 +54,7 @@ final class AnswerTypes {
       case "object" -> object(schema, indent);
       case "array" -> {
         String item = type(schema.path("items"), indent);
-        yield (item.contains(" | ") ? "(" + item + ")" : item) + "[]";
+        yield (item.contains(" | ") || item.contains(" & ") ? "(" + item + ")" : item) + "[]";
       }
       default -> type;
     };
@@ -81,9 +81,8 @@ final class AnswerTypes {
           .append(type(field.getValue(), inner))
           .append(";\n");
     }
-    if (!others.isMissingNode()) {
-      out.append(inner).append(index).append(";\n");
-    }
-    return out.append(indent).append('}').toString();
+    out.append(indent).append('}');
+    // An index signature inside the object would have to cover the known keys too.
+    return others.isMissingNode() ? out.toString() : out + " & { " + index + " }";
   }
 }

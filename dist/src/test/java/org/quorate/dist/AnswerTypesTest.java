@@ -22,6 +22,9 @@ import org.quorate.api.Verb;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.json.OptionValue;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** From a record, through its OpenAPI schema, to its TypeScript type. */
 class AnswerTypesTest {
@@ -44,7 +47,8 @@ class AnswerTypesTest {
       @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable Row parent,
       @JsonUnwrapped @Nullable Place place,
       Map<String, Long> sizes,
-      @JsonAnyGetter Map<String, String> options) {}
+      JsonNode raw,
+      @JsonAnyGetter Map<String, OptionValue> options) {}
 
   record Clash(AnswerTypesTest.Place one, Clash.Place other) {
     record Place(String site) {}
@@ -70,8 +74,8 @@ class AnswerTypesTest {
               parent: Row | null;
               node?: string;
               sizes: { [key: string]: number };
-              [key: string]: unknown;
-            };
+              raw: unknown;
+            } & { [key: string]: OptionValue };
             """);
   }
 
@@ -90,5 +94,14 @@ class AnswerTypesTest {
                 Parameters.none(),
                 Permission.anyUser(),
                 Answering.withRowsOf(row, _ -> List.of()))));
+  }
+
+  @Test
+  void aForwardedAnswerIsNotChanged() throws Exception {
+    Object received =
+        JsonMapper.shared().readValue("{\"real\":true,\"parent\":null}", Object.class);
+    assertThat(Answering.withAnswerOf(Row.class, _ -> received).answer(null)).isEqualTo(received);
+    assertThat(Answering.withRowsOf(Row.class, _ -> List.of(received)).answer(null))
+        .isEqualTo(List.of(received));
   }
 }

@@ -1,11 +1,15 @@
 package org.quorate.api;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.json.JsonData;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.node.BooleanNode;
 import tools.jackson.databind.type.TypeFactory;
 
 /**
@@ -39,14 +43,49 @@ public record Answering(JavaType type, Handler source) implements Handler {
     return new Answering(TYPES.constructCollectionType(List.class, row), source);
   }
 
+  /** For one object that comes as a {@link CachedAnswer} or another node's JSON data. */
+  public static Handler withAnswerOf(Class<?> type, Handler source) {
+    return new Answering(TYPES.constructType(type), source);
+  }
+
+  public static Handler withAnswerOf(TypeReference<?> type, Handler source) {
+    return new Answering(TYPES.constructType(type), source);
+  }
+
   @Override
   public @Nullable Object answer(Call call) throws Exception {
     Object answer = source.answer(call);
     return switch (answer) {
       case CachedAnswer _, PlainText _ -> answer;
       case Page page ->
-          new Page((List<?>) Objects.requireNonNull(JsonData.of(page.rows())), page.beside());
-      case null, default -> JsonData.of(answer);
+          new Page(
+              (List<?>) Objects.requireNonNull(JsonData.of(keepBooleans(page.rows()))),
+              page.beside());
+      case null, default -> JsonData.of(hasPlainFlags(type) ? answer : keepBooleans(answer));
     };
+  }
+
+  /** Outside a record, true and false are already JSON data, and must not become 1 and 0. */
+  private static @Nullable Object keepBooleans(@Nullable Object data) {
+    return switch (data) {
+      case Boolean real -> BooleanNode.valueOf(real);
+      case List<?> items -> {
+        List<@Nullable Object> kept = new ArrayList<>(items.size());
+        items.forEach(item -> kept.add(keepBooleans(item)));
+        yield kept;
+      }
+      case Map<?, ?> fields -> {
+        Map<Object, @Nullable Object> kept = new LinkedHashMap<>();
+        fields.forEach((key, value) -> kept.put(key, keepBooleans(value)));
+        yield kept;
+      }
+      case null, default -> data;
+    };
+  }
+
+  private static boolean hasPlainFlags(JavaType type) {
+    return type.isContainerType()
+        ? hasPlainFlags(type.getContentType())
+        : type.hasRawClass(Boolean.class);
   }
 }

@@ -26,16 +26,22 @@ import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.json.CodedText;
 import org.quorate.model.json.JsonData;
+import org.quorate.model.json.OptionValue;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.ClassIntrospector;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON schemas of what {@link JsonData} writes. A record's schema has its simple name. */
 final class AnswerSchemas {
   private static final String CODED = "CodedMessage";
+  private static final String OPTION = OptionValue.class.getSimpleName();
   private static final Map<String, Object> ANY = Map.of();
+  private static final Map<String, Object> FOREIGN =
+      Map.of("description", "Another program's JSON, unchanged.");
   private static final Map<String, Object> STRING = Map.of("type", "string");
   private static final Set<Class<?>> STRINGS =
       Set.of(
@@ -70,6 +76,10 @@ final class AnswerSchemas {
     coded.add("text", STRING, true);
     owners.put(CODED, Message.class);
     named.put(CODED, coded.schema());
+    Map<String, Object> option = reference(OPTION);
+    owners.put(OPTION, OptionValue.class);
+    named.put(
+        OPTION, anyOf(List.of(STRING, Map.of("type", "number"), listOf(option), mapOf(option))));
   }
 
   /** The schemas that the results of {@link #of} refer to. */
@@ -93,6 +103,12 @@ final class AnswerSchemas {
     }
     if (isFlag(type)) {
       return Map.of("type", "integer", "enum", List.of(0, 1));
+    }
+    if (raw == OptionValue.class) {
+      return reference(OPTION);
+    }
+    if (type.isTypeOrSubTypeOf(JsonNode.class)) {
+      return raw == ObjectNode.class ? mapOf(FOREIGN) : FOREIGN;
     }
     if (raw.isEnum()) {
       return Map.of(
@@ -149,7 +165,12 @@ final class AnswerSchemas {
   private void collect(JavaType type, boolean present, Fields fields) {
     BeanDescription bean = describe(type);
     AnnotatedMember others = bean.findAnyGetter();
-    fields.open |= others != null || !type.isRecordType();
+    if (others != null) {
+      JavaType value = others.getType().getContentType();
+      fields.others.add(value == null ? FOREIGN : of(value));
+    } else if (!type.isRecordType()) {
+      fields.others.add(ANY);
+    }
     for (BeanPropertyDefinition property : bean.findProperties()) {
       AnnotatedMember member = property.getAccessor();
       if (member == null || (others != null && others.getName().equals(member.getName()))) {
@@ -162,6 +183,12 @@ final class AnswerSchemas {
           declared.isReferenceType()
               || (member.getAnnotated() instanceof Method getter
                   && getter.getAnnotatedReturnType().isAnnotationPresent(Nullable.class));
+      if (member.hasAnnotation(JsonUnwrapped.class) && content.getRawClass().isSealed()) {
+        for (Class<?> one : content.getRawClass().getPermittedSubclasses()) {
+          collect(JsonData.mapper().constructType(one), false, fields);
+        }
+        continue;
+      }
       if (member.hasAnnotation(JsonUnwrapped.class)) {
         collect(content, present && !nullable, fields);
         continue;
@@ -212,7 +239,7 @@ final class AnswerSchemas {
   }
 
   private static Map<String, Object> anyOf(List<Map<String, Object>> schemas) {
-    return Map.of("anyOf", schemas);
+    return schemas.size() == 1 ? schemas.getFirst() : Map.of("anyOf", schemas);
   }
 
   private static Map<String, Object> listOf(Map<String, Object> item) {
@@ -232,8 +259,8 @@ final class AnswerSchemas {
     private final Map<String, Object> properties = new LinkedHashMap<>();
     private final Set<String> required = new LinkedHashSet<>();
 
-    /** Whether the object has further keys, which are data. */
-    private boolean open;
+    /** The values of further keys, which are data. */
+    private final Set<Map<String, Object>> others = new LinkedHashSet<>();
 
     void add(String key, Map<String, Object> schema, boolean always) {
       properties.put(key, schema);
@@ -243,7 +270,9 @@ final class AnswerSchemas {
     }
 
     Map<String, Object> schema() {
-      Map<String, Object> schema = new TreeMap<>(open ? mapOf(ANY) : Map.of("type", "object"));
+      Map<String, Object> schema =
+          new TreeMap<>(
+              others.isEmpty() ? Map.of("type", "object") : mapOf(anyOf(List.copyOf(others))));
       schema.put("properties", properties);
       schema.put("required", List.copyOf(required));
       return schema;

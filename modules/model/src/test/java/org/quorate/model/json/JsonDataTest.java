@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class JsonDataTest {
@@ -72,6 +75,30 @@ class JsonDataTest {
   void annotationsMakeExceptions() {
     assertThat(text(new Wide(new Title("a"), true, Map.of("net0", "b"))))
         .isEqualTo("{'title':'a','real':true,'net0':'b'}");
+  }
+
+  private record Section(
+      String id,
+      JsonNode raw,
+      @JsonInclude(JsonInclude.Include.ALWAYS) String parent,
+      @JsonAnyGetter @JsonAnySetter Map<String, OptionValue> options) {}
+
+  private record Outer(int size, @JsonUnwrapped Notice notice) {}
+
+  @Test
+  void optionsAndForeignJsonAreWrittenAsTheyAre() {
+    Map<String, Object> options =
+        new TreeMap<>(Map.of("a", "1", "b", 2, "c", List.of(2.0), "d", Map.of("e", 1L)));
+    JsonNode raw = JSON.readTree("{\"up\":true,\"why\":null,\"load\":1.0}");
+    assertThat(roundTrip(new Section("x", raw, null, OptionValue.ofAll(options))))
+        .isEqualTo(
+            "{'id':'x','raw':{'up':true,'why':null,'load':1.0},'parent':null,"
+                + "'a':'1','b':2,'c':[2.0],'d':{'e':1}}");
+  }
+
+  @Test
+  void anUnwrappedRecordIsReadBack() {
+    assertThat(roundTrip(new Outer(1, new Notice(FULL, List.of())))).contains("'size':1,'title':");
   }
 
   @Test
