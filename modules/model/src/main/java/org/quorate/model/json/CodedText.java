@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.Message;
+import tools.jackson.databind.node.BooleanNode;
 
 /**
  * The JSON form of a {@link Message}, or of a list of them. Its key keeps the English text that
@@ -55,6 +56,8 @@ public final class CodedText {
             });
         yield data;
       }
+      // The mapper would pass a plain Boolean on as 1 or 0.
+      case Boolean real -> BooleanNode.valueOf(real);
       case null, default -> json;
     };
   }
