@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -69,11 +70,11 @@ public record StorageConfig(
   }
 
   /** A message that explains why no storage has that name. */
-  public String absence(StorageId id) {
+  public Message absence(StorageId id) {
     FileNotice notice = skipped.get(id.value());
     return notice == null
-        ? ObjectKind.STORAGE.absence(id).text()
-        : "storage '" + id + "' was skipped: " + notice;
+        ? ObjectKind.STORAGE.absence(id)
+        : Message.of("storage.skipped", "storage '{storage}' was skipped: {notice}", id, notice);
   }
 
   /**

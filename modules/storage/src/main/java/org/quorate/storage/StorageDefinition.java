@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
@@ -188,21 +189,27 @@ public record StorageDefinition(
   }
 
   /** Why a guest's disk on it cannot be used on that node; empty when it can. */
-  public Optional<String> refusal(NodeName node) {
+  public Optional<Message> refusal(NodeName node) {
     if (disabled) {
-      return Optional.of("storage '" + id + "' is disabled in storage.cfg");
+      return Optional.of(
+          Message.of("storage.disabled", "storage '{storage}' is disabled in storage.cfg", id));
     }
     if (!nodes.isEmpty() && !nodes.contains(node)) {
-      return Optional.of("storage '" + id + "' is not available on node '" + node + "'");
+      return Optional.of(
+          Message.of(
+              "storage.not-on-node",
+              "storage '{storage}' is not available on node '{node}'",
+              id,
+              node));
     }
     return isSupported()
         ? Optional.empty()
         : Optional.of(
-            "storage '"
-                + id
-                + "' has type '"
-                + type
-                + "', which is not supported yet: see docs/guide/storage.md");
+            Message.of(
+                "storage.type-without-driver",
+                "storage '{storage}' has type '{type}', which is not supported yet: see docs/guide/storage.md",
+                id,
+                type));
   }
 
   private static List<String> words(Section section, String key) {

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.replication.ReplicaState.Gap;
 import org.quorate.model.replication.ReplicaState.Reason;
@@ -88,30 +89,31 @@ public record GuestReplicas(
   }
 
   /** Why the guest cannot migrate to any replica, with the remedy. */
-  public Optional<String> migrationObstacle() {
+  public Optional<Message> migrationObstacle() {
     return snapshotObstacle(disks).or(this::imageWarning);
   }
 
   /** About CD images on local storage; whether another node has the same file is not known. */
-  public Optional<String> imageWarning() {
+  public Optional<Message> imageWarning() {
     return disks.images().stream()
         .findFirst()
         .map(
             key ->
-                key
-                    + " has a CD image on local storage, which is not replicated, and a failover"
-                    + " fails on a node without that file: eject it");
+                Message.of(
+                    "replica.local-cd",
+                    "{key} has a CD image on local storage, which is not replicated, and a failover fails on a node without that file: eject it",
+                    key));
   }
 
   /** The part of {@link #migrationObstacle()} that is about snapshots, for any guest. */
-  public static Optional<String> snapshotObstacle(LocalDisks disks) {
+  public static Optional<Message> snapshotObstacle(LocalDisks disks) {
     return disks.snapshots().isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "its local disks have snapshots ("
-                + String.join(", ", disks.snapshots())
-                + "), which are not copied: delete them first with '"
-                + (disks.type() == GuestType.CONTAINER ? "pct" : "qm")
-                + " delsnapshot'");
+            Message.of(
+                "replica.local-snapshots",
+                "its local disks have snapshots ({snapshots}), which are not copied: delete them first with '{program} delsnapshot'",
+                disks.snapshots(),
+                disks.type() == GuestType.CONTAINER ? "pct" : "qm"));
   }
 }

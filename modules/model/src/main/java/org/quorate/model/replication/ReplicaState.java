@@ -2,7 +2,7 @@ package org.quorate.model.replication;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -23,19 +23,30 @@ public record ReplicaState(
 
   /** Why a replica does not provide a disk. */
   public enum Reason {
-    MISSING("is not in the replica", true),
-    REPLACED("was replaced, restored or rolled back after the last sync", true),
-    RESIZED("was resized after the last sync", true),
-    LOST("is no longer on the target, which was reinstalled or has lost the volume", true),
-    UNAVAILABLE("is on a storage that is unavailable on the target", true),
-    EXCLUDED("has replicate=0", false),
-    HOST_DEVICE("is a host device", false),
-    MEMORY("holds hibernation state, which is not replicated", false);
+    MISSING(Message.of("replica.gap.missing", "is not in the replica"), true),
+    REPLACED(
+        Message.of(
+            "replica.gap.replaced", "was replaced, restored or rolled back after the last sync"),
+        true),
+    RESIZED(Message.of("replica.gap.resized", "was resized after the last sync"), true),
+    LOST(
+        Message.of(
+            "replica.gap.lost",
+            "is no longer on the target, which was reinstalled or has lost the volume"),
+        true),
+    UNAVAILABLE(
+        Message.of("replica.gap.unavailable", "is on a storage that is unavailable on the target"),
+        true),
+    EXCLUDED(Message.of("replica.gap.excluded", "has replicate=0"), false),
+    HOST_DEVICE(Message.of("replica.gap.host-device", "is a host device"), false),
+    MEMORY(
+        Message.of("replica.gap.memory", "holds hibernation state, which is not replicated"),
+        false);
 
-    private final String text;
+    private final Message text;
     private final boolean closedBySync;
 
-    Reason(String text, boolean closedBySync) {
+    Reason(Message text, boolean closedBySync) {
       this.text = text;
       this.closedBySync = closedBySync;
     }
@@ -52,9 +63,13 @@ public record ReplicaState(
    * @param key its option, {@code scsi1}
    */
   public record Gap(String key, Reason reason) {
+    public Message message() {
+      return Message.of("replica.gap", "{key} {reason}", key, reason.text);
+    }
+
     @Override
     public String toString() {
-      return key + " " + reason.text;
+      return message().text();
     }
   }
 
@@ -82,7 +97,11 @@ public record ReplicaState(
   }
 
   /** For example {@code scsi1 is not in the replica, scsi2 has replicate=0}. */
+  public Message gapsMessage() {
+    return Message.joined(", ", gaps.stream().map(Gap::message).toList());
+  }
+
   public String gapsText() {
-    return gaps.stream().map(Gap::toString).collect(Collectors.joining(", "));
+    return gapsMessage().text();
   }
 }

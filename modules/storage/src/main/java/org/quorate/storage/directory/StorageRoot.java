@@ -3,7 +3,9 @@ package org.quorate.storage.directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.quorate.model.Message;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 
 /** The root directory of a file-based storage. */
 final class StorageRoot {
@@ -21,12 +23,12 @@ final class StorageRoot {
       return;
     }
     if (definition.shared()) {
-      throw new IOException(
-          "storage '"
-              + definition.id()
-              + "': directory '"
-              + root
-              + "' does not exist on this node: mount it first");
+      throw new StorageUnavailable(
+          definition.id(),
+          Message.of(
+              "storage.mount-first",
+              "directory '{directory}' does not exist on this node: mount it first",
+              root));
     }
     Files.createDirectories(root);
   }

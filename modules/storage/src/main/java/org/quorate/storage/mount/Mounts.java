@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.Message;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.MountEntry;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.ceph.CephClient;
 
@@ -52,8 +54,9 @@ public final class Mounts {
     if (source.isEmpty()) {
       Optional<Path> point = mountPoint(storage);
       if (point.isPresent() && !isMounted(point.get())) {
-        throw new IOException(
-            "storage '" + storage.id() + "': nothing is mounted at '" + point.get() + "'");
+        throw new StorageUnavailable(
+            storage.id(),
+            Message.of("storage.not-mounted", "nothing is mounted at '{path}'", point.get()));
       }
       return;
     }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.Storage;
@@ -38,9 +39,9 @@ public final class StorageStatus {
   }
 
   private Storage.Space query(StorageDefinition storage) throws IOException {
-    Optional<String> refusal = storage.refusal(node);
+    Optional<Message> refusal = storage.refusal(node);
     if (refusal.isPresent()) {
-      throw new IOException(refusal.get());
+      throw new IOException(refusal.get().text());
     }
     if (directories.isPresent()) {
       directories.get().createIfNew(storage);

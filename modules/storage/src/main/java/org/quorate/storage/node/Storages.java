@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -506,7 +507,7 @@ public final class Storages {
    *
    * @return a message that names the clones; empty when there are none
    */
-  public Optional<String> need(VolumeId volume) throws IOException {
+  public Optional<Message> need(VolumeId volume) throws IOException {
     return guard().need(volume);
   }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
 import org.quorate.storage.VolumeId;
@@ -94,7 +95,7 @@ record VolumeGuard(Storages storages) {
   }
 
   /** As {@link Storages#need}. */
-  Optional<String> need(VolumeId volume) throws IOException {
+  Optional<Message> need(VolumeId volume) throws IOException {
     List<Volume> clones =
         volume.isBase() ? storages.storage(volume.storage()).clones(volume) : List.<Volume>of();
     String guests =
@@ -107,11 +108,11 @@ record VolumeGuard(Storages storages) {
     return clones.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "'"
-                + volume
-                + "' is in use by linked clones ("
-                + guests
-                + "): destroy them first, or convert their disks to full copies with 'qm disk move'");
+            Message.of(
+                "volume.has-linked-clones",
+                "'{volume}' is in use by linked clones ({guests}): destroy them first, or convert their disks to full copies with 'qm disk move'",
+                volume,
+                guests));
   }
 
   void requireNoNeed(VolumeId volume) throws IOException {

@@ -11,11 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.process.BoundedQueries;
 
@@ -49,14 +51,18 @@ public final class VolumeProbe {
   }
 
   /**
-   * @param text why the volume is not usable; empty if it is
+   * @param message why the volume is not usable; empty if it is
    */
-  public record Result(State state, String text) {}
+  public record Result(State state, Message message) {
+    public String text() {
+      return message.text();
+    }
+  }
 
   /** A storage with less free space is full: a few qcow2 clusters, or one cloud-init image. */
   private static final long MIN_FREE_BYTES = 1 << 20;
 
-  private static final Result USABLE = new Result(State.USABLE, "");
+  private static final Result USABLE = new Result(State.USABLE, Message.EMPTY);
 
   record Key(StorageDefinition storage, VolumeId volume, Access access) {}
 
@@ -89,7 +95,9 @@ public final class VolumeProbe {
     }
     Map<VolumeId, Result> results = new LinkedHashMap<>();
     for (Map.Entry<VolumeId, BoundedQueries.Pending<Result>> query : pending.entrySet()) {
-      Result silent = unavailable(query.getKey().storage(), "it does not respond");
+      Result silent =
+          unavailable(
+              query.getKey().storage(), Message.of("storage.no-response", "it does not respond"));
       results.put(query.getKey(), query.getValue().get().orElse(silent));
     }
     return results;
@@ -113,7 +121,7 @@ public final class VolumeProbe {
       Key key = new Key(storages.definition(volume.storage()), volume, access);
       return queries.start(new Group(key.storage()), key, limit, () -> query(key));
     } catch (InvalidInput notForThisNode) {
-      Result refused = new Result(State.UNAVAILABLE, ErrorText.describe(notForThisNode));
+      Result refused = new Result(State.UNAVAILABLE, ErrorText.message(notForThisNode));
       return () -> Optional.of(refused);
     }
   }
@@ -123,9 +131,9 @@ public final class VolumeProbe {
       Storage storage = storages.storage(key.storage());
       return storages.hasFiles(key.storage()) ? file(storage, key) : device(storage, key);
     } catch (IOException | UncheckedIOException failed) {
-      return unavailable(key.storage().id(), ErrorText.describe(failed));
+      return unavailable(key.storage().id(), StorageUnavailable.reason(key.storage().id(), failed));
     } catch (InvalidInput invalid) {
-      return new Result(State.MISSING, ErrorText.describe(invalid));
+      return new Result(State.MISSING, ErrorText.message(invalid));
     }
   }
 
@@ -134,14 +142,15 @@ public final class VolumeProbe {
     // First, because statfs(2) reaches the server, while stat(2) may be answered from a cache.
     Storage.Space space = storage.space();
     if (definition.shared() && !Files.isDirectory(definition.directory())) {
-      return unavailable(
-          definition.id(), "directory '" + definition.directory() + "' does not exist");
+      return unavailable(definition.id(), StorageUnavailable.noDirectory(definition.directory()));
     }
     Path path = storage.path(key.volume());
     try {
       var unused = Files.readAttributes(path, BasicFileAttributes.class);
       if (key.access() != Access.READ && Files.getFileStore(path).isReadOnly()) {
-        return unavailable(definition.id(), "its file system is mounted read-only");
+        return unavailable(
+            definition.id(),
+            Message.of("storage.read-only", "its file system is mounted read-only"));
       }
     } catch (NoSuchFileException absent) {
       if (key.access() != Access.CREATE) {
@@ -183,17 +192,21 @@ public final class VolumeProbe {
 
   private static Result room(StorageDefinition storage, Storage.Space space, long freeBytes) {
     return space.total() > 0 && freeBytes < MIN_FREE_BYTES
-        ? new Result(State.FULL, "storage '" + storage.id() + "' is full")
+        ? new Result(
+            State.FULL, Message.of("storage.full", "storage '{storage}' is full", storage.id()))
         : USABLE;
   }
 
   private static Result missing(VolumeId volume) {
-    return new Result(State.MISSING, "volume '" + volume + "' does not exist on this node");
+    return new Result(
+        State.MISSING,
+        Message.of("volume.not-on-node", "volume '{volume}' does not exist on this node", volume));
   }
 
-  private static Result unavailable(StorageId storage, String why) {
-    String name = "storage '" + storage + "'";
+  private static Result unavailable(StorageId storage, Message why) {
     return new Result(
-        State.UNAVAILABLE, name + " is not available: " + why.replace(name + ": ", ""));
+        State.UNAVAILABLE,
+        Message.of(
+            "storage.unavailable", "storage '{storage}' is not available: {why}", storage, why));
   }
 }

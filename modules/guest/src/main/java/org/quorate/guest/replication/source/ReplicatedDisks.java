@@ -14,6 +14,7 @@ import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.files.Replicas;
 import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -35,7 +36,7 @@ import org.quorate.storage.node.VolumeChains;
  * @param disks by the volume as {@link LocalDisks} names it
  * @param obstacles why other disks that the guest needs cannot be replicated
  */
-public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacles) {
+public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<Message> obstacles) {
   public static final ReplicatedDisks NONE = new ReplicatedDisks(List.of(), List.of());
 
   /** Decides from the configurations alone, so also for another node's guest. */
@@ -43,27 +44,31 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
       Storages nodeStorages, VmId vmid, GuestConfig config, NodeName target) throws IOException {
     StorageConfig storages = nodeStorages.config();
     List<LocalDisks.Disk> disks = new ArrayList<>();
-    List<String> obstacles = new ArrayList<>();
+    List<Message> obstacles = new ArrayList<>();
     for (LocalDisks.Disk disk :
         LocalDisks.of(config.text(), id -> isShared(storages, id)).disks()) {
       boolean needed = disk.use() == LocalDisks.Use.DRIVE || disk.use() == LocalDisks.Use.PENDING;
       if (needed || disk.use() == LocalDisks.Use.UNUSED) {
         VolumeId volume = VolumeId.parse(disk.volume());
         // A replica replaces the volume of the same name on the target, and is freed with its job.
-        Optional<String> why =
+        Optional<Message> why =
             BorrowedVolumes.isBorrowed(vmid, volume)
-                ? Optional.of("'" + volume + "' belongs to another VMID")
+                ? Optional.of(
+                    Message.of(
+                        "replication.borrowed-volume",
+                        "'{volume}' belongs to another VMID",
+                        volume))
                 : obstacle(storages, volume.storage(), target);
         if (why.isEmpty() && disks.stream().noneMatch(d -> d.volume().equals(disk.volume()))) {
           disks.add(disk);
         } else if (why.isPresent() && needed) {
           obstacles.add(
-              disk.key()
-                  + " cannot be replicated: "
-                  + why.get()
-                  + "; move it with '"
-                  + (config.type() == GuestType.VM ? "qm disk move" : "pct move-volume")
-                  + "', or set replicate=0 for it");
+              Message.of(
+                  "replication.disk-obstacle",
+                  "{key} cannot be replicated: {why}; move it with '{command}', or set replicate=0 for it",
+                  disk.key(),
+                  why.get(),
+                  config.type() == GuestType.VM ? "qm disk move" : "pct move-volume"));
         }
       }
     }
@@ -97,7 +102,7 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
     return storages.storages().stream().anyMatch(s -> s.id().toString().equals(id) && s.shared());
   }
 
-  private static Optional<String> obstacle(StorageConfig storages, StorageId id, NodeName target) {
+  private static Optional<Message> obstacle(StorageConfig storages, StorageId id, NodeName target) {
     Optional<StorageDefinition> storage = storages.storage(id);
     if (storage.isEmpty()) {
       return Optional.of(storages.absence(id));
@@ -105,8 +110,11 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<String> obstacle
     return Replicas.supports(storage.get())
         ? storage.get().refusal(target)
         : Optional.of(
-            "storage '%s' has type '%s', but replication requires a directory, thin LVM or ZFS storage"
-                .formatted(id, storage.get().type()));
+            Message.of(
+                "replication.storage-type",
+                "storage '{storage}' has type '{type}', but replication requires a directory, thin LVM or ZFS storage",
+                id,
+                storage.get().type()));
   }
 
   /** One of them on this node's storage; empty for an unused one that does not exist. */
