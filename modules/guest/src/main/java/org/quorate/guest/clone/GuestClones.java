@@ -19,6 +19,7 @@ import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -156,7 +157,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
           "%s would be on local storage '%s': choose a shared storage with --storage, or clone without --target and migrate the clone with '%s'"
               .formatted(key, storage, store.type().command("migrate", request.vmid())));
     }
-    Optional<String> refusal = definition.refusal(request.target().get());
+    Optional<Message> refusal = definition.refusal(request.target().get());
     if (refusal.isPresent()) {
       throw new Refused(key + ": " + refusal.get());
     }

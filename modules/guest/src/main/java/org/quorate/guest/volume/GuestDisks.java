@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -191,7 +192,7 @@ public final class GuestDisks {
   /** Refuses to free the base volumes of linked clones, and names the clones. */
   public void requireNoDependents(Collection<VolumeId> volumes) throws IOException {
     for (VolumeId volume : volumes) {
-      Optional<String> need;
+      Optional<Message> need;
       try {
         need = storages.need(volume);
       } catch (InvalidInput unusable) {

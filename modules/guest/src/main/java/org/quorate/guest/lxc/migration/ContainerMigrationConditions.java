@@ -22,6 +22,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.snapshot.LostSnapshots;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -157,7 +158,7 @@ public record ContainerMigrationConditions(
       }
       StorageId to = mapping.of(from.id(), from.shared()).orElse(null);
       if (to == null) {
-        from.refusal(target).ifPresent(route.obstacles()::add);
+        from.refusal(target).map(Message::text).ifPresent(route.obstacles()::add);
       } else if (synced.contains(volume)) {
         route.replicated().add(volume);
         if (!to.equals(from.id())) {
@@ -181,6 +182,7 @@ public record ContainerMigrationConditions(
     }
     if (!route.replicated().isEmpty()) {
       GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()))
+          .map(Message::text)
           .ifPresent(route.obstacles()::add);
     }
     return route;
@@ -228,10 +230,10 @@ public record ContainerMigrationConditions(
       StorageConfig known, StorageId id, NodeName target) {
     StorageDefinition storage = known.storage(id).orElse(null);
     if (storage == null) {
-      return Optional.of(known.absence(id));
+      return Optional.of(known.absence(id).text());
     }
     return storage.holdsContainers()
-        ? storage.refusal(target)
+        ? storage.refusal(target).map(Message::text)
         : Optional.of("storage '" + id + "' does not have content type 'rootdir'");
   }
 }

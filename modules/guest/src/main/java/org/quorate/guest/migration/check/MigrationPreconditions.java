@@ -31,6 +31,7 @@ import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -154,7 +155,8 @@ public final class MigrationPreconditions {
   }
 
   private Optional<String> snapshotObstacle(VmConfig config) throws IOException {
-    return GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()));
+    return GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()))
+        .map(Message::text);
   }
 
   /** Whether a migration to that node sends some of the guest's disks by syncing its replica. */
@@ -177,7 +179,7 @@ public final class MigrationPreconditions {
               + "' is on local storage: "
               + (image ? "eject it first" : "move it to shared storage first"));
     }
-    return storage.get().refusal(target);
+    return storage.get().refusal(target).map(Message::text);
   }
 
   /**

@@ -13,6 +13,7 @@ import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -85,9 +86,9 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
     StorageConfig known = nodeStorages.config();
     Optional<StorageDefinition> definition = known.storage(storage);
     if (definition.isEmpty()) {
-      return Optional.of(known.absence(storage));
+      return Optional.of(known.absence(storage).text());
     }
-    Optional<String> refusal = definition.get().refusal(target);
+    Optional<String> refusal = definition.get().refusal(target).map(Message::text);
     if (refusal.isPresent()) {
       return refusal;
     }
