@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -64,8 +65,10 @@ class StorageFormatsTest {
     assertThat(shared.shared()).isTrue();
     assertThat(shared.refusal(node1)).isEmpty();
     assertThat(shared.refusal(new NodeName("node3")))
+        .map(Message::text)
         .contains("storage 'shared' is not available on node 'node3'");
     assertThat(config.storage(new StorageId("off")).orElseThrow().refusal(node1))
+        .map(Message::text)
         .contains("storage 'off' is disabled in storage.cfg");
     assertThat(config.storage(new StorageId("ceph-vm")).orElseThrow().refusal(node1))
         .get()
@@ -91,13 +94,14 @@ class StorageFormatsTest {
             """);
     assertThat(config.storages()).extracting(s -> s.id().value()).containsExactly("local");
     assertThat(config.notices()).extracting(FileNotice::line).containsExactly(3, 1, 5, 9);
-    assertThat(config.absence(new StorageId("gap")))
+    assertThat(config.absence(new StorageId("gap")).text())
         .isEqualTo(
             "storage 'gap' was skipped: storage.cfg line 1: storage 'gap' has no 'path', which"
                 + " type 'dir' requires");
-    assertThat(config.absence(new StorageId("names")))
+    assertThat(config.absence(new StorageId("names")).text())
         .startsWith("storage 'names' was skipped: storage.cfg line 5: 'node1.example.org' is not");
-    assertThat(config.absence(new StorageId("other"))).isEqualTo("storage 'other' does not exist");
+    assertThat(config.absence(new StorageId("other")).text())
+        .isEqualTo("storage 'other' does not exist");
   }
 
   @ParameterizedTest

@@ -98,7 +98,7 @@ public record ReplicatedGuest(
 
   /** Why it cannot migrate to any node, with the remedy. */
   public Optional<String> migrationObstacle() {
-    return replicas.migrationObstacle().or(this::neverReplicated);
+    return replicas.migrationObstacle().map(Message::text).or(this::neverReplicated);
   }
 
   /** Why the scheduler may have found no node to migrate it to. */

@@ -83,7 +83,7 @@ class LocalDisksTest {
             """);
     assertThat(disks.images()).containsExactly("ide2");
     assertThat(new GuestReplicas(new NodeName("node1"), disks, new TreeMap<>()).migrationObstacle())
-        .hasValueSatisfying(why -> assertThat(why).startsWith("ide2 ").endsWith("eject it"));
+        .hasValueSatisfying(why -> assertThat(why.text()).startsWith("ide2 ").endsWith("eject it"));
   }
 
   @Test
