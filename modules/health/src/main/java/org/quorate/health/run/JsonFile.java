@@ -2,11 +2,11 @@ package org.quorate.health.run;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.model.json.StoredJson;
 import org.quorate.model.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A value that one node at a time stores in {@code /etc/pve}.
@@ -19,7 +19,7 @@ public record JsonFile<T>(Tree tree, String path, Class<T> type, T initial) {
   public T read() throws IOException {
     Optional<String> text = tree.read(path);
     try {
-      return text.map(json -> JsonMapper.shared().readValue(json, type)).orElse(initial);
+      return text.map(json -> StoredJson.read(json, type)).orElse(initial);
     } catch (JacksonException damaged) {
       LOG.debug(
           "/etc/pve/{} is damaged and counts as empty: {}", path, damaged.getOriginalMessage());
@@ -29,6 +29,6 @@ public record JsonFile<T>(Tree tree, String path, Class<T> type, T initial) {
 
   public void write(T value) throws IOException {
     tree.directories(path.substring(0, path.lastIndexOf('/')));
-    tree.write(path, JsonMapper.shared().writeValueAsString(value) + "\n");
+    tree.write(path, StoredJson.text(value) + "\n");
   }
 }

@@ -95,6 +95,10 @@ public final class JsonData {
         VmId.class,
         (vmid, out) -> out.writeNumber(vmid.value()),
         in -> VmId.parse(in.getString()));
+    return messages(module);
+  }
+
+  static SimpleModule messages(SimpleModule module) {
     scalar(
         module,
         Message.class,

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.quorate.model.json.StoredJson;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.update.UpdateRun;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** {@code /etc/pve/priv/rolling-update.json}: the current or last run. */
 public record RunFile(Tree tree, FileLock lock) {
@@ -22,7 +22,7 @@ public record RunFile(Tree tree, FileLock lock) {
   /** A damaged file counts as none, so that it does not block the next run. */
   public Optional<UpdateRun> read() throws IOException {
     try {
-      return tree.read(PATH).map(text -> JsonMapper.shared().readValue(text, UpdateRun.class));
+      return tree.read(PATH).map(text -> StoredJson.read(text, UpdateRun.class));
     } catch (JacksonException damaged) {
       LOG.debug("/etc/pve/{} is damaged: {}", PATH, damaged.getOriginalMessage());
       return Optional.empty();
@@ -39,7 +39,7 @@ public record RunFile(Tree tree, FileLock lock) {
           UpdateRun after = change.apply(before);
           if (!before.equals(Optional.of(after))) {
             tree.directories("priv");
-            tree.write(PATH, JsonMapper.shared().writeValueAsString(after) + "\n");
+            tree.write(PATH, StoredJson.text(after) + "\n");
           }
           result.add(after);
         });
