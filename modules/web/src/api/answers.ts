@@ -57,12 +57,93 @@ export type CephFlag = {
   value: 0 | 1;
 };
 
+export type CertificateRow = {
+  filename: string;
+  fingerprint: string;
+  subject: string;
+  issuer: string;
+  notbefore: number;
+  notafter: number;
+  san: string[];
+  'public-key-type': string;
+  'public-key-bits'?: number;
+  pem: string;
+};
+
 export type ChangedToken = {
   expire: number;
   privsep: 0 | 1;
   comment?: string;
   'full-tokenid'?: string;
   value?: string;
+};
+
+export type ClockProblem = {
+  node: string;
+  level: string;
+  text: string;
+};
+
+export type ClockReport = {
+  'time-ms': number;
+  others: PeerClock[];
+  findings: ClockProblem[];
+};
+
+export type ClusterChange = {
+  after: number;
+  node: string;
+  quorate: 0 | 1;
+};
+
+export type ClusterFsReport = {
+  node: string;
+  cluster: string;
+  quorate: 0 | 1;
+  synced: 0 | 1;
+  foreign: 0 | 1;
+  unresponsive: string[];
+  writable: 0 | 1;
+  majority: 0 | 1;
+  epoch: number;
+  because: string;
+  version: number;
+  seconds: number;
+  transactions: number;
+  'row-bytes': number;
+  'disk-bytes': number;
+  'p50-micros': number;
+  'p99-micros': number;
+  discarded: DiscardedMergeRow[];
+  space?: DatabaseSpaceRow;
+};
+
+export type ClusterLogRow = {
+  uid: number;
+  time: number;
+  pri: number;
+  tag: string;
+  pid: number;
+  node: string;
+  user: string;
+  msg: string;
+};
+
+export type ClusterStatusRow = {
+  type: 'cluster' | 'node';
+  id: string;
+  name: string;
+  version?: number;
+  nodes?: number;
+  quorate?: 0 | 1;
+  nodeid?: number;
+  ip?: string;
+  online?: 0 | 1;
+  local?: 0 | 1;
+  level?: string;
+  'space-level'?: string;
+  'space-warning'?: string;
+  'space-warning-coded'?: CodedMessage;
 };
 
 export type CodedMessage = {
@@ -78,10 +159,34 @@ export type ComponentRow = {
   nodes: string[];
 };
 
+export type CorosyncNodeRow = {
+  node: string;
+  name: string;
+  nodeid: string;
+  quorum_votes: string;
+};
+
 export type CreatedToken = {
   'full-tokenid': string;
   info: TokenSettings;
   value: string;
+};
+
+export type DatabaseSpaceRow = {
+  level: string;
+  'free-bytes': number;
+  'total-bytes': number;
+  'reserve-bytes': number;
+  'growth-bytes': number;
+  'no-reserve': string;
+  warning: string;
+};
+
+export type DiscardedMergeRow = {
+  time: number;
+  changes: number;
+  directory: string;
+  notice: string;
 };
 
 export type Fault = {
@@ -148,6 +253,29 @@ export type FenceSwitchRow = {
   'cluster-options': FenceSettings;
   delay: number;
   'power-on': 0 | 1;
+};
+
+export type FileChangeRow = {
+  number: number;
+  time: number;
+  node: string;
+  user: string;
+  program: string;
+  change: string;
+  directory: 0 | 1;
+  other?: string;
+  size: number;
+  first: number;
+  last: number;
+  synced: 0 | 1;
+  diff?: string;
+};
+
+export type FileNoticeRow = {
+  file: string;
+  line?: number;
+  reason: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type FindingGuest = {
@@ -374,16 +502,14 @@ export type HaResourceRow = {
   type: string;
   state: string;
   digest: string;
-  [key: string]: unknown;
-};
+} & { [key: string]: unknown };
 
 export type HaRuleRow = {
   rule: string;
   type: string;
   problem?: string;
   digest: string;
-  [key: string]: unknown;
-};
+} & { [key: string]: unknown };
 
 export type HaServiceRow = {
   type: string;
@@ -603,6 +729,19 @@ export type IncidentReport = {
   text: string;
 };
 
+export type IssuedJoinToken = {
+  information: string;
+  seconds: number;
+};
+
+export type LinkEnd = {
+  link: number;
+  node: string;
+  address: string;
+  connected: 0 | 1;
+  'latency-ms'?: number;
+};
+
 export type LossImpact = {
   components: string[];
   effects: string[];
@@ -625,6 +764,19 @@ export type NodeEntry = {
   impairments: Fault[];
   notes: string[];
   worn: string[];
+};
+
+export type NodeOperations = {
+  operations: UnfinishedOperation[];
+  jobs: ScheduledJobRow[];
+};
+
+export type OptionValue = string | number | OptionValue[] | { [key: string]: OptionValue };
+
+export type PeerClock = {
+  node: string;
+  'ahead-ms': number;
+  'error-ms': number;
 };
 
 export type PlacementCandidate = {
@@ -661,10 +813,90 @@ export type PlacementReport = {
   'no-failover-coded'?: CodedMessage;
 };
 
+export type QDeviceStep = {
+  done?: string;
+  paste?: string;
+  answer?: string;
+};
+
 export type RemainingGuest = {
   sid: string;
   reason: string;
   stays: 0 | 1;
+};
+
+export type ReportedGuest = {
+  id: string;
+  type: 'qemu' | 'lxc';
+  vmid: number;
+  node: string;
+  name: string;
+  status: string;
+  qmpstatus?: string;
+  'status-reason'?: string;
+  'status-reason-coded'?: CodedMessage;
+  held?: number;
+  template: 0 | 1;
+  maxcpu: number;
+  maxmem: number;
+  maxdisk: number;
+  cpu: number;
+  mem: number;
+  disk: number;
+  uptime: number;
+  netin: number;
+  netout: number;
+  diskread: number;
+  diskwrite: number;
+  memhost: number;
+  lock?: string;
+  'lock-task'?: string;
+  tags?: string;
+  hastate?: string;
+  pool?: string;
+};
+
+export type ReportedNode = {
+  id: string;
+  type: 'node';
+  node: string;
+  status: 'online' | 'offline';
+  level: string;
+  unresponsive?: 0 | 1;
+  maxcpu?: number;
+  maxmem?: number;
+  maxdisk?: number;
+  cpu?: number;
+  mem?: number;
+  disk?: number;
+  uptime?: number;
+  netin?: number;
+  netout?: number;
+  diskread?: number;
+  diskwrite?: number;
+  hastate?: string;
+};
+
+export type ReportedPool = {
+  id: string;
+  type: 'pool';
+  pool: string;
+};
+
+export type ReportedStorage = {
+  id: string;
+  type: 'storage';
+  node: string;
+  storage: string;
+  status: string;
+  disk: number;
+  maxdisk: number;
+  shared: 0 | 1;
+  content: string;
+  plugintype: string;
+  absent?: number;
+  reason?: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type ResourcePool = {
@@ -673,10 +905,31 @@ export type ResourcePool = {
   members?: { [key: string]: unknown }[];
 };
 
+export type RestoredFile = {
+  path: string;
+  action: string;
+  notes: string[];
+  diff: string;
+};
+
 export type RoleRow = {
   roleid: string;
   privs: string;
   special: 0 | 1;
+};
+
+export type SavedConfiguration = {
+  file: string;
+  files: number;
+  warning: string;
+};
+
+export type ScheduledJobRow = {
+  name: string;
+  interval_ms: number;
+  running_since?: number;
+  last_run?: number;
+  error?: string;
 };
 
 export type SkippedReplica = {
@@ -696,6 +949,40 @@ export type StartOrderRow = {
   problem?: string;
 };
 
+export type TaskLogLine = {
+  n: number;
+  t: string;
+};
+
+export type TaskState = {
+  upid: string;
+  node: string;
+  pid: number;
+  pstart: number;
+  starttime: number;
+  type: string;
+  id: string;
+  user: string;
+  tokenid?: string;
+  status: 'running' | 'stopped';
+  exitstatus?: string;
+  'exitstatus-coded'?: CodedMessage;
+};
+
+export type TaskSummary = {
+  upid: string;
+  node: string;
+  pid: number;
+  pstart: number;
+  starttime: number;
+  type: string;
+  id: string;
+  user: string;
+  endtime?: number;
+  status?: string;
+  'status-coded'?: CodedMessage;
+};
+
 export type TokenRow = {
   expire: number;
   privsep: 0 | 1;
@@ -707,6 +994,17 @@ export type TokenSettings = {
   expire: number;
   privsep: 0 | 1;
   comment?: string;
+};
+
+export type UnfinishedOperation = {
+  kind: string;
+  subject: string;
+  phase: string;
+  state: string;
+  persistent: 0 | 1;
+  allocated: string[];
+  upid?: string;
+  error?: string;
 };
 
 export type UserDetails = {
@@ -735,6 +1033,10 @@ export type UserRow = {
   tokens?: TokenRow[];
 };
 
+export type WakeOnLanState = {
+  configured: 0 | 1;
+};
+
 /** The `data` of each method that declares its type. */
 export type Answers = {
   'GET /access/acl': AclRow[];
@@ -750,6 +1052,9 @@ export type Answers = {
   'POST /access/users/{userid}/token/{tokenid}': CreatedToken;
   'PUT /access/users/{userid}/token/{tokenid}': ChangedToken;
   'GET /cluster/ceph/flags': CephFlag[];
+  'GET /cluster/config/nodes': CorosyncNodeRow[];
+  'GET /cluster/config/qdevice': { [key: string]: string };
+  'POST /cluster/config/qdevice': string | QDeviceStep;
   'GET /cluster/ha/quorate/capacity': CapacityReport;
   'GET /cluster/ha/quorate/components': ComponentRow[];
   'GET /cluster/ha/quorate/default': HaDefaultListing;
@@ -772,10 +1077,35 @@ export type Answers = {
   'GET /cluster/ha/rules': HaRuleRow[];
   'GET /cluster/ha/rules/{rule}': HaRuleRow;
   'GET /cluster/ha/status/current': (HaLine | HaQuorumRow | HaDaemonRow | HaArmingRow | HaServiceRow | HaDownRow | HaOrderRow | HaProbeRow | HaFenceDeviceRow | HaNoticeRow)[];
+  'GET /cluster/log': ClusterLogRow[];
+  'GET /cluster/nextid': string;
+  'GET /cluster/options': { [key: string]: OptionValue };
   'GET /cluster/quorate/backups': BackupResultsAnswer;
+  'GET /cluster/quorate/changes': ClusterChange;
   'GET /cluster/quorate/health': HealthAnswer;
   'GET /cluster/quorate/incidents': IncidentReport[];
   'GET /cluster/quorate/incidents/{number}': IncidentReport;
+  'POST /cluster/quorate/join-token': IssuedJoinToken;
+  'GET /cluster/quorate/links': LinkEnd[];
+  'GET /cluster/quorate/notices': FileNoticeRow[];
+  'GET /cluster/resources': (ReportedGuest | ReportedNode | ReportedStorage | ReportedPool)[];
+  'GET /cluster/status': ClusterStatusRow[];
+  'GET /cluster/tasks': TaskSummary[];
+  'GET /nodes': ReportedNode[];
+  'POST /nodes/{node}/certificates/custom': CertificateRow;
+  'GET /nodes/{node}/certificates/info': CertificateRow[];
+  'GET /nodes/{node}/config': { [key: string]: OptionValue };
+  'POST /nodes/{node}/quorate/certificate': string[];
+  'GET /nodes/{node}/quorate/clock': ClockReport;
+  'GET /nodes/{node}/quorate/clusterfs': ClusterFsReport;
+  'GET /nodes/{node}/quorate/config-restore': RestoredFile[];
+  'POST /nodes/{node}/quorate/config-save': SavedConfiguration;
+  'GET /nodes/{node}/quorate/history': FileChangeRow[];
+  'GET /nodes/{node}/quorate/operations': NodeOperations;
+  'GET /nodes/{node}/tasks': TaskSummary[];
+  'GET /nodes/{node}/tasks/{upid}/log': TaskLogLine[];
+  'GET /nodes/{node}/tasks/{upid}/status': TaskState;
+  'GET /nodes/{node}/wakeonlan': WakeOnLanState;
   'GET /pools': ResourcePool[];
   'GET /pools/{poolid}': ResourcePool;
 };

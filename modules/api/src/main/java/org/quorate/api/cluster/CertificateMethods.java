@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -11,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.cluster.pki.CertificateRow;
 import org.quorate.cluster.pki.NodeCertificates;
 
 /** A node's certificates: the one from the cluster CA, and a custom one. */
@@ -44,14 +46,15 @@ public final class CertificateMethods implements MethodSet {
             "Regenerate the node's certificate; it takes effect immediately.",
             Parameters.none(),
             Permission.rootOnly(),
-            call -> maker.make().stream().map(Path::toString).toList()),
+            Answering.withList(
+                String.class, call -> maker.make().stream().map(Path::toString).toList())),
         new Method(
             Verb.GET,
             ALL + "/info",
             "List the node's certificates.",
             Parameters.none(),
             Permission.anyUser(),
-            call -> certificates.all()),
+            Answering.withList(CertificateRow.class, call -> certificates.all())),
         new Method(
             Verb.POST,
             OWN,
@@ -65,9 +68,13 @@ public final class CertificateMethods implements MethodSet {
                 .optional("force", Type.BOOLEAN, "Replace an existing custom certificate")
                 .build(),
             Permission.on("/nodes/{node}", "Sys.Modify"),
-            call ->
-                certificates.installCustom(
-                    call.string("certificates"), call.optional("key"), call.flag("force", false))),
+            Answering.with(
+                CertificateRow.class,
+                call ->
+                    certificates.installCustom(
+                        call.string("certificates"),
+                        call.optional("key"),
+                        call.flag("force", false)))),
         new Method(
             Verb.DELETE,
             OWN,

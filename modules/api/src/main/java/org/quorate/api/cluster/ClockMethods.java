@@ -1,12 +1,14 @@
 package org.quorate.api.cluster;
 
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.cluster.clock.ClockMonitor;
+import org.quorate.cluster.clock.ClockReport;
 
 /** The clock offsets between the nodes. */
 public final class ClockMethods implements MethodSet {
@@ -26,6 +28,6 @@ public final class ClockMethods implements MethodSet {
             "Get a node's time and the clock offsets of the other nodes.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            call -> clocks.report()));
+            Answering.with(ClockReport.class, call -> clocks.report())));
   }
 }

@@ -1,9 +1,10 @@
 package org.quorate.api.cluster;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Handler;
@@ -24,6 +25,9 @@ import org.quorate.model.NodeName;
 
 /** {@code /cluster/config/**}: creates and joins a cluster, and lists and changes its nodes. */
 public final class ClusterConfigMethods implements MethodSet {
+  record CorosyncNodeRow(
+      NodeName node, NodeName name, String nodeid, @JsonProperty("quorum_votes") String votes) {}
+
   private static final String ROOT = "/cluster/config";
   static final Type NODE_ID = Type.integer(1, ConfNode.KNET_NODE_ID_MAX);
   static final Type VOTES = Type.integer(0, 1000);
@@ -74,7 +78,7 @@ public final class ClusterConfigMethods implements MethodSet {
             "/nodes",
             "List the nodes in the Corosync configuration.",
             Parameters.none(),
-            call -> nodes()),
+            Answering.withList(CorosyncNodeRow.class, call -> nodes())),
         audit(
             "/totem",
             "Get the Corosync totem settings.",
@@ -99,19 +103,15 @@ public final class ClusterConfigMethods implements MethodSet {
             .changing(ChangeScope.NODE_REMOVAL));
   }
 
-  private @Nullable Object nodes() throws IOException {
+  private List<CorosyncNodeRow> nodes() throws IOException {
     return files.conf().stream()
         .flatMap(conf -> conf.nodes().stream())
         .map(
             node ->
-                Map.of(
-                    "node",
-                    node.name().value(),
-                    "name",
-                    node.name().value(),
-                    "nodeid",
+                new CorosyncNodeRow(
+                    node.name(),
+                    node.name(),
                     Integer.toUnsignedString(node.nodeId()),
-                    "quorum_votes",
                     Integer.toString(node.votes())))
         .toList();
   }

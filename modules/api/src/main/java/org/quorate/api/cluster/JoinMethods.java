@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -117,12 +118,9 @@ public final class JoinMethods implements MethodSet {
             "Create a join token, valid for one node and for three hours.",
             Parameters.none(),
             Permission.rootOnly(),
-            call -> {
-              Map<String, Object> told = new LinkedHashMap<>();
-              told.put("information", tokens.issue(self));
-              told.put("seconds", JoinTokens.LIFE.toSeconds());
-              return told;
-            }),
+            Answering.with(
+                IssuedJoinToken.class,
+                call -> new IssuedJoinToken(tokens.issue(self), JoinTokens.LIFE.toSeconds()))),
         new Method(
             Verb.GET,
             "/cluster/quorate/join-information",

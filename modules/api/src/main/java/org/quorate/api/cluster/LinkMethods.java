@@ -2,6 +2,7 @@ package org.quorate.api.cluster;
 
 import java.io.IOException;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -11,6 +12,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.cluster.link.ClusterLinks;
+import org.quorate.cluster.link.LinkEnd;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.Progress;
@@ -49,7 +51,7 @@ public final class LinkMethods implements MethodSet {
             "List the cluster's Corosync links.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> links.list()),
+            Answering.withList(LinkEnd.class, call -> links.list())),
         root(
             Verb.POST,
             LINKS,

@@ -1,10 +1,10 @@
 package org.quorate.api.cluster;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -12,8 +12,10 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.cluster.QDeviceSetupAnswer.QDeviceStep;
 import org.quorate.cluster.qdevice.QDeviceSetup;
 import org.quorate.operations.tasks.TaskBody;
+import tools.jackson.core.type.TypeReference;
 
 /** {@code /cluster/config/qdevice}: the cluster's QDevice. */
 public final class QDeviceMethods implements MethodSet {
@@ -34,7 +36,7 @@ public final class QDeviceMethods implements MethodSet {
             "Get the QDevice status of this node.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> qdevice.status()),
+            Answering.with(new TypeReference<Map<String, String>>() {}, call -> qdevice.status())),
         new Method(
             Verb.POST,
             PATH,
@@ -59,7 +61,7 @@ public final class QDeviceMethods implements MethodSet {
                     "Manual setup: output of the second command that you ran on the QDevice host")
                 .build(),
             Permission.rootOnly(),
-            this::setUp),
+            Answering.with(QDeviceSetupAnswer.class, this::setUp)),
         new Method(
             Verb.DELETE,
             PATH,
@@ -69,7 +71,7 @@ public final class QDeviceMethods implements MethodSet {
             call -> remove()));
   }
 
-  private Object setUp(Call call) throws IOException, InterruptedException {
+  private QDeviceSetupAnswer setUp(Call call) throws IOException, InterruptedException {
     QDeviceSetup.Request request =
         new QDeviceSetup.Request(
             call.string("address"),
@@ -79,15 +81,12 @@ public final class QDeviceMethods implements MethodSet {
             call.optional("authority"),
             call.optional("certificate"));
     return switch (qdevice.setUp(request)) {
-      case QDeviceSetup.Step.Done(String address) -> Map.of("done", address);
+      case QDeviceSetup.Step.Done(String address) -> new QDeviceStep(address, null, null);
       case QDeviceSetup.Step.OverSsh(TaskBody work) ->
-          call.tasks().start("qdevicesetup", "", call.user(), work).toString();
-      case QDeviceSetup.Step.Manual(String command, String answer) -> {
-        Map<String, Object> step = new LinkedHashMap<>();
-        step.put("paste", command);
-        step.put("answer", answer);
-        yield step;
-      }
+          new QDeviceSetupAnswer.OverSsh(
+              call.tasks().start("qdevicesetup", "", call.user(), work).toString());
+      case QDeviceSetup.Step.Manual(String command, String answer) ->
+          new QDeviceStep(null, command, answer);
     };
   }
 

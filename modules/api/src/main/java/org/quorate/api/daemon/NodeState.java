@@ -3,13 +3,13 @@ package org.quorate.api.daemon;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.overview.ClusterMethods;
-import org.quorate.api.tasks.TaskMethods;
 import org.quorate.cluster.status.GuestStates;
 import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
+import org.quorate.operations.tasks.TaskSummary;
 import org.quorate.storage.node.StorageStatus;
 
 /** The status that this node publishes; the metric history records the same readings. */
@@ -48,7 +48,7 @@ final class NodeState {
     return rows;
   }
 
-  private List<Map<String, Object>> tasks() {
-    return tasks.recent(ClusterMethods.RECENT_TASKS).stream().map(TaskMethods::clusterRow).toList();
+  private List<TaskSummary> tasks() {
+    return tasks.recent(ClusterMethods.RECENT_TASKS).stream().map(tasks::summary).toList();
   }
 }

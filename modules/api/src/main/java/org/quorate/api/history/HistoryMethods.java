@@ -3,6 +3,7 @@ package org.quorate.api.history;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
@@ -13,7 +14,9 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ClusterFileView;
+import org.quorate.cluster.history.ClusterFsReport;
 import org.quorate.cluster.history.ClusterFsStatus;
+import org.quorate.cluster.history.FileChangeRow;
 import org.quorate.cluster.history.FileHistory;
 import org.quorate.cluster.history.FileRestore;
 import org.quorate.cluster.history.TreePath;
@@ -64,7 +67,7 @@ public final class HistoryMethods implements MethodSet {
                     "the privilege to read the object that the file configures, such as the guest;"
                         + " root@pam for keys and other files ([details](../guide/config-history.md))",
                     this::requireFile)),
-            this::list),
+            Answering.withList(FileChangeRow.class, this::list)),
         new Method(
             Verb.PUT,
             HISTORY,
@@ -87,7 +90,7 @@ public final class HistoryMethods implements MethodSet {
             "Get the status of a node's cluster file system and its write statistics for the last hour.",
             Parameters.none(),
             audit,
-            call -> status.report()));
+            Answering.with(ClusterFsReport.class, call -> status.report())));
   }
 
   private void requireFile(Call call) {
@@ -104,7 +107,7 @@ public final class HistoryMethods implements MethodSet {
     }
   }
 
-  private Object list(Call call) {
+  private List<FileChangeRow> list(Call call) {
     String path = TreePath.of(call.string("path"), me);
     int limit = call.integer("limit", USUAL_LIMIT);
     boolean withDifference = call.flag("diff", false);

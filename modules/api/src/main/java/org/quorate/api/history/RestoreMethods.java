@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -43,17 +44,21 @@ public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, Cluster
                 .required("file", FILE, "A new file, or a directory in which to create one.")
                 .build(),
             Permission.rootOnly(),
-            call -> copies.save(file(call))),
+            Answering.with(ConfigCopies.SavedConfiguration.class, call -> copies.save(file(call)))),
         new Method(
             Verb.GET,
             CONFIG + "-restore",
             "List what a restore from a saved copy would change.",
             parameters().optional("diff", Type.BOOLEAN, "Include the diff of each file.").build(),
             Permission.rootOnly(),
-            call ->
-                restore.run(SavedFiles.read(file(call)), selection(call, true), _ -> {}).stream()
-                    .filter(RestoredFile::matters)
-                    .toList()),
+            Answering.withList(
+                RestoredFile.class,
+                call ->
+                    restore
+                        .run(SavedFiles.read(file(call)), selection(call, true), _ -> {})
+                        .stream()
+                        .filter(RestoredFile::matters)
+                        .toList())),
         new Method(
                 Verb.POST,
                 CONFIG + "-restore",

@@ -3,6 +3,7 @@ package org.quorate.api.options;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -13,6 +14,8 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
 import org.quorate.cluster.options.OptionStore;
+import org.quorate.model.json.OptionValue;
+import tools.jackson.core.type.TypeReference;
 
 /** {@code /cluster/options} in datacenter.cfg, and {@code /nodes/{node}/config}. */
 public final class OptionMethods implements MethodSet {
@@ -21,6 +24,7 @@ public final class OptionMethods implements MethodSet {
   private static final Type LINE = Type.text(1024);
   private static final Type DESCRIPTION = Type.text(64 * 1024);
   private static final String[] PLACE = {"latitude", "longitude", "name"};
+  private static final TypeReference<Map<String, OptionValue>> OPTIONS = new TypeReference<>() {};
 
   private final OptionParameters cluster;
   private final OptionParameters node;
@@ -158,7 +162,7 @@ public final class OptionMethods implements MethodSet {
             Permission.partial(
                 "the options console, keyboard, language and tag-style, or all options if the caller"
                     + " has Sys.Audit on /"),
-            this::datacenter),
+            Answering.with(OPTIONS, this::datacenter)),
         new Method(
             Verb.PUT,
             CLUSTER,
@@ -174,7 +178,7 @@ public final class OptionMethods implements MethodSet {
                 .optional("property", Type.text(64), "Only return this option")
                 .build(),
             Permission.on("/", "Sys.Audit"),
-            this::ofNode),
+            Answering.with(OPTIONS, this::ofNode)),
         new Method(
             Verb.PUT,
             NODE,
@@ -185,16 +189,16 @@ public final class OptionMethods implements MethodSet {
   }
 
   /** Every user may read the options that the login window and consoles need. */
-  private Object datacenter(Call call) throws IOException {
-    Map<String, Object> all = cluster.read(call, OptionStore.DATACENTER);
+  private Map<String, OptionValue> datacenter(Call call) throws IOException {
+    Map<String, OptionValue> all = cluster.read(call, OptionStore.DATACENTER);
     if (!call.may("/", "Sys.Audit")) {
       all.keySet().retainAll(List.of("console", "keyboard", "language", "tag-style"));
     }
     return all;
   }
 
-  private Object ofNode(Call call) throws IOException {
-    Map<String, Object> all = node.read(call, OptionStore.pathOf(call.node()));
+  private Map<String, OptionValue> ofNode(Call call) throws IOException {
+    Map<String, OptionValue> all = node.read(call, OptionStore.pathOf(call.node()));
     String only = call.optional("property").orElse("all");
     if (!only.equals("all")) {
       if (!node.has(only)) {

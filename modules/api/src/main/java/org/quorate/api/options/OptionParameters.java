@@ -18,6 +18,7 @@ import org.quorate.cluster.options.OptionStore;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.tree.TextDigest;
 
 /** Which options a file may have, and how they are shown and changed. */
@@ -86,12 +87,12 @@ final class OptionParameters {
         .build();
   }
 
-  Map<String, Object> read(Call call, String path) throws IOException {
+  Map<String, OptionValue> read(Call call, String path) throws IOException {
     OptionFile file = store.read(path);
     Map<String, Object> out = new LinkedHashMap<>();
     view.shown(call, file.values()).forEach((name, value) -> out.put(name, shown(name, value)));
     out.put(DIGEST, TextDigest.of(file.text()));
-    return out;
+    return OptionValue.ofAll(out);
   }
 
   private Object shown(String name, String value) {

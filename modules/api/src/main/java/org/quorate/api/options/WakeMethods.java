@@ -2,7 +2,7 @@ package org.quorate.api.options;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -15,6 +15,7 @@ import org.quorate.host.network.WakeOnLan;
 
 /** Wakes powered-off nodes with Wake-on-LAN. */
 public final class WakeMethods implements MethodSet {
+  record WakeOnLanState(boolean configured) {}
 
   private final OptionStore options;
   private final WakeOnLan wakeOnLan;
@@ -34,7 +35,8 @@ public final class WakeMethods implements MethodSet {
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.PowerMgmt"),
             Target.ANY_NODE,
-            call -> Map.of("configured", option(call).isEmpty() ? 0 : 1)),
+            Answering.with(
+                WakeOnLanState.class, call -> new WakeOnLanState(!option(call).isEmpty()))),
         new Method(
             Verb.POST,
             "/nodes/{node}/wakeonlan",

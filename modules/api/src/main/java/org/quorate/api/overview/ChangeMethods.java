@@ -2,8 +2,8 @@ package org.quorate.api.overview;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -13,6 +13,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.cluster.status.ChangeCounter;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.model.NodeName;
 
 /**
  * {@code /cluster/quorate/changes}: a long poll that returns when something changes, so that
@@ -22,6 +23,8 @@ import org.quorate.clusterfs.client.ClusterInfo;
 public final class ChangeMethods implements MethodSet {
   /** Shorter than the timeouts of browsers and proxies. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  record ClusterChange(long after, NodeName node, boolean quorate) {}
 
   private final ChangeCounter changes;
   private final Supplier<ClusterInfo> cluster;
@@ -45,14 +48,14 @@ public final class ChangeMethods implements MethodSet {
                     "The 'after' value that the previous call returned")
                 .build(),
             Permission.anyUser(),
-            this::await));
+            Answering.with(ClusterChange.class, this::await)));
   }
 
-  private Object await(Call call) throws InterruptedException {
+  private ClusterChange await(Call call) throws InterruptedException {
     long known = call.optional("after").map(Long::parseLong).orElse(-1L);
     long after = changes.await(known, PATIENCE);
     ClusterInfo info = cluster.get();
     boolean quorate = !info.clustered() || info.quorate();
-    return Map.of("after", after, "node", info.node().value(), "quorate", quorate ? 1 : 0);
+    return new ClusterChange(after, info.node(), quorate);
   }
 }

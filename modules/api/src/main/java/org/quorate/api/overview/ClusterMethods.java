@@ -3,14 +3,15 @@ package org.quorate.api.overview;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -20,9 +21,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.cluster.status.ClusterResource;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.cluster.status.GuestConfigs.Guest;
+import org.quorate.cluster.status.ReportedNode;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
@@ -31,6 +34,8 @@ import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.config.NextId;
 import org.quorate.model.VmId;
+import org.quorate.model.json.JsonData;
+import org.quorate.operations.tasks.TaskSummary;
 
 /** {@code /cluster/…} and {@code /nodes}: cluster-wide information that any node can provide. */
 public final class ClusterMethods implements MethodSet {
@@ -38,6 +43,9 @@ public final class ClusterMethods implements MethodSet {
   public static final int RECENT_TASKS = 25;
 
   private static final int DEFAULT_LOG_ENTRIES = 50;
+
+  record ClusterLogRow(
+      long uid, long time, int pri, String tag, long pid, String node, String user, String msg) {}
 
   private final ClusterView cluster;
   private final ClusterResources resources;
@@ -67,7 +75,7 @@ public final class ClusterMethods implements MethodSet {
             "Get the status of the cluster and its nodes.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> status()),
+            Answering.withList(ClusterStatusRow.class, call -> status())),
         get(
             "/cluster/resources",
             "List the cluster's resources: guests, nodes and storages.",
@@ -80,7 +88,7 @@ public final class ClusterMethods implements MethodSet {
             Permission.partial(
                 "the guests on which the caller has VM.Audit, the storages with Datastore.Audit or"
                     + " Datastore.AllocateSpace, the pools with Pool.Audit, and the usage of nodes with Sys.Audit"),
-            this::resources),
+            Answering.withRowsOf(ClusterResource.class, this::resources)),
         get(
             "/cluster/log",
             "Read the cluster log, newest entry first.",
@@ -89,18 +97,20 @@ public final class ClusterMethods implements MethodSet {
                 .build(),
             Permission.partial(
                 "the caller's own log entries, or all log entries if the caller has Sys.Syslog on /"),
-            call ->
-                cluster.log(call.integer("max", DEFAULT_LOG_ENTRIES)).stream()
-                    .filter(entry -> ResourceVisibility.entry(call, entry))
-                    .map(ClusterMethods::entry)
-                    .toList()),
+            Answering.withList(
+                ClusterLogRow.class,
+                call ->
+                    cluster.log(call.integer("max", DEFAULT_LOG_ENTRIES)).stream()
+                        .filter(entry -> ResourceVisibility.entry(call, entry))
+                        .map(ClusterMethods::entry)
+                        .toList())),
         get(
             "/cluster/tasks",
             "List the recent tasks of all nodes.",
             Parameters.none(),
             Permission.partial(
                 "the caller's tasks, and all tasks of nodes on which the caller has Sys.Audit"),
-            this::tasks),
+            Answering.withList(TaskSummary.class, this::tasks)),
         get(
             "/cluster/nextid",
             "Get the next free VMID.",
@@ -108,13 +118,14 @@ public final class ClusterMethods implements MethodSet {
                 .optional("vmid", Type.VMID, "Check that this VMID is free")
                 .build(),
             Permission.anyUser(),
-            this::nextId),
+            Answering.with(String.class, this::nextId)),
         get(
             "/nodes",
             "List the cluster nodes.",
             Parameters.none(),
             Permission.partial("a node's usage only if the caller has Sys.Audit on that node"),
-            call -> ResourceVisibility.nodes(call, resources.nodeRows())));
+            Answering.withList(
+                ReportedNode.class, call -> ResourceVisibility.nodes(call, resources.nodes()))));
   }
 
   private static Method get(
@@ -126,47 +137,27 @@ public final class ClusterMethods implements MethodSet {
     return new Method(Verb.GET, path, description, parameters, permission, handler);
   }
 
-  private Object status() {
+  private List<ClusterStatusRow> status() {
     ClusterInfo info = cluster.info();
-    List<Map<String, Object>> out = new ArrayList<>();
+    List<ClusterStatusRow> out = new ArrayList<>();
     if (info.clustered()) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("type", "cluster");
-      row.put("id", "cluster");
-      row.put("name", info.cluster());
-      row.put("version", info.configVersion());
-      row.put("nodes", info.nodes().size());
-      row.put("quorate", info.quorate() ? 1 : 0);
-      out.add(row);
+      out.add(ClusterStatusRow.of(info));
     }
     for (ClusterNode node : info.nodes()) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("type", "node");
-      row.put("id", "node/" + node.name());
-      row.put("name", node.name().value());
-      row.put("nodeid", info.clustered() ? node.nodeid() : 0);
-      row.put("ip", node.ip());
-      row.put("online", ClusterResources.isOnline(info, node) ? 1 : 0);
-      row.put("local", node.name().equals(info.node()) ? 1 : 0);
-      row.put("level", "");
-      if (ClusterResources.isOnline(info, node)) {
-        addSpaceWarning(row, node);
-      }
-      out.add(row);
+      out.add(
+          ClusterStatusRow.of(
+              info,
+              node,
+              ClusterResources.isOnline(info, node) ? scarceSpace(node) : Optional.empty()));
     }
     return out;
   }
 
-  private void addSpaceWarning(Map<String, Object> row, ClusterNode node) {
-    cluster
+  private Optional<DatabaseSpace> scarceSpace(ClusterNode node) {
+    return cluster
         .current(node.name(), DatabaseSpace.STATUS_KEY)
         .flatMap(DatabaseSpace::parse)
-        .filter(space -> space.level() != DatabaseSpace.Level.OK)
-        .ifPresent(
-            space -> {
-              row.put("space-level", space.level().word());
-              row.put("space-warning", space.warning());
-            });
+        .filter(space -> space.level() != DatabaseSpace.Level.OK);
   }
 
   private Object resources(Call call) {
@@ -175,36 +166,34 @@ public final class ClusterMethods implements MethodSet {
   }
 
   private Object rows(Call call, String type) {
-    List<Map<String, Object>> out = new ArrayList<>();
+    List<@Nullable Object> out = new ArrayList<>();
     if (type.isEmpty() || type.equals("vm")) {
-      out.addAll(ResourceVisibility.guests(call, resources.shownGuestRows()));
+      out.addAll(ResourceVisibility.guests(call, resources.shownGuests()));
     }
     if (type.isEmpty() || type.equals("node")) {
-      out.addAll(ResourceVisibility.nodes(call, resources.nodeRows()));
+      ResourceVisibility.nodes(call, resources.nodes()).forEach(row -> out.add(JsonData.of(row)));
     }
     if (type.isEmpty() || type.equals("storage")) {
-      out.addAll(ResourceVisibility.storages(call, resources.storageRows()));
+      ResourceVisibility.storages(call, resources.storages())
+          .forEach(row -> out.add(JsonData.of(row)));
     }
     if (type.isEmpty()) {
-      out.addAll(ResourceVisibility.pools(call, resources.poolRows()));
+      ResourceVisibility.pools(call, resources.pools()).forEach(row -> out.add(JsonData.of(row)));
     }
     return out;
   }
 
-  private Object tasks(Call call) {
+  private List<TaskSummary> tasks(Call call) {
     return cluster.info().nodes().stream()
         .flatMap(node -> published.tasks(node.name()).stream())
+        .flatMap(task -> TaskSummary.read(task).stream())
         .filter(task -> ResourceVisibility.task(call, task))
-        .sorted(Comparator.comparingLong(ClusterMethods::startTime).reversed())
+        .sorted(Comparator.comparingLong(TaskSummary::starttime).reversed())
         .toList();
   }
 
-  private static long startTime(Map<String, Object> task) {
-    return task.get("starttime") instanceof Number number ? number.longValue() : 0;
-  }
-
   /** A string, as from Proxmox VE: the client libraries for Go fail on a number. */
-  private Object nextId(Call call) {
+  private String nextId(Call call) {
     Set<VmId> taken = guests.all().stream().map(Guest::id).collect(Collectors.toSet());
     if (call.optional("vmid").isPresent()) {
       VmId wanted = call.vmid();
@@ -218,17 +207,16 @@ public final class ClusterMethods implements MethodSet {
     return NextId.of(guests.datacenterCfg(), unusable).toString();
   }
 
-  private static Map<String, Object> entry(LogEntry entry) {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("uid", entry.uid());
-    out.put("time", entry.time().getEpochSecond());
-    out.put("pri", entry.priority());
-    out.put("tag", entry.tag());
-    out.put("pid", entry.pid());
-    out.put("node", entry.node());
-    out.put("user", entry.ident());
-    out.put("msg", entry.message());
-    return out;
+  private static ClusterLogRow entry(LogEntry entry) {
+    return new ClusterLogRow(
+        entry.uid(),
+        entry.time().getEpochSecond(),
+        entry.priority(),
+        entry.tag(),
+        entry.pid(),
+        entry.node(),
+        entry.ident(),
+        entry.message());
   }
 
   /** The pools of {@code user.cfg}, for {@link ClusterResources}. */

@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.quorate.api.Answering;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -68,25 +67,17 @@ public final class NoticeMethods implements MethodSet {
             Parameters.none(),
             Permission.on("/", "Sys.Audit")
                 .and(Permission.partial("notices about objects that the caller may read")),
-            call ->
-                Stream.concat(
-                        all().stream()
-                            .flatMap(notice -> ClusterFileView.notice(call, notice).stream()),
-                        settings.call().stream()
-                            .filter(setting -> SettingView.maySee(call, setting.accessPaths()))
-                            .map(IneffectiveSetting::notice))
-                    .map(NoticeMethods::row)
-                    .toList()));
-  }
-
-  static Map<String, Object> row(FileNotice notice) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("file", notice.file());
-    if (notice.line() > 0) {
-      row.put("line", notice.line());
-    }
-    row.put("reason", notice.reason());
-    return row;
+            Answering.withList(
+                FileNoticeRow.class,
+                call ->
+                    Stream.concat(
+                            all().stream()
+                                .flatMap(notice -> ClusterFileView.notice(call, notice).stream()),
+                            settings.call().stream()
+                                .filter(setting -> SettingView.maySee(call, setting.accessPaths()))
+                                .map(IneffectiveSetting::notice))
+                        .map(FileNoticeRow::of)
+                        .toList())));
   }
 
   /** The notices about a node's backup defaults and about the files on its storages. */

@@ -58,6 +58,6 @@ final class ResponseCache {
     Question question = new Question(call.rights(), type);
     return now.answers().size() < KEPT_MAX || now.answers().containsKey(question)
         ? now.answers().computeIfAbsent(question, asked -> new CachedAnswer(make.get()))
-        : make.get();
+        : new CachedAnswer(make.get());
   }
 }

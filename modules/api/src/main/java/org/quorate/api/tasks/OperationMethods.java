@@ -1,15 +1,18 @@
 package org.quorate.api.tasks;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.api.tasks.NodeOperations.ScheduledJobRow;
+import org.quorate.api.tasks.NodeOperations.UnfinishedOperation;
+import org.quorate.model.Upid;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
@@ -40,39 +43,36 @@ public final class OperationMethods implements MethodSet {
             Parameters.none(),
             // Records and errors name the volumes of all guests, as the system log does.
             Permission.on("/nodes/{node}", "Sys.Syslog"),
-            call -> list()));
+            Answering.with(NodeOperations.class, call -> list())));
   }
 
-  private Map<String, Object> list() throws IOException {
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("operations", journal.pending().stream().map(this::row).toList());
-    answer.put("jobs", scheduler.status().stream().map(OperationMethods::row).toList());
-    return answer;
+  private NodeOperations list() throws IOException {
+    return new NodeOperations(
+        journal.pending().stream().map(this::row).toList(),
+        scheduler.status().stream().map(OperationMethods::row).toList());
   }
 
-  private Map<String, Object> row(PendingOperation pending) {
+  private UnfinishedOperation row(PendingOperation pending) {
     Operation operation = pending.operation();
     boolean taskRuns = operation.task().filter(tasks::isRunning).isPresent();
     PendingOperation.State state = taskRuns ? PendingOperation.State.RUNNING : pending.state();
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("kind", operation.kind().name());
-    row.put("subject", operation.subject());
-    row.put("phase", operation.phase());
-    row.put("state", state.name().toLowerCase(Locale.ROOT));
-    row.put("persistent", operation.kind().lifetime() == OperationKind.Lifetime.PERSISTENT ? 1 : 0);
-    row.put("allocated", operation.allocated());
-    operation.task().ifPresent(task -> row.put("upid", task.toString()));
-    pending.lastError().ifPresent(error -> row.put("error", error));
-    return row;
+    return new UnfinishedOperation(
+        operation.kind().name(),
+        operation.subject(),
+        operation.phase(),
+        state.name().toLowerCase(Locale.ROOT),
+        operation.kind().lifetime() == OperationKind.Lifetime.PERSISTENT,
+        operation.allocated(),
+        operation.task().map(Upid::toString),
+        pending.lastError());
   }
 
-  private static Map<String, Object> row(JobStatus job) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("name", job.name());
-    row.put("interval_ms", job.interval().toMillis());
-    job.runningSince().ifPresent(time -> row.put("running_since", time.getEpochSecond()));
-    job.lastRun().ifPresent(time -> row.put("last_run", time.getEpochSecond()));
-    job.lastError().ifPresent(error -> row.put("error", error));
-    return row;
+  private static ScheduledJobRow row(JobStatus job) {
+    return new ScheduledJobRow(
+        job.name(),
+        job.interval().toMillis(),
+        job.runningSince().map(Instant::getEpochSecond),
+        job.lastRun().map(Instant::getEpochSecond),
+        job.lastError());
   }
 }

@@ -3,10 +3,11 @@ package org.quorate.api.tasks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -19,12 +20,14 @@ import org.quorate.api.PlainText;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Upid;
 import org.quorate.operations.tasks.TaskEnd;
 import org.quorate.operations.tasks.TaskList;
 import org.quorate.operations.tasks.TaskLog;
 import org.quorate.operations.tasks.TaskRow;
+import org.quorate.operations.tasks.TaskSummary;
 
 /** The tasks of a node: list, state, log, stop. */
 public final class TaskMethods implements MethodSet {
@@ -87,7 +90,7 @@ public final class TaskMethods implements MethodSet {
             "List a node's tasks.",
             FILTER,
             TaskRights.LIST,
-            this::list),
+            Answering.withRowsOf(TaskSummary.class, this::list)),
         method(
             Verb.GET,
             task,
@@ -101,8 +104,14 @@ public final class TaskMethods implements MethodSet {
             "A task's state.",
             Parameters.none(),
             TaskRights.READ,
-            this::status),
-        method(Verb.GET, task + "/log", "A task's log.", LINES, TaskRights.READ, this::log),
+            Answering.with(TaskState.class, this::status)),
+        method(
+            Verb.GET,
+            task + "/log",
+            "A task's log.",
+            LINES,
+            TaskRights.READ,
+            Answering.withRowsOf(TaskLogLine.class, this::log)),
         new Method(
             Verb.DELETE, task, "Stop a task.", Parameters.none(), TaskRights.STOP, this::stop));
   }
@@ -134,7 +143,7 @@ public final class TaskMethods implements MethodSet {
         fitting.stream()
             .skip(call.integer("start", 0))
             .limit(call.integer("limit", DEFAULT_LIMIT))
-            .map(TaskMethods::row)
+            .map(this::row)
             .toList(),
         fitting.size());
   }
@@ -153,19 +162,10 @@ public final class TaskMethods implements MethodSet {
   }
 
   /** A task as the lists show it. */
-  public static Map<String, Object> row(TaskRow row) {
-    Map<String, Object> out = identity(row.upid());
-    row.endTime().ifPresent(end -> out.put("endtime", end));
-    out.put("status", row.status().orElse("RUNNING"));
-    return out;
-  }
-
-  /** A task as /cluster/tasks shows it: without end and status while it runs. */
-  public static Map<String, Object> clusterRow(TaskRow row) {
-    Map<String, Object> out = identity(row.upid());
-    row.endTime().ifPresent(end -> out.put("endtime", end));
-    row.status().ifPresent(status -> out.put("status", status));
-    return out;
+  private TaskSummary row(TaskRow row) {
+    return row.status().isPresent()
+        ? tasks.summary(row)
+        : TaskSummary.of(row.upid(), row.endTime(), Optional.of(Message.verbatim("RUNNING")));
   }
 
   private Object index(Call call) {
@@ -173,22 +173,13 @@ public final class TaskMethods implements MethodSet {
     return List.of(Map.of("name", "log"), Map.of("name", "status"));
   }
 
-  private Object status(Call call) {
+  private TaskState status(Call call) {
     Upid upid = upid(call);
-    Map<String, Object> out = identity(upid);
-    int token = upid.user().indexOf('!', upid.user().lastIndexOf('@'));
-    if (token > 0) {
-      out.put("user", upid.user().substring(0, token));
-      out.put("tokenid", upid.user().substring(token + 1));
-    }
-    if (tasks.isRunning(upid)) {
-      out.put("status", "running");
-    } else {
+    Optional<String> exit = tasks.exitStatus(upid);
+    if (exit.isPresent()) {
       requireKnown(upid);
-      out.put("status", "stopped");
-      tasks.exitStatus(upid).ifPresent(exit -> out.put("exitstatus", exit));
     }
-    return out;
+    return TaskState.of(upid, exit.map(status -> tasks.explained(upid, status)));
   }
 
   private Object log(Call call) throws IOException, InterruptedException {
@@ -205,20 +196,13 @@ public final class TaskMethods implements MethodSet {
     }
     TaskLog.Excerpt excerpt = new TaskLog(tasks, upid).read(start, limit);
     if (excerpt.total() == 0) {
-      return new Page(List.of(line(1, "no content")), 1);
+      return new Page(List.of(new TaskLogLine(1, "no content")), 1);
     }
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<TaskLogLine> rows = new ArrayList<>();
     for (String text : excerpt.lines()) {
-      rows.add(line(start + 1L + rows.size(), text));
+      rows.add(new TaskLogLine(start + 1L + rows.size(), text));
     }
     return new Page(rows, excerpt.total());
-  }
-
-  private static Map<String, Object> line(long number, String text) {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("n", number);
-    out.put("t", text);
-    return out;
   }
 
   private @Nullable Object stop(Call call) {
@@ -247,18 +231,5 @@ public final class TaskMethods implements MethodSet {
     } catch (InvalidInput malformed) {
       throw ApiException.parameter("upid", "unable to parse worker upid");
     }
-  }
-
-  private static Map<String, Object> identity(Upid upid) {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("upid", upid.toString());
-    out.put("node", upid.node().value());
-    out.put("pid", upid.pid());
-    out.put("pstart", upid.pstart());
-    out.put("starttime", upid.startTime());
-    out.put("type", upid.type());
-    out.put("id", upid.id());
-    out.put("user", upid.user());
-    return out;
   }
 }

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.api.AnyCalls;
 import org.quorate.api.MethodTable;
+import org.quorate.cluster.history.FileChangeRow;
 import org.quorate.cluster.history.FileHistory;
 import org.quorate.cluster.history.FileRestore;
 import org.quorate.clusterfs.client.ClusterFsClient;
@@ -127,14 +127,14 @@ class HistoryMethodsTest {
 
   @Test
   void eachChangeCanBeShownWithWhatItChanged() {
-    List<Map<String, Object>> rows = history.rows("storage.cfg", 10, true);
-    assertThat(rows).extracting(row -> row.get("number")).containsExactly(3L, 2L, 1L);
-    assertThat(rows.get(0).get("diff")).asString().contains("+++ /dev/null").contains("-two\n");
-    assertThat(rows.get(1).get("diff")).asString().contains("-one\n+two\n");
-    assertThat(rows.get(2).get("diff")).asString().contains("--- /dev/null").contains("+one\n");
+    List<FileChangeRow> rows = history.rows("storage.cfg", 10, true);
+    assertThat(rows).extracting(row -> row.number()).containsExactly(3L, 2L, 1L);
+    assertThat(rows.get(0).diff().orElseThrow()).contains("+++ /dev/null").contains("-two\n");
+    assertThat(rows.get(1).diff().orElseThrow()).contains("-one\n+two\n");
+    assertThat(rows.get(2).diff().orElseThrow()).contains("--- /dev/null").contains("+one\n");
     assertThat(history.rows("storage.cfg", 1, false))
         .singleElement()
-        .satisfies(row -> assertThat(row).doesNotContainKey("diff"));
+        .satisfies(row -> assertThat(row.diff()).isEmpty());
   }
 
   @Test

@@ -38,6 +38,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
+import org.quorate.model.json.JsonData;
 import org.quorate.operations.tasks.Tasks;
 
 /** Tests the overview of three nodes, one of them failed, from the status that each published. */
@@ -90,10 +91,12 @@ class ClusterMethodsTest {
         "n2/quorate-guests-waiting",
         "{\"101\":{\"status\":\"stopped\",\"status-reason\":\"waiting\"}}");
     List<Map<String, Object>> rows =
-        new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes)
-            .guestRows().stream()
-                .sorted(Comparator.comparing(row -> String.valueOf(row.get("id"))))
-                .toList();
+        ClusterResources.fields(
+                new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes)
+                    .guests())
+            .stream()
+            .sorted(Comparator.comparing(row -> String.valueOf(row.get("id"))))
+            .toList();
     assertThat(rows.get(0))
         .containsEntry("status", "running")
         .containsEntry("qmpstatus", "io-error")
@@ -120,7 +123,8 @@ class ClusterMethodsTest {
          "103":{"status":"running","mem":5,"diskread":0,"diskwrite":340480}}
         """);
     List<Map<String, Object>> rows =
-        new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes).guestRows();
+        ClusterResources.fields(
+            new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes).guests());
     assertThat(row(rows, "qemu/100").get("mem")).isEqualTo(96L << 20);
     assertThat(row(rows, "qemu/100").get("diskread")).as("unknown").isEqualTo(0);
     assertThat(row(rows, "qemu/103").get("diskwrite")).isEqualTo(340480);
@@ -142,11 +146,12 @@ class ClusterMethodsTest {
             new GuestConfigs(etcPve),
             () -> List.of(new ClusterResources.Pool("shop", Set.of("200"))),
             StatusReader::firstDiskBytes);
-    assertThat(row(resources.guestRows(), "lxc/201").get("status")).isEqualTo("unknown");
+    assertThat(row(ClusterResources.fields(resources.guests()), "lxc/201").get("status"))
+        .isEqualTo("unknown");
 
     published.put("n1/quorate-containers", "true");
     published.put("n1/quorate-guests", "{\"200\":{\"status\":\"running\",\"disk\":7}}");
-    List<Map<String, Object>> rows = resources.guestRows();
+    List<Map<String, Object>> rows = ClusterResources.fields(resources.guests());
     assertThat(row(rows, "lxc/201").get("status")).isEqualTo("stopped");
     assertThat(row(rows, "lxc/201").get("maxdisk")).isEqualTo(0L);
     assertThat(
@@ -205,9 +210,9 @@ class ClusterMethodsTest {
   void theStoragesOfAnUnresponsiveMemberAreOmitted() {
     published.put("n2/quorate-storages", "[{\"id\":\"storage/n2/local\",\"type\":\"storage\"}]");
     var resources = new ClusterResources(new FakeCluster(), etcPve, StatusReader::firstDiskBytes);
-    assertThat(resources.storageRows()).hasSize(2);
+    assertThat(ClusterResources.fields(resources.storages())).hasSize(2);
     n2Responds = false;
-    assertThat(resources.storageRows())
+    assertThat(ClusterResources.fields(resources.storages()))
         .extracting(row -> row.get("id"))
         .containsExactly("storage/n1/local");
   }
@@ -381,7 +386,9 @@ class ClusterMethodsTest {
         etcPve.resolve("ha/manager_status"),
         "{\"node_status\":{\"n1\":\"maintenance\",\"n3\":\"fence\"}}");
 
-    assertThat(new ClusterResources(new FakeCluster(), etcPve, _ -> 0).nodeRows())
+    assertThat(
+            ClusterResources.fields(
+                new ClusterResources(new FakeCluster(), etcPve, _ -> 0).nodes()))
         .extracting(row -> row.get("hastate"))
         .containsExactly("maintenance", null, "fence");
   }
@@ -404,19 +411,21 @@ class ClusterMethodsTest {
     for (String id : List.of("qemu/100", "lxc/200")) {
       assertThat(row(rows, id))
           .extracting("status", "qmpstatus", "held", "hastate")
-          .containsExactly("running", "paused", 0, "held");
+          .containsExactly("running", "paused", 0L, "held");
     }
   }
 
   @Test
   void aStatusFromAnEarlierBootIsShownAsUnknown() {
     ClusterResources resources = new ClusterResources(new FakeCluster(), etcPve, _ -> 0);
-    assertThat(row(resources.shownGuestRows(), "qemu/100").get("status")).isEqualTo("running");
+    assertThat(row((List<?>) JsonData.of(resources.shownGuests()), "qemu/100").get("status"))
+        .isEqualTo("running");
     rebooted = true;
-    assertThat(row(resources.shownGuestRows(), "qemu/100").get("status")).isEqualTo("unknown");
-    assertThat(row(resources.nodeRows(), "node/n1").get("cpu")).isNull();
-    assertThat(resources.storageRows()).isEmpty();
-    assertThat(row(resources.guestRows(), "qemu/100").get("status"))
+    assertThat(row((List<?>) JsonData.of(resources.shownGuests()), "qemu/100").get("status"))
+        .isEqualTo("unknown");
+    assertThat(row(ClusterResources.fields(resources.nodes()), "node/n1").get("cpu")).isNull();
+    assertThat(ClusterResources.fields(resources.storages())).isEmpty();
+    assertThat(row(ClusterResources.fields(resources.guests()), "qemu/100").get("status"))
         .as("for decisions: perhaps only a daemon has restarted")
         .isEqualTo("running");
   }

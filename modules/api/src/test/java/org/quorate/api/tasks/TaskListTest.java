@@ -24,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.ApiException;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -310,5 +312,28 @@ class TaskListTest {
     Path index = directory.resolve("index");
     Files.writeString(
         index, Files.readString(index) + "x".repeat((int) TaskFiles.MAX_INDEX_BYTES) + "\n");
+  }
+
+  @Test
+  void aRefusalKeepsItsCodeAcrossARestartBesideTheLogAndTheIndex() throws IOException {
+    Upid upid =
+        run(
+            _ -> {
+              throw new Refused(Message.of("a.b", "no room\non {node}", "n2"));
+            });
+    open();
+
+    var coded = Map.of("code", "a.b", "args", Map.of("node", "n2"), "text", "no room on n2");
+    assertThat(status(upid).get("exitstatus-coded")).isEqualTo(coded);
+    assertThat(tasks.summary(tasks.archive().getFirst()).status().map(Message::code))
+        .contains("a.b");
+    assertThat(tasks.log(upid)).hasContent("TASK ERROR: no room on n2");
+    assertThat(directory.resolve("index")).hasContent(upid + " 6560A1B2 no room on n2");
+
+    try (var files = Files.list(directory.resolve("quorate-codes"))) {
+      Files.writeString(files.findFirst().orElseThrow(), "{\"co");
+    }
+    assertThat(status(upid).get("exitstatus-coded")).isNull();
+    assertThat(status(upid).get("exitstatus")).isEqualTo("no room on n2");
   }
 }

@@ -1,12 +1,13 @@
 package org.quorate.cli.pvecm;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cluster.link.LinkEnd;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pvecm link}: the Corosync links of a running cluster. */
@@ -40,20 +41,13 @@ final class LinkCommands {
 
   private static int list(CommandSession session, @Nullable Object answer) {
     session.out().printf("%4s  %-15s %-39s %s%n", "Link", "Node", "Address", "Connected");
-    if (answer instanceof List<?> rows) {
-      for (Object row : rows) {
-        if (row instanceof Map<?, ?> link) {
-          session
-              .out()
-              .printf(
-                  "%4s  %-15s %-39s %s%n",
-                  link.get("link"),
-                  link.get("node"),
-                  link.get("address"),
-                  link.get("connected") instanceof Number yes && yes.intValue() == 1
-                      ? "yes"
-                      : "no");
-        }
+    if (answer != null) {
+      for (LinkEnd end : JsonData.readList(answer, LinkEnd.class)) {
+        session
+            .out()
+            .printf(
+                "%4s  %-15s %-39s %s%n",
+                end.link(), end.node(), end.address(), end.connected() ? "yes" : "no");
       }
     }
     return 0;

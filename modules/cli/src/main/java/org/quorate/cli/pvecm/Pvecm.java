@@ -1,15 +1,16 @@
 package org.quorate.cli.pvecm;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.cluster.IssuedJoinToken;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.health.HealthCommands;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pvecm}: creates and joins a cluster, and shows its status. */
@@ -66,7 +67,7 @@ public final class Pvecm implements Program {
 
   /** The token goes to standard output for use in a pipe; the explanation does not. */
   private static int token(CommandSession session, @Nullable Object answer) {
-    if (answer instanceof Map<?, ?> told) {
+    if (answer != null) {
       if (session.tty()) {
         session
             .err()
@@ -74,7 +75,7 @@ public final class Pvecm implements Program {
                 "On the joining node, run 'pvecm add' with this token. It is valid for one node and"
                     + " for three hours.\n");
       }
-      session.out().println(told.get("information"));
+      session.out().println(JsonData.read(answer, IssuedJoinToken.class).information());
     }
     return 0;
   }

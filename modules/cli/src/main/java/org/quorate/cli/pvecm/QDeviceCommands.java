@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.cluster.QDeviceSetupAnswer.QDeviceStep;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -53,28 +55,27 @@ final class QDeviceCommands {
    */
   private static int next(CommandSession session, @Nullable Object answer, ParseResult parsed)
       throws Exception {
-    if (!(answer instanceof Map<?, ?> step)) {
+    if (!(answer instanceof Map<?, ?>)) {
       return TaskFollower.show(session, answer);
     }
-    if (step.get("done") != null) {
+    QDeviceStep step = JsonData.read(answer, QDeviceStep.class);
+    if (step.done() != null) {
       session
           .out()
           .println(
-              "The nodes now use the QDevice "
-                  + step.get("done")
-                  + ": see 'pvecm qdevice status'.");
+              "The nodes now use the QDevice " + step.done() + ": see 'pvecm qdevice status'.");
       return 0;
     }
     String address = parsed.matchedPositionalValue(0, "ADDRESS");
     String force = parsed.hasMatchedOption("--force") ? " --force" : "";
     String before =
-        "certificate".equals(step.get("answer"))
+        "certificate".equals(step.answer())
             ? " --authority '" + parsed.matchedOptionValue("--authority", "") + "'"
             : "";
     session
         .out()
         .println("Run this as root on the QDevice host (it needs the package corosync-qnetd):\n");
-    session.out().println("    " + step.get("paste") + "\n");
+    session.out().println("    " + step.paste() + "\n");
     session
         .out()
         .println(
@@ -87,7 +88,7 @@ final class QDeviceCommands {
                 + force
                 + before
                 + " --"
-                + step.get("answer")
+                + step.answer()
                 + " 'LINE'");
     return 0;
   }

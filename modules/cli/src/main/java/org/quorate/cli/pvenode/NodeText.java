@@ -6,8 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.PlainText;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.tasks.TaskLogLine;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.FormatOptions;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** The text output of {@code pvenode}. */
@@ -30,7 +32,8 @@ final class NodeText {
       case PlainText file -> session.out().print(file.text());
       case String text -> session.out().print(text);
       case null, default ->
-          Rows.of(answer).forEach(line -> session.out().println(Rows.text(line, "t")));
+          JsonData.readList(Rows.of(answer), TaskLogLine.class)
+              .forEach(line -> session.out().println(line.text()));
     }
     return 0;
   }

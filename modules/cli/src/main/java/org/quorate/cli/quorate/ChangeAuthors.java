@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
+import org.quorate.cluster.history.FileChangeRow;
+import org.quorate.model.json.JsonData;
 
 /**
  * Fetches the authors of other nodes' changes from those nodes, the only place where they are
@@ -22,21 +23,23 @@ final class ChangeAuthors {
   private ChangeAuthors() {}
 
   /** This node's history rows, with the authors from other nodes filled in. */
-  static List<Map<String, Object>> completed(
+  static List<FileChangeRow> completed(
       CommandSession session, String path, @Nullable Object answer) {
-    List<Map<String, Object>> rows = rows(answer);
-    Map<String, List<Map<String, Object>>> others = new LinkedHashMap<>();
-    for (Map<String, Object> row : rows) {
-      String node = text(row, "node");
-      boolean unknown = text(row, "user").isEmpty() && !text(row, "change").equals("found");
-      if (unknown && !node.isEmpty() && !node.equals(session.node().value())) {
-        complete(row, others.computeIfAbsent(node, n -> asked(session, n, path)));
-      }
+    List<FileChangeRow> rows = new ArrayList<>();
+    Map<String, List<FileChangeRow>> others = new LinkedHashMap<>();
+    for (FileChangeRow row : rows(answer)) {
+      String node = row.node();
+      boolean unknown = row.user().isEmpty() && !row.change().equals("found");
+      boolean elsewhere = unknown && !node.isEmpty() && !node.equals(session.node().value());
+      rows.add(
+          elsewhere
+              ? complete(row, others.computeIfAbsent(node, n -> asked(session, n, path)))
+              : row);
     }
     return rows;
   }
 
-  private static List<Map<String, Object>> asked(CommandSession session, String node, String path) {
+  private static List<FileChangeRow> asked(CommandSession session, String node, String path) {
     try {
       return rows(
           session
@@ -51,35 +54,18 @@ final class ChangeAuthors {
   }
 
   /** The same change has the same versions of the tree on every node. */
-  private static void complete(Map<String, Object> row, List<Map<String, Object>> known) {
-    known.stream()
-        .filter(other -> !text(other, "user").isEmpty())
-        .filter(other -> Objects.equals(text(other, "node"), text(row, "node")))
-        .filter(other -> number(other, "first") <= number(row, "last"))
-        .filter(other -> number(row, "first") <= number(other, "last"))
+  private static FileChangeRow complete(FileChangeRow row, List<FileChangeRow> known) {
+    return known.stream()
+        .filter(other -> !other.user().isEmpty())
+        .filter(other -> Objects.equals(other.node(), row.node()))
+        .filter(other -> other.first() <= row.last())
+        .filter(other -> row.first() <= other.last())
         .findFirst()
-        .ifPresent(
-            other -> {
-              row.put("user", text(other, "user"));
-              row.put("program", text(other, "program"));
-            });
+        .map(row::withAuthorOf)
+        .orElse(row);
   }
 
-  private static List<Map<String, Object>> rows(@Nullable Object answer) {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (Map<?, ?> each : Rows.of(answer)) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      each.forEach((key, value) -> row.put(key.toString(), value));
-      rows.add(row);
-    }
-    return rows;
-  }
-
-  static String text(Map<String, Object> row, String key) {
-    return row.get(key) instanceof String text ? text : "";
-  }
-
-  static long number(Map<String, Object> row, String key) {
-    return row.get(key) instanceof Number number ? number.longValue() : 0;
+  private static List<FileChangeRow> rows(@Nullable Object answer) {
+    return answer == null ? List.of() : JsonData.readList(answer, FileChangeRow.class);
   }
 }

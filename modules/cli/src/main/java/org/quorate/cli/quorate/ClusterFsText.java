@@ -2,10 +2,12 @@ package org.quorate.cli.quorate;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.pvecm.ConfigurationText;
+import org.quorate.cluster.history.ClusterFsReport;
+import org.quorate.cluster.history.ClusterFsReport.DatabaseSpaceRow;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** {@code quorate clusterfs status} as text. */
@@ -15,53 +17,48 @@ final class ClusterFsText {
   private ClusterFsText() {}
 
   static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> status) {
+    if (answer != null) {
+      ClusterFsReport status = JsonData.read(answer, ClusterFsReport.class);
       line(session, "Node", node(status));
       ConfigurationText.unresponsive(status)
           .ifPresent(nodes -> line(session, "Not responding", nodes));
-      line(session, "Tree", "version " + status.get("version"));
-      String time = " in the last " + duration(number(status, "seconds"));
+      line(session, "Tree", "version " + status.version());
+      String time = " in the last " + duration(status.seconds());
       line(
           session,
           "Database",
-          status.get("transactions")
+          status.transactions()
               + " transactions with "
-              + bytes(number(status, "row-bytes"))
+              + bytes(status.rowBytes())
               + " of data"
               + time);
       line(
           session,
           "Commit latency",
           "%s (median), %s (99th percentile)"
-              .formatted(millis(status, "p50-micros"), millis(status, "p99-micros")));
-      long disk = number(status, "disk-bytes");
+              .formatted(millis(status.p50Micros()), millis(status.p99Micros())));
+      long disk = status.diskBytes();
       line(
           session,
           "Disk",
           disk < 0 ? "not reported by the kernel" : bytes(disk) + " written by the daemon" + time);
-      if (status.get("space") instanceof Map<?, ?> space) {
-        space(session, space);
-      }
+      status.space().ifPresent(space -> space(session, space));
       List<String> discarded = ConfigurationText.discarded(status);
       line(session, "Discarded", discarded.isEmpty() ? "nothing" : String.join("; ", discarded));
     }
     return 0;
   }
 
-  private static void space(CommandSession session, Map<?, ?> space) {
-    line(
-        session,
-        "Free space",
-        bytes(number(space, "free-bytes")) + " of " + bytes(number(space, "total-bytes")));
+  private static void space(CommandSession session, DatabaseSpaceRow space) {
+    line(session, "Free space", bytes(space.freeBytes()) + " of " + bytes(space.totalBytes()));
     line(
         session,
         "Reserve",
-        space.get("no-reserve") instanceof String why && !why.isEmpty()
+        space.noReserve() instanceof String why && !why.isEmpty()
             ? "none: " + why
             : "%s, of which %s for growth"
-                .formatted(
-                    bytes(number(space, "reserve-bytes")), bytes(number(space, "growth-bytes"))));
-    if (space.get("warning") instanceof String warning && !warning.isEmpty()) {
+                .formatted(bytes(space.reserveBytes()), bytes(space.growthBytes())));
+    if (space.warning() instanceof String warning && !warning.isEmpty()) {
       line(session, "Warning", warning);
     }
   }
@@ -70,21 +67,17 @@ final class ClusterFsText {
     session.out().println(name + " ".repeat(WIDTH - name.length()) + text);
   }
 
-  private static String node(Map<?, ?> status) {
-    String cluster = String.valueOf(status.get("cluster"));
-    return status.get("node")
+  private static String node(ClusterFsReport status) {
+    String cluster = status.cluster();
+    return status.node()
         + (cluster.isEmpty() ? ", standalone" : " of " + cluster)
-        + (number(status, "quorate") == 1 ? ", quorate" : ", without quorum")
-        + (number(status, "synced") == 1 ? ", in sync" : ", not in sync")
-        + (number(status, "foreign") == 1 ? ", with a pmxcfs node in the cluster" : "");
+        + (status.quorate() ? ", quorate" : ", without quorum")
+        + (status.synced() ? ", in sync" : ", not in sync")
+        + (status.foreign() ? ", with a pmxcfs node in the cluster" : "");
   }
 
-  private static long number(Map<?, ?> status, String key) {
-    return status.get(key) instanceof Number number ? number.longValue() : 0;
-  }
-
-  private static String millis(Map<?, ?> status, String key) {
-    return String.format(Locale.ROOT, "%.1f ms", number(status, key) / 1000.0);
+  private static String millis(long micros) {
+    return String.format(Locale.ROOT, "%.1f ms", micros / 1000.0);
   }
 
   private static String duration(long seconds) {

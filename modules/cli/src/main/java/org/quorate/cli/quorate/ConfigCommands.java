@@ -9,14 +9,13 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cluster.restore.ConfigCopies;
 import org.quorate.cluster.restore.RestoredFile;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
-import tools.jackson.databind.json.JsonMapper;
 
 /** {@code quorate config}: saves and restores /etc/pve. */
 final class ConfigCommands {
   private static final String CONFIG = "/nodes/{node}/quorate/config";
-  private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private ConfigCommands() {}
 
@@ -64,7 +63,8 @@ final class ConfigCommands {
 
   private static int saved(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     if (answer != null) {
-      ConfigCopies.Saved saved = JSON.convertValue(answer, ConfigCopies.Saved.class);
+      ConfigCopies.SavedConfiguration saved =
+          JsonData.read(answer, ConfigCopies.SavedConfiguration.class);
       session
           .out()
           .println(
@@ -80,7 +80,7 @@ final class ConfigCommands {
   private static int preview(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<?> rows = answer instanceof List<?> list ? list : List.of();
     for (Object row : rows) {
-      RestoredFile file = JSON.convertValue(row, RestoredFile.class);
+      RestoredFile file = JsonData.read(row, RestoredFile.class);
       file.lines().forEach(session.out()::println);
       session.out().print(file.diff());
     }

@@ -10,7 +10,9 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
+import org.quorate.cluster.history.FileChangeRow;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -106,10 +108,10 @@ final class HistoryCommand {
       asked.put("diff", "1");
     }
     Object answer = session.calls().call(Verb.GET, method, asked);
-    List<Map<String, Object>> rows = ChangeAuthors.completed(session, path, answer);
+    List<FileChangeRow> rows = ChangeAuthors.completed(session, path, answer);
     Optional<OutputFormat> format = Options.format(parsed);
     if (format.isPresent()) {
-      return format.get().renderer().show(session, rows, parsed);
+      return format.get().renderer().show(session, JsonData.of(rows), parsed);
     }
     session.out().print(HistoryText.of(path, rows));
     return 0;

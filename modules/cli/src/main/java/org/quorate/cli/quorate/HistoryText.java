@@ -1,14 +1,11 @@
 package org.quorate.cli.quorate;
 
-import static org.quorate.cli.quorate.ChangeAuthors.number;
-import static org.quorate.cli.quorate.ChangeAuthors.text;
-
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.quorate.cluster.history.FileChangeRow;
 
 /** A file's changes in columns, each followed by its diff. */
 final class HistoryText {
@@ -17,7 +14,7 @@ final class HistoryText {
 
   private HistoryText() {}
 
-  static String of(String path, List<Map<String, Object>> rows) {
+  static String of(String path, List<FileChangeRow> rows) {
     if (rows.isEmpty()) {
       return "No changes of " + path + " are recorded on this node.\n";
     }
@@ -33,7 +30,7 @@ final class HistoryText {
     for (int i = 0; i < lines.size(); i++) {
       out.append(line(lines.get(i), widths)).append('\n');
       if (i > 0) {
-        out.append(text(rows.get(i - 1), "diff"));
+        out.append(rows.get(i - 1).diff().orElse(""));
       }
     }
     return out.toString();
@@ -48,28 +45,28 @@ final class HistoryText {
     return out.toString().stripTrailing();
   }
 
-  private static List<String> cells(Map<String, Object> row) {
+  private static List<String> cells(FileChangeRow row) {
     return List.of(
-        Long.toString(number(row, "number")),
-        TIME.withZone(ZoneId.systemDefault()).format(Instant.ofEpochSecond(number(row, "time"))),
-        orDash(text(row, "node")),
+        Long.toString(row.number()),
+        TIME.withZone(ZoneId.systemDefault()).format(Instant.ofEpochSecond(row.time())),
+        orDash(row.node()),
         who(row),
         change(row));
   }
 
-  private static String who(Map<String, Object> row) {
-    String program = text(row, "program");
-    return orDash(text(row, "user") + (program.isEmpty() ? "" : " (" + program + ")"));
+  private static String who(FileChangeRow row) {
+    String program = row.program();
+    return orDash(row.user() + (program.isEmpty() ? "" : " (" + program + ")"));
   }
 
   private static String orDash(String text) {
     return text.isEmpty() ? "-" : text;
   }
 
-  private static String change(Map<String, Object> row) {
-    String kind = text(row, "change");
-    String other = text(row, "other");
-    boolean file = number(row, "directory") == 0;
+  private static String change(FileChangeRow row) {
+    String kind = row.change();
+    String other = row.other().orElse("");
+    boolean file = !row.directory();
     boolean removed = kind.equals("removed");
     StringBuilder out = new StringBuilder();
     if (other.isEmpty() || kind.equals("changed")) { // replaced by an editor's temporary file
@@ -80,9 +77,9 @@ final class HistoryText {
     if (!file) {
       out.append(" (directory)");
     } else if (!removed) {
-      out.append(", ").append(number(row, "size")).append(" bytes");
+      out.append(", ").append(row.size()).append(" bytes");
     }
-    if (number(row, "synced") == 1) {
+    if (row.synced()) {
       out.append(", received by synchronization");
     }
     return out.toString();

@@ -7,10 +7,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
+import org.quorate.api.tasks.NodeOperations;
+import org.quorate.api.tasks.NodeOperations.ScheduledJobRow;
+import org.quorate.api.tasks.NodeOperations.UnfinishedOperation;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** The output of {@code quorate operations}: one table of operations and one of jobs. */
@@ -23,15 +26,16 @@ final class OperationsText {
   private OperationsText() {}
 
   static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> lists) {
-      lines(lists, ZoneId.systemDefault()).forEach(session.out()::println);
+    if (answer != null) {
+      lines(answer, ZoneId.systemDefault()).forEach(session.out()::println);
     }
     return 0;
   }
 
-  static List<String> lines(Map<?, ?> answer, ZoneId zone) {
+  static List<String> lines(Object json, ZoneId zone) {
+    NodeOperations answer = JsonData.read(json, NodeOperations.class);
     List<String> lines = new ArrayList<>();
-    List<Map<?, ?>> operations = Rows.of(answer.get("operations"));
+    List<UnfinishedOperation> operations = answer.operations();
     lines.add(
         operations.isEmpty()
             ? "No unfinished operations."
@@ -39,48 +43,40 @@ final class OperationsText {
     operations.forEach(operation -> addOperation(lines, operation));
     lines.add("");
     lines.add(JOB.formatted("JOB", "INTERVAL", "LAST RUN", "STATUS"));
-    for (Map<?, ?> job : Rows.of(answer.get("jobs"))) {
+    for (ScheduledJobRow job : answer.jobs()) {
       String interval =
-          BigDecimal.valueOf(Rows.number(job, "interval_ms"), 3)
-                  .stripTrailingZeros()
-                  .toPlainString()
-              + " s";
-      lines.add(
-          JOB.formatted(
-              Rows.text(job, "name"), interval, time(job, "last_run", zone), status(job, zone)));
+          BigDecimal.valueOf(job.intervalMs(), 3).stripTrailingZeros().toPlainString() + " s";
+      lines.add(JOB.formatted(job.name(), interval, time(job.lastRun(), zone), status(job, zone)));
     }
     return lines;
   }
 
-  private static void addOperation(List<String> lines, Map<?, ?> operation) {
+  private static void addOperation(List<String> lines, UnfinishedOperation operation) {
     lines.add(
         OPERATION.formatted(
-            Rows.text(operation, "kind"),
-            phase(operation),
-            Rows.text(operation, "state"),
-            Rows.text(operation, "subject")));
-    if (operation.containsKey("upid")) {
-      lines.add("  task: " + Rows.text(operation, "upid"));
+            operation.kind(), phase(operation), operation.state(), operation.subject()));
+    if (operation.upid().isPresent()) {
+      lines.add("  task: " + operation.upid().get());
     }
-    if (operation.get("allocated") instanceof List<?> volumes && !volumes.isEmpty()) {
+    if (!operation.allocated().isEmpty()) {
       // The record does not distinguish new volumes from those that they replace.
-      volumes.forEach(volume -> lines.add("  volume: " + volume));
+      operation.allocated().forEach(volume -> lines.add("  volume: " + volume));
       if (isAllocation(operation)) {
         lines.add("  if interrupted: only volumes that no VM configuration references are removed");
       }
     }
-    if (operation.containsKey("error")) {
-      lines.add("  last error: " + Rows.text(operation, "error"));
+    if (operation.error().isPresent()) {
+      lines.add("  last error: " + operation.error().get());
     }
   }
 
-  private static boolean isAllocation(Map<?, ?> operation) {
-    return Rows.text(operation, "kind").equals("disk-allocation");
+  private static boolean isAllocation(UnfinishedOperation operation) {
+    return operation.kind().equals("disk-allocation");
   }
 
   /** The stored phases of an allocation name what a rollback removes, not what is being done. */
-  private static String phase(Map<?, ?> operation) {
-    String stored = Rows.text(operation, "phase");
+  private static String phase(UnfinishedOperation operation) {
+    String stored = operation.phase();
     if (!isAllocation(operation)) {
       return stored;
     }
@@ -91,19 +87,17 @@ final class OperationsText {
     };
   }
 
-  private static String status(Map<?, ?> job, ZoneId zone) {
-    if (job.containsKey("error")) {
-      return "failed: " + Rows.text(job, "error");
+  private static String status(ScheduledJobRow job, ZoneId zone) {
+    if (job.error().isPresent()) {
+      return "failed: " + job.error().get();
     }
-    if (job.containsKey("running_since")) {
-      return "running since " + time(job, "running_since", zone);
+    if (job.runningSince().isPresent()) {
+      return "running since " + time(job.runningSince(), zone);
     }
-    return job.containsKey("last_run") ? "OK" : "not run yet";
+    return job.lastRun().isPresent() ? "OK" : "not run yet";
   }
 
-  private static String time(Map<?, ?> row, String key, ZoneId zone) {
-    return row.containsKey(key)
-        ? TIME.format(Instant.ofEpochSecond(Rows.number(row, key)).atZone(zone))
-        : "-";
+  private static String time(Optional<Long> seconds, ZoneId zone) {
+    return seconds.map(time -> TIME.format(Instant.ofEpochSecond(time).atZone(zone))).orElse("-");
   }
 }

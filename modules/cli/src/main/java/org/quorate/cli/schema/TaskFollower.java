@@ -6,13 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.tasks.TaskLogLine;
+import org.quorate.api.tasks.TaskState;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
+import org.quorate.model.json.JsonData;
 
 /** Shows a task's log while it runs; a command that starts a task ends when the task ends. */
 public final class TaskFollower {
@@ -65,11 +68,13 @@ public final class TaskFollower {
     boolean here = upid.node().equals(session.node()); // other nodes may run 0.1.0
     int shown = 0;
     while (true) {
-      Map<?, ?> status = (Map<?, ?>) session.calls().call(Verb.GET, task + "/status", Map.of());
-      boolean runs = status != null && "running".equals(status.get("status"));
+      TaskState status =
+          JsonData.read(
+              session.calls().call(Verb.GET, task + "/status", Map.of()), TaskState.class);
+      boolean runs = status != null && status.status() == TaskState.Status.RUNNING;
       shown = showLines(session, log, task, shown, here && runs ? WAIT_MS : 0);
-      if (status != null && "stopped".equals(status.get("status"))) {
-        return String.valueOf(status.get("exitstatus"));
+      if (status != null && status.status() == TaskState.Status.STOPPED) {
+        return status.exitstatus().map(Message::text).orElse("unexpected status");
       }
       if (!here) {
         long soFarMs = (System.nanoTime() - began) / 1_000_000;
@@ -91,10 +96,9 @@ public final class TaskFollower {
       return shown;
     }
     int next = shown;
-    for (Object entry : lines) {
-      Map<?, ?> line = (Map<?, ?>) entry;
-      String text = String.valueOf(line.get("t"));
-      int number = ((Number) Objects.requireNonNull(line.get("n"))).intValue();
+    for (TaskLogLine line : JsonData.readList(lines, TaskLogLine.class)) {
+      String text = line.text();
+      int number = (int) line.number();
       if (text.startsWith("TASK ") || (number == 1 && text.equals("no content"))) {
         continue;
       }
@@ -109,6 +113,6 @@ public final class TaskFollower {
     if (exitStatus.equals("OK") || exitStatus.startsWith("WARNINGS:")) {
       return 0;
     }
-    throw ApiException.failed(exitStatus);
+    throw ApiException.failed(Message.verbatim(exitStatus));
   }
 }

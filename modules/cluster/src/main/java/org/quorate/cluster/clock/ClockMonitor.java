@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,36 +135,21 @@ public final class ClockMonitor {
   }
 
   /** This node's time and the last measurements, as the API and other nodes read them. */
-  public Map<String, Object> report() {
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put(TIME, clock.millis());
-    answer.put(
-        "others",
+  public ClockReport report() {
+    return new ClockReport(
+        clock.millis(),
         offsets.entrySet().stream()
             .map(
                 other ->
-                    Map.of(
-                        "node",
-                        other.getKey().value(),
-                        "ahead-ms",
-                        other.getValue().aheadMs(),
-                        "error-ms",
-                        other.getValue().errorMs()))
-            .toList());
-    answer.put(
-        "findings",
+                    new ClockReport.PeerClock(
+                        other.getKey(), other.getValue().aheadMs(), other.getValue().errorMs()))
+            .toList(),
         findings().stream()
             .map(
                 finding ->
-                    Map.of(
-                        "node",
-                        finding.node().value(),
-                        "level",
-                        finding.level().label(),
-                        "text",
-                        finding.sentence()))
+                    new ClockReport.ClockProblem(
+                        finding.node(), finding.level().label(), finding.sentence()))
             .toList());
-    return answer;
   }
 
   public void schedule(Scheduler scheduler) {

@@ -1,9 +1,9 @@
 package org.quorate.cluster.history;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.quorate.cluster.history.ClusterFsReport.DatabaseSpaceRow;
+import org.quorate.cluster.history.ClusterFsReport.DiscardedMergeRow;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.DatabaseSpace;
@@ -24,32 +24,31 @@ public final class ClusterFsStatus {
     this.clusterFs = clusterFs;
   }
 
-  public Map<String, Object> report() {
+  public ClusterFsReport report() {
     try {
       ClusterInfo info = clusterFs.info();
       Durability durability = clusterFs.durability();
       WriteMetrics metrics = clusterFs.metrics();
-      Map<String, Object> out = new LinkedHashMap<>();
-      out.put("node", info.node().value());
-      out.put("cluster", info.cluster());
-      out.put("quorate", info.quorate() ? 1 : 0);
-      out.put("synced", info.synced() ? 1 : 0);
-      out.put("foreign", info.foreign() ? 1 : 0);
-      out.put("unresponsive", info.unresponsive().stream().map(NodeName::value).toList());
-      out.put("writable", durability.writable() ? 1 : 0);
-      out.put("majority", durability.majority() ? 1 : 0);
-      out.put("epoch", durability.epoch());
-      out.put("because", durability.because());
-      out.put("version", info.version());
-      out.put("seconds", metrics.seconds());
-      out.put("transactions", metrics.transactions());
-      out.put("row-bytes", metrics.rowBytes());
-      out.put("disk-bytes", metrics.diskBytes());
-      out.put("p50-micros", metrics.p50Micros());
-      out.put("p99-micros", metrics.p99Micros());
-      out.put("discarded", clusterFs.discarded().stream().map(ClusterFsStatus::row).toList());
-      clusterFs.space().ifPresent(space -> out.put("space", spaceRow(space)));
-      return out;
+      return new ClusterFsReport(
+          info.node().value(),
+          info.cluster(),
+          info.quorate(),
+          info.synced(),
+          info.foreign(),
+          info.unresponsive().stream().map(NodeName::value).toList(),
+          durability.writable(),
+          durability.majority(),
+          durability.epoch(),
+          durability.because(),
+          info.version(),
+          metrics.seconds(),
+          metrics.transactions(),
+          metrics.rowBytes(),
+          metrics.diskBytes(),
+          metrics.p50Micros(),
+          metrics.p99Micros(),
+          clusterFs.discarded().stream().map(ClusterFsStatus::row).toList(),
+          clusterFs.space().map(ClusterFsStatus::spaceRow));
     } catch (IOException failed) {
       throw new Refused(ErrorText.describe(failed));
     }
@@ -66,27 +65,22 @@ public final class ClusterFsStatus {
     }
   }
 
-  private static Map<String, Object> spaceRow(DatabaseSpace space) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("level", space.level().word());
-    row.put("free-bytes", space.freeBytes());
-    row.put("total-bytes", space.totalBytes());
-    row.put("reserve-bytes", space.reserveBytes());
-    row.put("growth-bytes", space.growthBytes());
-    row.put("no-reserve", space.noReserve());
-    row.put("warning", space.warning());
-    return row;
+  private static DatabaseSpaceRow spaceRow(DatabaseSpace space) {
+    return new DatabaseSpaceRow(
+        space.level().word(),
+        space.freeBytes(),
+        space.totalBytes(),
+        space.reserveBytes(),
+        space.growthBytes(),
+        space.noReserve(),
+        space.warning());
   }
 
-  private static Map<String, Object> row(DiscardedMerge merge) {
-    return Map.of(
-        "time",
+  private static DiscardedMergeRow row(DiscardedMerge merge) {
+    return new DiscardedMergeRow(
         merge.time().getEpochSecond(),
-        "changes",
         merge.changes(),
-        "directory",
         merge.directory(),
-        "notice",
-        merge.databaseNotice().map(FileNotice::reason).orElse(""));
+        merge.databaseNotice().map(FileNotice::reason).map(String::valueOf).orElse(""));
   }
 }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -32,15 +30,15 @@ public final class FileHistory {
   }
 
   /** All changes as they were recorded, newest first; for root@pam. */
-  public List<Map<String, Object>> rows(String path, int limit, boolean withDifference) {
+  public List<FileChangeRow> rows(String path, int limit, boolean withDifference) {
     try {
-      List<Map<String, Object>> rows = new ArrayList<>();
+      List<FileChangeRow> rows = new ArrayList<>();
       for (HistoryEntry entry : clusterFs.history(path, limit)) {
-        Map<String, Object> row = row(entry);
-        if (withDifference && !entry.directory()) {
-          row.put("diff", versions(entry).map(both -> difference(path, both)).orElse(""));
-        }
-        rows.add(row);
+        Optional<String> diff =
+            withDifference && !entry.directory()
+                ? Optional.of(versions(entry).map(both -> difference(path, both)).orElse(""))
+                : Optional.empty();
+        rows.add(FileChangeRow.of(entry, _ -> true, diff));
       }
       return rows;
     } catch (IOException failed) {
@@ -56,7 +54,7 @@ public final class FileHistory {
    * @param view what the caller is shown of the file's text; empty for no differences
    * @param mayName whether the caller may see the path from or to which the file was renamed
    */
-  public List<Map<String, Object>> limitedRows(
+  public List<FileChangeRow> limitedRows(
       String path,
       boolean guest,
       int limit,
@@ -64,7 +62,7 @@ public final class FileHistory {
       Predicate<String> mayName) {
 
     try {
-      List<Map<String, Object>> rows = new ArrayList<>();
+      List<FileChangeRow> rows = new ArrayList<>();
       for (HistoryEntry entry : clusterFs.history(path, limit)) {
         if (guest && entry.kind().equals("removed")) {
           break;
@@ -75,19 +73,14 @@ public final class FileHistory {
         boolean afterGap = entry.synced() || entry.kind().equals("found");
         boolean otherGuest =
             guest && (afterGap || versions.filter(Versions::replacesGuest).isPresent());
-        Map<String, Object> row = row(entry);
-        if (!mayName.test(entry.other())) {
-          row.remove("other");
-        }
-        view.ifPresent(
-            shown ->
-                row.put(
-                    "diff",
+        Optional<String> diff =
+            view.map(
+                shown ->
                     versions
                         .filter(both -> !otherGuest)
                         .map(both -> difference(path, both.through(shown)))
-                        .orElse("")));
-        rows.add(row);
+                        .orElse(""));
+        rows.add(FileChangeRow.of(entry, mayName, diff));
         if (otherGuest || (guest && entry.kind().equals("created"))) {
           break;
         }
@@ -96,25 +89,6 @@ public final class FileHistory {
     } catch (IOException failed) {
       throw new Refused(ErrorText.describe(failed));
     }
-  }
-
-  private static Map<String, Object> row(HistoryEntry entry) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("number", entry.number());
-    row.put("time", entry.time().getEpochSecond());
-    row.put("node", entry.node());
-    row.put("user", entry.user());
-    row.put("program", entry.program());
-    row.put("change", entry.kind());
-    row.put("directory", entry.directory() ? 1 : 0);
-    if (!entry.other().isEmpty()) {
-      row.put("other", entry.other());
-    }
-    row.put("size", entry.size());
-    row.put("first", entry.first());
-    row.put("last", entry.last());
-    row.put("synced", entry.synced() ? 1 : 0);
-    return row;
   }
 
   /** A file's content around one change; null where the file did not exist. */

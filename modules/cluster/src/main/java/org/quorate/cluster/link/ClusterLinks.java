@@ -3,9 +3,7 @@ package org.quorate.cluster.link;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,8 +60,8 @@ public final class ClusterLinks {
   }
 
   /** A row for each node on each link. */
-  public List<Map<String, Object>> list() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<LinkEnd> list() throws IOException {
+    List<LinkEnd> rows = new ArrayList<>();
     for (ConfNode node : configuration.read().nodes()) {
       SortedMap<Integer, Boolean> connected = new TreeMap<>();
       SortedMap<Integer, Double> latencies = new TreeMap<>();
@@ -75,15 +73,13 @@ public final class ClusterLinks {
         LOG.debug("link status of {}: {}", node.name(), ErrorText.describe(away));
       }
       for (var link : node.links().entrySet()) {
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("link", link.getKey());
-        row.put("node", node.name().value());
-        row.put("address", link.getValue().value());
-        row.put("connected", connected.getOrDefault(link.getKey(), false) ? 1 : 0);
-        if (latencies.containsKey(link.getKey())) {
-          row.put("latency-ms", latencies.get(link.getKey()));
-        }
-        rows.add(row);
+        rows.add(
+            new LinkEnd(
+                link.getKey(),
+                node.name(),
+                link.getValue().value(),
+                connected.getOrDefault(link.getKey(), false),
+                latencies.get(link.getKey())));
       }
     }
     return rows;

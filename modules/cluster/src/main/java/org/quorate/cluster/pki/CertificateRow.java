@@ -5,43 +5,50 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
+import org.jspecify.annotations.Nullable;
 
 /** A certificate as the API reports it, in OpenSSL's notation. */
-final class CertificateRow {
-  private CertificateRow() {}
+public record CertificateRow(
+    String filename,
+    String fingerprint,
+    String subject,
+    String issuer,
+    long notbefore,
+    long notafter,
+    List<String> san,
+    String publicKeyType,
+    @Nullable Integer publicKeyBits,
+    String pem) {
 
-  static Map<String, Object> of(String filename, X509Certificate certificate) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("filename", filename);
-    row.put("fingerprint", Fingerprint.of(certificate).value());
-    row.put("subject", name(certificate.getSubjectX500Principal()));
-    row.put("issuer", name(certificate.getIssuerX500Principal()));
-    row.put("notbefore", certificate.getNotBefore().toInstant().getEpochSecond());
-    row.put("notafter", certificate.getNotAfter().toInstant().getEpochSecond());
-    row.put("san", names(certificate));
+  static CertificateRow of(String filename, X509Certificate certificate) {
     PublicKey key = certificate.getPublicKey();
-    switch (key) {
-      case RSAPublicKey rsa -> {
-        row.put("public-key-type", "rsaEncryption");
-        row.put("public-key-bits", rsa.getModulus().bitLength());
-      }
-      case ECPublicKey ec -> {
-        row.put("public-key-type", "id-ecPublicKey");
-        row.put("public-key-bits", ec.getParams().getCurve().getField().getFieldSize());
-      }
-      default -> row.put("public-key-type", key.getAlgorithm());
+    String type = key.getAlgorithm();
+    Integer bits = null;
+    if (key instanceof RSAPublicKey rsa) {
+      type = "rsaEncryption";
+      bits = rsa.getModulus().bitLength();
+    } else if (key instanceof ECPublicKey ec) {
+      type = "id-ecPublicKey";
+      bits = ec.getParams().getCurve().getField().getFieldSize();
     }
-    row.put("pem", Pem.write(certificate));
-    return row;
+    return new CertificateRow(
+        filename,
+        Fingerprint.of(certificate).value(),
+        name(certificate.getSubjectX500Principal()),
+        name(certificate.getIssuerX500Principal()),
+        certificate.getNotBefore().toInstant().getEpochSecond(),
+        certificate.getNotAfter().toInstant().getEpochSecond(),
+        names(certificate),
+        type,
+        bits,
+        Pem.write(certificate));
   }
 
   private static List<String> names(X509Certificate certificate) {

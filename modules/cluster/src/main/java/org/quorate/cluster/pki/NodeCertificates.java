@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
@@ -25,8 +24,8 @@ public final class NodeCertificates {
   }
 
   /** The CA certificate, the node's cluster certificate, and the custom one if there is one. */
-  public List<Map<String, Object>> all() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<CertificateRow> all() throws IOException {
+    List<CertificateRow> rows = new ArrayList<>();
     for (Path file : List.of(keys.caCertificate(), keys.certificate(node), customCertificate())) {
       if (Files.exists(file)) {
         try {
@@ -48,8 +47,8 @@ public final class NodeCertificates {
    * @return the certificate
    * @throws Refused if key and certificate do not match
    */
-  public Map<String, Object> installCustom(
-      String certificates, Optional<String> key, boolean replace) throws IOException {
+  public CertificateRow installCustom(String certificates, Optional<String> key, boolean replace)
+      throws IOException {
     if (!replace && Files.exists(customCertificate())) {
       throw Refused.parameter(
           "force", "the node already has a custom certificate: set 'force' to replace it");
@@ -101,7 +100,7 @@ public final class NodeCertificates {
     return keys.customCertificateFiles(node).getLast();
   }
 
-  private static Map<String, Object> row(Path file, X509Certificate certificate) {
+  private static CertificateRow row(Path file, X509Certificate certificate) {
     return CertificateRow.of(String.valueOf(file.getFileName()), certificate);
   }
 }

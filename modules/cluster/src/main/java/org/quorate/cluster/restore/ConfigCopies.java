@@ -38,10 +38,10 @@ public record ConfigCopies(
    *
    * @param warning empty if the node had the cluster's latest state
    */
-  public record Saved(String file, int files, String warning) {}
+  public record SavedConfiguration(String file, int files, String warning) {}
 
   /** Saves to a new file, or into a directory under a name with the time. It needs no quorum. */
-  public Saved save(Path target) {
+  public SavedConfiguration save(Path target) {
     Path file =
         Files.isDirectory(target)
             ? target.resolve("quorate-config-" + STAMP.format(clock.instant()) + ".db")
@@ -61,7 +61,7 @@ public record ConfigCopies(
           isCurrent()
               ? ""
               : "this node is not in sync with a quorate cluster, so the copy may lack the latest changes";
-      return new Saved(file.toString(), SavedDatabase.save(database, file), warning);
+      return new SavedConfiguration(file.toString(), SavedDatabase.save(database, file), warning);
     } catch (IOException failed) {
       throw new Refused(
           "cannot save the configuration to '" + file + "': " + ErrorText.describe(failed), failed);

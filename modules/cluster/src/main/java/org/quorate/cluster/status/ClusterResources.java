@@ -5,15 +5,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.status.GuestConfigs.Guest;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -26,6 +25,8 @@ import org.quorate.model.NodeName;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Tags;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.json.CodedText;
+import org.quorate.model.json.JsonData;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -33,9 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
  * The rows of /cluster/resources: configuration from /etc/pve, metrics as the nodes publish them.
  */
 public final class ClusterResources {
-  private static final List<String> METRICS =
-      List.of(
-          "cpu", "mem", "disk", "uptime", "netin", "netout", "diskread", "diskwrite", "memhost");
 
   private static final Map<String, Object> UNKNOWN = Map.of("status", "unknown");
 
@@ -78,18 +76,26 @@ public final class ClusterResources {
   /**
    * For decisions: the guests of an unresponsive member keep their last status, as they may run.
    */
+  public List<ReportedGuest> guests() {
+    return rowsOfGuests(online(cluster.info()), published).stream().map(GuestRow::guest).toList();
+  }
+
   public List<Map<String, Object>> guestRows() {
-    return rowsOfGuests(online(cluster.info()), published);
+    return fields(guests());
+  }
+
+  public List<Map<String, Object>> nodeRows() {
+    return fields(nodes());
   }
 
   /** For users: the status of those guests is unknown, as is a status from an earlier boot. */
-  public List<Map<String, Object>> shownGuestRows() {
+  public List<GuestRow> shownGuests() {
     Set<NodeName> reporting = responding();
     reporting.removeIf(node -> !current.reports(node, GuestType.VM));
     return rowsOfGuests(reporting, current);
   }
 
-  private List<Map<String, Object>> rowsOfGuests(Set<NodeName> online, PublishedStatus status) {
+  private List<GuestRow> rowsOfGuests(Set<NodeName> online, PublishedStatus status) {
     Map<NodeName, Map<String, Map<String, Object>>> states = new HashMap<>();
     Map<String, String> haStates = haStates();
     Map<String, String> poolOf = new HashMap<>();
@@ -100,7 +106,7 @@ public final class ClusterResources {
     Predicate<NodeName> listsContainers =
         node -> reporting.computeIfAbsent(node, _ -> status.reports(node, GuestType.CONTAINER));
     GuestRowCache rows = new GuestRowCache(known);
-    List<Map<String, Object>> out = new ArrayList<>();
+    List<GuestRow> out = new ArrayList<>();
     for (Guest guest : guests.all()) {
       String id = guest.id().toString();
       Map<String, Object> state =
@@ -114,7 +120,7 @@ public final class ClusterResources {
       out.add(
           guest.type() == GuestType.VM || guest.config().containerCores() > 0
               ? rows.row(guest, state, haState, pool, () -> guestRow(guest, state, haState, pool))
-              : guestRow(guest, state, haState, pool));
+              : new GuestRow(guestRow(guest, state, haState, pool)));
     }
     known = rows;
     return out;
@@ -128,104 +134,104 @@ public final class ClusterResources {
   }
 
   /** A container without a limit has all processors of its node. */
-  private Object cores(Guest guest) {
+  private Number cores(Guest guest) {
     long limit = guest.config().containerCores();
     return guest.type() == GuestType.VM
         ? guest.config().vmCores()
-        : limit > 0 ? limit : published.node(guest.node()).getOrDefault("maxcpu", 0);
+        : limit > 0 ? limit : new RowFields(published.node(guest.node())).orZero("maxcpu");
   }
 
-  private Map<String, Object> guestRow(
-      Guest guest, Map<String, Object> state, @Nullable String haState, @Nullable String pool) {
+  private ReportedGuest guestRow(
+      Guest guest, Map<String, Object> reported, @Nullable String haState, @Nullable String pool) {
     GuestConfig config = guest.config();
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("id", guest.type().apiName() + "/" + guest.id());
-    out.put("type", guest.type().apiName());
-    out.put("vmid", guest.id().value());
-    out.put("node", guest.node().value());
-    out.put("name", guest.name());
-    out.put("status", state.getOrDefault("status", "stopped"));
-    for (String key : List.of(GuestState.QMP_STATUS, GuestState.REASON, GuestState.HELD)) {
-      if (state.containsKey(key)) {
-        out.put(key, state.get(key));
-      }
-    }
-    out.put("template", config.isTemplate() ? 1 : 0);
-    out.put("maxcpu", cores(guest));
-    out.put("maxmem", config.memoryBytes());
-    out.put(
-        "maxdisk",
-        guest.type() == GuestType.VM
-            ? vmDiskBytes.applyAsLong(config.settings())
-            : config.containerRootBytes());
-    for (String metric : METRICS) {
-      out.put(metric, state.getOrDefault(metric, 0));
-    }
+    RowFields state = new RowFields(reported);
+    boolean vm = guest.type() == GuestType.VM;
+    String status = state.optional("status").orElse("stopped");
+    String lock = config.get("lock").orElse("");
+    long maxmem = config.memoryBytes();
     // Nodes publish the memory of the process, which includes QEMU's own.
-    if (state.get("mem") instanceof Number used && used.longValue() > config.memoryBytes()) {
-      out.put("mem", config.memoryBytes());
-    }
-    config.get("lock").ifPresent(lock -> out.put("lock", lock));
-    if (out.containsKey("lock") && state.containsKey(GuestState.LOCK_TASK)) {
-      out.put(GuestState.LOCK_TASK, state.get(GuestState.LOCK_TASK));
-    }
-    Tags.shown(config.get(Tags.KEY)).ifPresent(tags -> out.put(Tags.KEY, tags));
-    if (haState != null) {
-      out.put("hastate", haState.equals("started") ? startedOrNot(out) : haState);
-    }
-    if (pool != null) {
-      out.put("pool", pool);
-    }
-    return out;
+    Number mem = state.orZero("mem");
+    return new ReportedGuest(
+        guest.type().apiName() + "/" + guest.id(),
+        vm ? ReportedGuest.Kind.QEMU : ReportedGuest.Kind.LXC,
+        guest.id(),
+        guest.node(),
+        guest.name(),
+        status,
+        state.text(GuestState.QMP_STATUS),
+        state.message(GuestState.REASON),
+        state.whole(GuestState.HELD),
+        config.isTemplate(),
+        cores(guest),
+        maxmem,
+        vm ? vmDiskBytes.applyAsLong(config.settings()) : config.containerRootBytes(),
+        state.orZero("cpu"),
+        mem.longValue() > maxmem ? Long.valueOf(maxmem) : mem,
+        state.orZero("disk"),
+        state.orZero("uptime"),
+        state.orZero("netin"),
+        state.orZero("netout"),
+        state.orZero("diskread"),
+        state.orZero("diskwrite"),
+        state.orZero("memhost"),
+        lock,
+        lock.isEmpty() ? "" : state.text(GuestState.LOCK_TASK),
+        Tags.shown(config.get(Tags.KEY)).orElse(""),
+        "started".equals(haState) ? startedOrNot(status, reported) : Objects.toString(haState, ""),
+        Objects.toString(pool, ""));
   }
 
-  public List<Map<String, Object>> poolRows() {
+  public List<ReportedPool> pools() {
     return pools.get().stream()
-        .map(
-            pool ->
-                Map.<String, Object>of(
-                    "id", "/pool/" + pool.name(), "type", "pool", "pool", pool.name()))
+        .map(pool -> new ReportedPool("/pool/" + pool.name(), ReportedPool.Kind.POOL, pool.name()))
         .toList();
   }
 
-  /** The node, its guests and its storages. */
+  /** The node, its guests and its storages, for metric servers, which take fields by name. */
   public List<Map<String, Object>> of(NodeName node) {
-    return Stream.of(nodeRows(), guestRows(), storageRows())
-        .flatMap(List::stream)
-        .filter(row -> node.value().equals(row.get("node")))
-        .toList();
+    List<ClusterResource> rows = new ArrayList<>();
+    nodes().stream().filter(row -> row.node().equals(node)).forEach(rows::add);
+    guests().stream().filter(row -> row.node().equals(node)).forEach(rows::add);
+    storages().stream().filter(row -> row.node().equals(node.value())).forEach(rows::add);
+    return fields(rows);
   }
 
-  public List<Map<String, Object>> nodeRows() {
-    List<Map<String, Object>> out = new ArrayList<>();
+  /** The JSON objects of these rows, without codes. They may be modified. */
+  @SuppressWarnings("unchecked") // a record's JSON is an object
+  public static List<Map<String, Object>> fields(List<? extends ClusterResource> rows) {
+    return (List<Map<String, Object>>) Objects.requireNonNull(CodedText.omit(JsonData.of(rows)));
+  }
+
+  public List<ReportedNode> nodes() {
+    List<ReportedNode> out = new ArrayList<>();
     Map<?, ?> haStates = managerField("node_status");
     ClusterInfo info = cluster.info();
     List<NodeName> unresponsive = info.unresponsive();
     for (ClusterNode node : info.nodes()) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("id", "node/" + node.name());
-      row.put("type", "node");
-      row.put("node", node.name().value());
       boolean online = isOnline(info, node);
-      row.put("status", online ? "online" : "offline");
-      row.put("level", "");
-      if (unresponsive.contains(node.name())) {
-        row.put("unresponsive", 1);
-      }
-      if (online) {
-        row.putAll(current.node(node.name()));
-      }
-      if (haStates.get(node.name().value()) instanceof String state) {
-        row.put("hastate", state);
-      }
-      out.add(row);
+      out.add(
+          new ReportedNode(
+              "node/" + node.name(),
+              ReportedNode.Kind.NODE,
+              node.name(),
+              online ? ReportedNode.Status.ONLINE : ReportedNode.Status.OFFLINE,
+              "",
+              unresponsive.contains(node.name()),
+              online
+                  ? ReportedUsage.of(new RowFields(current.node(node.name())))
+                  : ReportedUsage.UNKNOWN,
+              haStates.get(node.name().value()) instanceof String state ? state : null));
     }
     return out;
   }
 
   /** Every node's view of its storages; those of an offline or unresponsive node are omitted. */
-  public List<Map<String, Object>> storageRows() {
-    return responding().stream().sorted().flatMap(node -> current.storages(node).stream()).toList();
+  public List<ReportedStorage> storages() {
+    return responding().stream()
+        .sorted()
+        .flatMap(node -> current.storages(node).stream())
+        .map(ReportedStorage::of)
+        .toList();
   }
 
   /** A node outside the membership is offline, whatever it last published. */
@@ -234,11 +240,11 @@ public final class ClusterResources {
   }
 
   /** The HA manager's record says {@code started} also of a guest that is only meant to run. */
-  private static String startedOrNot(Map<String, Object> row) {
+  private static String startedOrNot(String status, Map<String, Object> row) {
     if (row.containsKey(GuestState.HELD)) {
       return "held";
     }
-    return switch (String.valueOf(row.get("status"))) {
+    return switch (status) {
       case "running" ->
           row.getOrDefault(GuestState.QMP_STATUS, "running").equals("running")
               ? "started"

@@ -1,49 +1,40 @@
 package org.quorate.cluster.status;
 
-import java.util.AbstractMap;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.json.JsonData;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.io.SerializedString;
 import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.util.TokenBuffer;
 
 /** A guest's immutable row of /cluster/resources; its JSON is serialized once. */
-final class GuestRow extends AbstractMap<String, Object> implements JacksonSerializable {
-  private final Map<String, Object> values;
+public final class GuestRow implements JacksonSerializable {
+  private final ReportedGuest guest;
 
   /** Serialized on first use. */
   private volatile @Nullable SerializedString json;
 
-  GuestRow(Map<String, Object> values) {
-    this.values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
+  GuestRow(ReportedGuest guest) {
+    this.guest = guest;
   }
 
-  @Override
-  public Set<Entry<String, Object>> entrySet() {
-    return values.entrySet();
-  }
-
-  @Override
-  public @Nullable Object get(Object key) {
-    return values.get(key);
-  }
-
-  @Override
-  public boolean containsKey(Object key) {
-    return values.containsKey(key);
+  public ReportedGuest guest() {
+    return guest;
   }
 
   @Override
   public void serialize(JsonGenerator out, SerializationContext context) {
+    if (out instanceof TokenBuffer) { // JsonData makes maps, not text
+      context.writeValue(out, guest);
+      return;
+    }
     SerializedString known = json;
     if (known == null) {
-      known = new SerializedString(JsonMapper.shared().writeValueAsString(values));
+      // Only a message needs the slower conversion.
+      Object data = guest.statusReason().isEmpty() ? guest : JsonData.of(guest);
+      known = new SerializedString(JsonData.mapper().writeValueAsString(data));
       json = known;
     }
     out.writeRawValue(known);

@@ -43,7 +43,7 @@ final class GuestRowCache {
       Map<String, Object> state,
       @Nullable String haState,
       @Nullable String pool,
-      Supplier<Map<String, Object>> make) {
+      Supplier<ReportedGuest> make) {
     Made made = before.get(guest);
     if (made == null || !made.isOf(state, haState, pool)) {
       made = new Made(state, haState, pool, new GuestRow(make.get()));

@@ -1,53 +1,77 @@
 package org.quorate.cluster.status;
 
-import java.util.Map;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Objects;
 import java.util.Optional;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
 /**
- * A row of {@link ClusterResources#guestRows}. A text that does not apply is empty.
+ * A guest in /cluster/resources. A text that does not apply is empty, and unreported usage is 0.
  *
- * @param reason why it has this status
+ * @param statusReason why it has this status
+ * @param cpu a fraction of its cores
  */
 public record ReportedGuest(
-    GuestType type,
+    String id,
+    @JsonProperty("type") Kind kind,
     VmId vmid,
     NodeName node,
     String name,
     String status,
-    String qmpStatus,
-    String reason,
-    Optional<Long> heldSeconds,
+    @JsonProperty(GuestState.QMP_STATUS) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        String qmpStatus,
+    Optional<Message> statusReason,
+    @JsonProperty(GuestState.HELD) Optional<Long> heldSeconds,
     boolean template,
-    String haState,
-    String lock,
-    String tags,
-    String pool,
-    ReportedUsage usage) {
-  public static ReportedGuest of(Map<String, Object> row) {
-    RowFields fields = new RowFields(row);
-    return new ReportedGuest(
-        GuestType.ofRow(row),
-        VmId.parse(fields.text("vmid")),
-        new NodeName(fields.text("node")),
-        fields.text("name"),
-        fields.text("status"),
-        fields.text(GuestState.QMP_STATUS),
-        fields.text(GuestState.REASON),
-        Optional.ofNullable(fields.number(GuestState.HELD)).map(Number::longValue),
-        fields.flag("template"),
-        fields.text("hastate"),
-        fields.text("lock"),
-        fields.text("tags"),
-        fields.text("pool"),
-        ReportedUsage.of(fields));
+    Number maxcpu,
+    long maxmem,
+    long maxdisk,
+    Number cpu,
+    Number mem,
+    Number disk,
+    Number uptime,
+    Number netin,
+    Number netout,
+    Number diskread,
+    Number diskwrite,
+    Number memhost,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String lock,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String lockTask,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String tags,
+    @JsonProperty("hastate") @JsonInclude(JsonInclude.Include.NON_EMPTY) String haState,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String pool)
+    implements ClusterResource {
+  public enum Kind {
+    QEMU,
+    LXC
   }
 
-  public String id() {
-    return type.apiName() + "/" + vmid;
+  public ReportedGuest {
+    qmpStatus = Objects.requireNonNullElse(qmpStatus, "");
+    lock = Objects.requireNonNullElse(lock, "");
+    lockTask = Objects.requireNonNullElse(lockTask, "");
+    tags = Objects.requireNonNullElse(tags, "");
+    haState = Objects.requireNonNullElse(haState, "");
+    pool = Objects.requireNonNullElse(pool, "");
+  }
+
+  public GuestType type() {
+    return kind == Kind.LXC ? GuestType.CONTAINER : GuestType.VM;
+  }
+
+  /** The English text of {@link #statusReason}. */
+  public String reason() {
+    return statusReason.map(Message::text).orElse("");
+  }
+
+  public ReportedUsage usage() {
+    return new ReportedUsage(
+        maxcpu, maxmem, maxdisk, cpu, mem, disk, uptime, netin, netout, diskread, diskwrite);
   }
 
   public boolean isRunning() {

@@ -1,46 +1,59 @@
 package org.quorate.cluster.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
 
 /**
- * A row of {@link ClusterResources#storageRows}. A disabled storage is neither available nor
- * absent.
+ * A node's storage in /cluster/resources. A disabled storage is neither available nor absent.
  *
  * @param reason why it is absent; release 0.2.0 publishes none
  */
 public record ReportedStorage(
     String id,
-    String storage,
+    Kind type,
     String node,
-    String plugintype,
-    String content,
+    String storage,
+    String status,
+    @JsonProperty("disk") long usedBytes,
+    @JsonProperty("maxdisk") long totalBytes,
     boolean shared,
-    boolean available,
-    boolean absent,
-    Optional<String> reason,
-    ReportedUsage usage) {
-  public static ReportedStorage of(Map<String, Object> row) {
-    RowFields fields = new RowFields(row);
+    String content,
+    String plugintype,
+    @JsonProperty("absent") Optional<Long> absentSeconds,
+    Optional<Message> reason)
+    implements ClusterResource {
+  public enum Kind {
+    STORAGE
+  }
+
+  static ReportedStorage of(Map<String, Object> published) {
+    RowFields fields = new RowFields(published);
     return new ReportedStorage(
         fields.text("id"),
-        fields.text("storage"),
+        Kind.STORAGE,
         fields.text("node"),
-        fields.text("plugintype"),
-        fields.text("content"),
+        fields.text("storage"),
+        fields.text("status"),
+        fields.orZero("disk").longValue(),
+        fields.orZero("maxdisk").longValue(),
         fields.flag("shared"),
-        fields.text("status").equals("available"),
-        row.containsKey("absent"),
-        fields.optional("reason"),
-        ReportedUsage.of(fields));
+        fields.text("content"),
+        fields.text("plugintype"),
+        fields.whole("absent"),
+        fields.message("reason"));
   }
 
-  /** 0 if it is not reported. */
-  public long totalBytes() {
-    return usage.maxdisk() instanceof Number bytes ? bytes.longValue() : 0;
+  public boolean available() {
+    return status.equals("available");
   }
 
-  public long usedBytes() {
-    return usage.disk() instanceof Number bytes ? bytes.longValue() : 0;
+  public boolean absent() {
+    return absentSeconds.isPresent();
+  }
+
+  public ReportedUsage usage() {
+    return ReportedUsage.of(new RowFields(Map.of("disk", usedBytes, "maxdisk", totalBytes)));
   }
 }

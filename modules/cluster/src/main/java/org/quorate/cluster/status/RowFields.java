@@ -3,8 +3,10 @@ package org.quorate.cluster.status;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
+import org.quorate.model.json.CodedText;
 
-/** Reads a row of {@link ClusterResources} in place: a JSON mapper would copy each of thousands. */
+/** Reads a row that a node has published. A value of the wrong type counts as absent. */
 record RowFields(Map<String, Object> row) {
   /** Empty text if the field is absent. */
   String text(String key) {
@@ -21,5 +23,22 @@ record RowFields(Map<String, Object> row) {
 
   boolean flag(String key) {
     return row.get(key) instanceof Number number && number.intValue() == 1;
+  }
+
+  Number orZero(String key) {
+    return row.get(key) instanceof Number number ? number : Integer.valueOf(0);
+  }
+
+  Optional<Long> whole(String key) {
+    return Optional.ofNullable(number(key)).map(Number::longValue);
+  }
+
+  Optional<Message> message(String key) {
+    return optional(key)
+        .map(
+            text ->
+                CodedText.read(row.get(key + CodedText.SUFFIX)) instanceof Message coded
+                    ? coded
+                    : Message.verbatim(text));
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -18,10 +19,14 @@ import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.CodedText;
+import org.quorate.model.json.JsonData;
 import org.quorate.operations.schedule.Job;
 import org.quorate.operations.schedule.Scheduler;
+import org.quorate.operations.tasks.TaskSummary;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -77,7 +82,7 @@ public final class StatusPublisher {
       Supplier<Map<String, Object>> node,
       GuestStates guests,
       Supplier<List<Map<String, Object>>> storages,
-      Supplier<List<Map<String, Object>>> tasks) {}
+      Supplier<List<TaskSummary>> tasks) {}
 
   private final ClusterFsClient client;
   private final Sources sources;
@@ -132,9 +137,9 @@ public final class StatusPublisher {
     // Everything is read first, so that its history is recorded even while publishing fails.
     Map<String, byte[]> state = new LinkedHashMap<>(guestValues(sources.guests()));
     state.put(PublishedStatus.SINGLE_PASS, JSON.writeValueAsBytes(true));
-    List<Map<String, Object>> tasks = sources.tasks().get();
-    state.put(PublishedStatus.TASKS, JSON.writeValueAsBytes(tasks));
-    state.put(PublishedStatus.STORAGES, JSON.writeValueAsBytes(sources.storages().get()));
+    List<TaskSummary> tasks = sources.tasks().get();
+    state.put(PublishedStatus.TASKS, encoded(tasks));
+    state.put(PublishedStatus.STORAGES, encoded(sources.storages().get()));
     state.put(PublishedStatus.NODE, JSON.writeValueAsBytes(sources.node().get()));
     for (Map.Entry<String, byte[]> one : state.entrySet()) {
       tell(one.getKey(), one.getValue());
@@ -144,12 +149,19 @@ public final class StatusPublisher {
     restUntilNanos = now + rest(tasks, Duration.ofNanos(now - beganNanos)).toNanos();
   }
 
+  /** The JSON of rows; without their messages' codes if those do not fit. */
+  static byte[] encoded(List<?> rows) {
+    Object json = JsonData.of(rows);
+    byte[] value = JSON.writeValueAsBytes(json);
+    return value.length <= MAX_BYTES ? value : JSON.writeValueAsBytes(CodedText.omit(json));
+  }
+
   /** A single start gets none: clients expect the guest's state as soon as its task has ended. */
-  static Duration rest(List<Map<String, Object>> tasks, Duration worked) {
+  static Duration rest(List<TaskSummary> tasks, Duration worked) {
     long starting =
         tasks.stream()
-            .filter(task -> !task.containsKey("endtime"))
-            .filter(task -> START_TASKS.contains(String.valueOf(task.get("type"))))
+            .filter(task -> task.endtime().isEmpty())
+            .filter(task -> START_TASKS.contains(task.type()))
             .count();
     Duration rest = starting > 1 ? worked.multipliedBy(REST_FACTOR) : Duration.ZERO;
     return rest.compareTo(REST_MAX) < 0 ? rest : REST_MAX;
@@ -203,6 +215,13 @@ public final class StatusPublisher {
    */
   private static byte[] fitted(
       Map<String, Map<String, Object>> states, Function<Object, byte[]> encoding) {
+    if (states.values().stream()
+        .anyMatch(state -> state.get(GuestState.REASON) instanceof Message)) {
+      byte[] coded = encoding.apply(Objects.requireNonNull(JsonData.of(states)));
+      if (coded.length <= MAX_BYTES) {
+        return coded;
+      }
+    }
     byte[] value = encoding.apply(states);
     for (Set<String> told : LESS) {
       if (value.length > MAX_BYTES) {

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.model.json.JsonData;
 
 /** An administrator views a node's certificates and uploads a custom one. */
 class NodeCertificatesTest {
@@ -55,28 +55,29 @@ class NodeCertificatesTest {
 
   @Test
   void theClusterHasTwo() throws IOException {
-    List<Map<String, Object>> all = certificates.all();
+    List<CertificateRow> all = certificates.all();
     assertThat(all)
-        .extracting(row -> row.get("filename"))
+        .extracting(row -> row.filename())
         .containsExactly("pve-root-ca.pem", "pve-ssl.pem");
-    Map<String, Object> node = all.getLast();
-    assertThat(node)
+    CertificateRow node = all.getLast();
+    assertThat(JsonData.of(node))
+        .asInstanceOf(InstanceOfAssertFactories.MAP)
         .containsEntry("public-key-type", "rsaEncryption")
         .containsEntry("public-key-bits", 2048)
-        .containsEntry("issuer", all.getFirst().get("subject"))
+        .containsEntry("issuer", all.getFirst().subject())
         .containsEntry("fingerprint", Fingerprint.of(keys.readCertificate(NODE)).value());
-    assertThat(String.valueOf(node.get("subject"))).startsWith("/").contains("/CN=node1");
-    assertThat(node.get("san"))
+    assertThat(String.valueOf(node.subject())).startsWith("/").contains("/CN=node1");
+    assertThat(node.san())
         .asInstanceOf(InstanceOfAssertFactories.LIST)
         .contains("node1", "192.0.2.1");
   }
 
   @Test
   void oneOfYourOwnIsTakenReplacedAndRemoved() throws IOException {
-    Map<String, Object> row =
+    CertificateRow row =
         certificates.installCustom(bought.replace("\n", "\r\n"), Optional.of(itsKey), false);
-    assertThat(row).containsEntry("filename", "pveproxy-ssl.pem");
-    assertThat(String.valueOf(row.get("subject"))).contains("/CN=www");
+    assertThat(row.filename()).isEqualTo("pveproxy-ssl.pem");
+    assertThat(String.valueOf(row.subject())).contains("/CN=www");
     assertThat(keys.customCertificate(NODE))
         .hasValueSatisfying(own -> assertThat(own.chain()).hasSize(2));
     assertThat(certificates.all()).hasSize(3).last().isEqualTo(row);

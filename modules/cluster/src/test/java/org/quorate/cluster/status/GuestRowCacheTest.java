@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.quorate.cluster.status.GuestConfigs.Guest;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.reference.FileReferences;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,7 +33,7 @@ class GuestRowCacheTest {
 
   private static GuestRow row(
       GuestRowCache rows, Guest guest, Map<String, Object> state, @Nullable String haState) {
-    return rows.row(guest, state, haState, null, () -> Map.of("name", "w\u00e9b", "vmid", 100));
+    return rows.row(guest, state, haState, null, () -> reported(Optional.empty()));
   }
 
   @Test
@@ -47,10 +50,20 @@ class GuestRowCacheTest {
   @Test
   void itsJsonIsThatOfItsValues() {
     JsonMapper json = JsonMapper.shared();
-    GuestRow row = row(new GuestRowCache(), GUEST, RUNS, null);
-    for (int i = 0; i < 2; i++) {
-      byte[] bytes = json.writeValueAsBytes(List.of(row, row));
-      assertThat(json.readValue(bytes, List.class)).isEqualTo(List.of(row, row));
+    for (ReportedGuest guest :
+        List.of(reported(Optional.empty()), reported(Optional.of(Message.of("a.b", "full"))))) {
+      GuestRow row = new GuestRow(guest);
+      assertThat(JsonData.of(row)).isEqualTo(JsonData.of(guest));
+      assertThat(json.writeValueAsString(List.of(row, row)))
+          .isEqualTo(json.writeValueAsString(JsonData.of(List.of(guest, guest))))
+          .contains("w\u00e9b", "\"template\":0")
+          .doesNotContain("lock", "held", "hastate");
     }
+  }
+
+  private static ReportedGuest reported(Optional<Message> reason) {
+    return JsonData.read(
+        JsonData.of(Map.of("name", "w\u00e9b", "vmid", 100, "status-reason", reason)),
+        ReportedGuest.class);
   }
 }

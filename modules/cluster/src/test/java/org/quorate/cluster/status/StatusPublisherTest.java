@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.clusterfs.client.status.PublishedStatus;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.operations.tasks.TaskSummary;
 
 class StatusPublisherTest {
   @Test
@@ -54,9 +57,9 @@ class StatusPublisherTest {
 
   @Test
   void thePublisherRestsOnlyWhileSeveralGuestsStart() {
-    Map<String, Object> start = Map.of("type", "qmstart");
-    Map<String, Object> ended = Map.of("type", "qmstart", "endtime", 1);
-    Map<String, Object> backup = Map.of("type", "vzdump");
+    TaskSummary start = TaskSummary.read(Map.of("type", "qmstart")).orElseThrow();
+    TaskSummary ended = TaskSummary.read(Map.of("type", "qmstart", "endtime", 1)).orElseThrow();
+    TaskSummary backup = TaskSummary.read(Map.of("type", "vzdump")).orElseThrow();
     Duration worked = Duration.ofMillis(30);
 
     assertThat(StatusPublisher.rest(List.of(start, ended, backup), worked)).isZero();
@@ -77,5 +80,13 @@ class StatusPublisherTest {
       assertThat(all.toString().contains("netin")).isEqualTo(guests == 300);
       assertThat(values.get(PublishedStatus.GUESTS).length > 0).isEqualTo(guests <= 1_000);
     }
+  }
+
+  @Test
+  void codesArePublishedOnlyIfTheyFit() {
+    Map<String, Object> row = Map.of("status", Message.of("a.b", "{text}", "x".repeat(1000)));
+    assertThat(StatusPublisher.encoded(List.of(row))).asString().contains("status-coded");
+    assertThat(StatusPublisher.encoded(Collections.nCopies(25, row)))
+        .hasSizeBetween(25_000, 32 << 10);
   }
 }

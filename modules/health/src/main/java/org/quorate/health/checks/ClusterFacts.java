@@ -100,21 +100,18 @@ public record ClusterFacts(
   }
 
   public List<ReportedGuest> guests() {
-    return resources.guestRows().stream().map(ReportedGuest::of).toList();
+    return resources.guests();
   }
 
   public List<ReportedNode> nodeStates() {
-    return resources.nodeRows().stream().map(ReportedNode::of).toList();
+    return resources.nodes();
   }
 
   /** The storages of the nodes that report; those of the others are outdated. */
   public List<ReportedStorage> storages() {
     Set<String> current =
         reporting.reports().keySet().stream().map(NodeName::value).collect(Collectors.toSet());
-    return resources.storageRows().stream()
-        .map(ReportedStorage::of)
-        .filter(row -> current.contains(row.node()))
-        .toList();
+    return resources.storages().stream().filter(row -> current.contains(row.node())).toList();
   }
 
   /** The guests whose configuration is on a node, and that match. */

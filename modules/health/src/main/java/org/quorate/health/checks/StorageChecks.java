@@ -33,7 +33,7 @@ public record StorageChecks(ClusterFacts cluster) {
 
   public CheckOutcome storages() throws IOException {
     SortedMap<String, SortedSet<String>> unavailable = new TreeMap<>();
-    Map<String, String> reasons = new TreeMap<>();
+    Map<String, Message> reasons = new TreeMap<>();
     Set<Object> available = new HashSet<>();
     for (ReportedStorage row : cluster.storages()) {
       String storage = row.storage();
@@ -56,7 +56,7 @@ public record StorageChecks(ClusterFacts cluster) {
                               "storage '{storage}' is unavailable on {nodes}: {reason}",
                               storage,
                               Words.listed(nodes),
-                              Message.verbatim(reasons.getOrDefault(storage, "")))
+                              reasons.getOrDefault(storage, Message.EMPTY))
                           : Message.of(
                               "finding.storages.unavailable.no-reason",
                               "storage '{storage}' is unavailable on {nodes}",

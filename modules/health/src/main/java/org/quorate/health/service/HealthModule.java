@@ -265,14 +265,7 @@ public final class HealthModule {
 
   private Map<VmId, NodeName> guests() {
     Map<VmId, NodeName> guests = new HashMap<>();
-    sources
-        .resources()
-        .guestRows()
-        .forEach(
-            row ->
-                guests.put(
-                    VmId.parse(String.valueOf(row.get("vmid"))),
-                    new NodeName(String.valueOf(row.get("node")))));
+    sources.resources().guests().forEach(row -> guests.put(row.vmid(), row.node()));
     return guests;
   }
 

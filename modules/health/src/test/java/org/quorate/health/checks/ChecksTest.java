@@ -303,9 +303,9 @@ class ChecksTest {
   @Test
   void theNodeListMarksAMemberWithoutItsClusterFileSystem() {
     cluster.host(2).fileSystemRuns = false;
-    assertThat(cluster.module.cluster().resources().nodeRows())
-        .extracting(row -> row.get("unresponsive"))
-        .containsExactly(null, 1, null);
+    assertThat(cluster.module.cluster().resources().nodes())
+        .extracting(row -> row.unresponsive())
+        .containsExactly(false, true, false);
   }
 
   @Test

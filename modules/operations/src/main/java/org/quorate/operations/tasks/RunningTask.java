@@ -3,6 +3,7 @@ package org.quorate.operations.tasks;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Duration;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
 import org.quorate.model.io.ErrorText;
@@ -73,7 +74,7 @@ public final class RunningTask implements Progress {
       body.run(this);
       return warnings() == 0 ? new TaskEnd.Ok() : new TaskEnd.Warnings(warnings());
     } catch (InterruptedException stopped) {
-      return new TaskEnd.Failed("interrupted by signal");
+      return new TaskEnd.Failed(Message.of("task.interrupted", "interrupted by signal"));
     } catch (Exception failure) {
       return new TaskEnd.Failed(sentence(failure));
     } catch (
@@ -135,8 +136,9 @@ public final class RunningTask implements Progress {
   }
 
   /** One line: the index has a line per task. */
-  private static String sentence(Throwable failure) {
-    String message = ErrorText.describe(failure);
-    return message.strip().replaceAll("\\s*\\R\\s*", " ");
+  private static Message sentence(Throwable failure) {
+    Message message = ErrorText.message(failure);
+    return new Message(
+        message.code(), message.arguments(), message.text().strip().replaceAll("\\s*\\R\\s*", " "));
   }
 }

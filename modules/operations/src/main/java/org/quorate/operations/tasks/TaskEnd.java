@@ -2,6 +2,7 @@ package org.quorate.operations.tasks;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 
 /** A task's result, as recorded in the last line of its log and in the index. */
 public sealed interface TaskEnd {
@@ -9,7 +10,7 @@ public sealed interface TaskEnd {
 
   record Warnings(int count) implements TaskEnd {}
 
-  record Failed(String message) implements TaskEnd {}
+  record Failed(Message message) implements TaskEnd {}
 
   /** The daemon crashed before the task ended, so the result is unknown. */
   record Unexpected() implements TaskEnd {}
@@ -22,7 +23,7 @@ public sealed interface TaskEnd {
     return switch (this) {
       case Ok() -> "OK";
       case Warnings(int count) -> WARNINGS + count;
-      case Failed(String message) -> message;
+      case Failed(Message message) -> message.text();
       case Unexpected() -> UNEXPECTED;
     };
   }
@@ -32,7 +33,7 @@ public sealed interface TaskEnd {
     return switch (this) {
       case Ok() -> "TASK OK";
       case Warnings(int count) -> "TASK " + WARNINGS + count;
-      case Failed(String message) -> "TASK ERROR: " + message;
+      case Failed(Message message) -> "TASK ERROR: " + message;
       case Unexpected() -> "TASK ERROR: " + UNEXPECTED;
     };
   }
@@ -47,7 +48,7 @@ public sealed interface TaskEnd {
           new Warnings(Integer.parseInt(line.substring("TASK WARNINGS: ".length()))));
     }
     return line.startsWith("TASK ERROR: ")
-        ? Optional.of(new Failed(line.substring("TASK ERROR: ".length())))
+        ? Optional.of(new Failed(Message.verbatim(line.substring("TASK ERROR: ".length()))))
         : Optional.empty();
   }
 

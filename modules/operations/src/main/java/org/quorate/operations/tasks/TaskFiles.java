@@ -55,6 +55,10 @@ public final class TaskFiles {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
   }
 
+  TaskErrorCodes codes() {
+    return new TaskErrorCodes(directory.resolve("quorate-codes"));
+  }
+
   Path log(Upid upid) {
     String start = String.format("%08X", upid.startTime());
     Path parent = directory.resolve(start.substring(start.length() - 1));
@@ -124,6 +128,7 @@ public final class TaskFiles {
     try {
       for (TaskRow dropped : rows(OLD_INDEX)) {
         Files.deleteIfExists(log(dropped.upid()));
+        codes().delete(dropped.upid());
       }
     } catch (IOException | UncheckedIOException failed) {
       LOG.warn("cannot delete old task logs in {}: {}", directory, failed.toString());

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -193,6 +194,21 @@ public final class TaskList implements Tasks {
     }
   }
 
+  /** A task's exit status, with the code of its error if it has one. */
+  public Message explained(Upid upid, String status) {
+    return switch (TaskEnd.kind(status)) {
+      case "error" -> files.codes().read(upid, status);
+      case "unknown" -> Message.of("task.unexpected-status", "unexpected status");
+      default -> Message.verbatim(status);
+    };
+  }
+
+  /** Without end and status while the task runs. */
+  public TaskSummary summary(TaskRow row) {
+    return TaskSummary.of(
+        row.upid(), row.endTime(), row.status().map(status -> explained(row.upid(), status)));
+  }
+
   /** Whether the task has ended, and its log lacks lines or does not exist. */
   boolean hasIncompleteLog(Upid upid) {
     return unlogged.containsKey(upid);
@@ -241,6 +257,9 @@ public final class TaskList implements Tasks {
 
   private void run(RunningTask task, TaskBody body) {
     TaskEnd end = task.run(body);
+    if (end instanceof TaskEnd.Failed(Message error)) {
+      files.codes().save(task.upid(), error);
+    }
     synchronized (running) {
       if (task.hasIncompleteLog()) {
         unlogged.put(task.upid(), end.status());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
 
 class RunningTaskTest {
@@ -19,7 +20,9 @@ class RunningTaskTest {
                   throw new NoClassDefFoundError("Gone\n  for good");
                 });
 
-    assertThat(end).isEqualTo(new TaskEnd.Failed("java.lang.NoClassDefFoundError: Gone for good"));
+    assertThat(end)
+        .isEqualTo(
+            new TaskEnd.Failed(Message.verbatim("java.lang.NoClassDefFoundError: Gone for good")));
     assertThat(log).hasToString(end.lastLine() + "\n");
   }
 }
