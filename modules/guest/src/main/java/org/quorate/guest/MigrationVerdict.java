@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 
 /**
@@ -11,23 +12,23 @@ import org.quorate.model.io.ErrorText;
  * @param unknown what could not be checked; without refusals the migration may be tried, but is not
  *     promised
  */
-public record MigrationVerdict(List<String> refusals, List<String> unknown) {
+public record MigrationVerdict(List<Message> refusals, List<Message> unknown) {
   public MigrationVerdict {
     refusals = List.copyOf(refusals);
     unknown = List.copyOf(unknown);
   }
 
-  public static MigrationVerdict refusing(List<String> refusals) {
+  public static MigrationVerdict refusing(List<Message> refusals) {
     return new MigrationVerdict(refusals, List.of());
   }
 
-  public static MigrationVerdict undecided(String why) {
+  public static MigrationVerdict undecided(Message why) {
     return new MigrationVerdict(List.of(), List.of(why));
   }
 
   /** The target did not answer, or failed: it gets no guest now, but a later check may differ. */
   public static MigrationVerdict unanswered(Exception failure) {
-    List<String> why = List.of(ErrorText.describe(failure));
+    List<Message> why = List.of(ErrorText.message(failure));
     return new MigrationVerdict(why, why);
   }
 
@@ -37,7 +38,7 @@ public record MigrationVerdict(List<String> refusals, List<String> unknown) {
   }
 
   /** The refusals, followed by what could not be checked. */
-  public List<String> all() {
+  public List<Message> all() {
     return Stream.concat(refusals.stream(), unknown.stream()).distinct().toList();
   }
 }

@@ -33,6 +33,7 @@ import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -173,12 +174,14 @@ public abstract class TwoNodes {
   /** The calls between nodes without a network. */
   public record Direct(Guests there) implements TargetNode {
     @Override
-    public List<String> obstacles(VmId vmid, boolean running) throws IOException {
-      return surely(() -> there.launchPlanner().obstacles(vmid, running));
+    public List<Message> obstacles(VmId vmid, boolean running) throws IOException {
+      return surely(() -> there.launchPlanner().obstacles(vmid, running)).stream()
+          .map(Message::verbatim)
+          .toList();
     }
 
     @Override
-    public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
+    public Optional<List<Message>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
       return Optional.of(
           surely(() -> there.migrationConditions().arrivals().obstacles(vmid, arrival)));
     }

@@ -18,6 +18,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.PlainText;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -82,7 +83,11 @@ public final class BatchMethods implements MethodSet {
       // Refused below.
     }
     throw ApiException.parameter(
-        "commands", "expected a JSON list of at most " + MAX + " objects with 'method' and 'path'");
+        "commands",
+        Message.of(
+            "batch.malformed",
+            "expected a JSON list of at most {max} objects with 'method' and 'path'",
+            MAX));
   }
 
   private static boolean isCommand(@Nullable Object command) {
@@ -98,10 +103,12 @@ public final class BatchMethods implements MethodSet {
     String path = String.valueOf(map.get("path"));
     String below = "/nodes/" + call.node() + "/";
     if (path.startsWith("/") && !path.startsWith(below)) {
-      throw ApiException.failed("the API path '" + path + "' is not below " + below);
+      throw ApiException.failed(
+          Message.of(
+              "batch.foreign-path", "the API path '{path}' is not below {parent}", path, below));
     }
     if (path.replaceFirst("/$", "").endsWith("execute")) {
-      throw ApiException.failed("batches cannot be nested");
+      throw ApiException.failed(Message.of("batch.nested", "batches cannot be nested"));
     }
     Map<String, String> parameters =
         map.get("args") instanceof Map<?, ?> args ? JsonParameters.of(args) : Map.of();

@@ -24,6 +24,7 @@ import org.quorate.guest.bulk.action.BulkActions;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -52,7 +53,7 @@ public final class BulkMethods implements MethodSet {
         actions,
         guests,
         _ -> {
-          throw ApiException.failed("it is unreachable");
+          throw ApiException.failed(Message.of("bulk.node-unreachable", "it is unreachable"));
         });
   }
 
@@ -197,7 +198,8 @@ public final class BulkMethods implements MethodSet {
         waiting(
             call, true, GuestWaits.DEFAULT_LIMIT, target.map(_ -> follower(call, "migrateall")));
     if (target.filter(call.node()::equals).isPresent()) {
-      throw ApiException.parameter("target", "The target is the source node.");
+      throw ApiException.parameter(
+          "target", Message.of("bulk.target-is-source", "The target is the source node."));
     }
     actions.requireQuorum();
     target.ifPresent(guests.migrationConditions()::requireOnline);
@@ -240,7 +242,9 @@ public final class BulkMethods implements MethodSet {
     }
     if (named.isEmpty() && call.optional("vms").isPresent()) {
       throw ApiException.parameter(
-          "vms", "The list is empty: omit the option to select all guests.");
+          "vms",
+          Message.of(
+              "bulk.empty-list", "The list is empty: omit the option to select all guests."));
     }
     return new GuestSelection(named, anyway, call.integer("max-workers", 0));
   }

@@ -28,6 +28,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.bulk.action.GuestSelection;
 import org.quorate.guest.bulk.action.MovedGuests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -160,7 +161,8 @@ public final class ClusterBulkMethods implements MethodSet {
     Optional<VmId> unknown =
         selection.named().stream().filter(vmid -> !everywhere.containsKey(vmid)).findFirst();
     if (unknown.isPresent()) {
-      throw ApiException.parameter("vms", "VM " + unknown.get() + " does not exist");
+      throw ApiException.parameter(
+          "vms", Message.of("bulk.unknown-guest", "VM {vmid} does not exist", unknown.get()));
     }
     Map<String, String> wish = new LinkedHashMap<>(parameters);
     call.optional("max-workers")

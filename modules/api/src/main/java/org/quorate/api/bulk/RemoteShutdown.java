@@ -41,7 +41,7 @@ record RemoteShutdown(
       ask(Verb.PUT, node, ClusterShutdownMethods.OF_A_NODE, Map.of());
     } catch (IOException failed) {
       if (failed.getCause() instanceof ApiException error && error.status() == FORBIDDEN) {
-        throw new Refused(Refused.Reason.FORBIDDEN, error.sentence());
+        throw new Refused(Refused.Reason.FORBIDDEN, error.message());
       }
       throw failed;
     }

@@ -3,6 +3,7 @@ package org.quorate.api.console;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /** What a console shows. */
@@ -30,9 +31,10 @@ public sealed interface ConsoleTarget {
     public static Shell running(List<String> program) {
       if (!program.stream().allMatch(word -> word.matches("[^\\s\\\\]+"))) {
         throw new Refused(
-            "cannot open a terminal for "
-                + program
-                + ": an argument contains a blank or a backslash");
+            Message.of(
+                "console.invalid-argument",
+                "cannot open a terminal for {program}: an argument contains a blank or a backslash",
+                program));
       }
       List<String> argv = new ArrayList<>(GETTY);
       argv.addAll(

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +22,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -75,12 +75,12 @@ public final class ConsoleTickets {
    * @param id of the guest; empty for the node itself
    * @return the response of {@code vncproxy} and {@code termproxy}
    */
-  public Map<String, Object> offer(Call call, String id, ConsoleTarget shown) {
+  public ConsoleOffer offer(Call call, String id, ConsoleTarget shown) {
     return offer(call, GuestType.VM, id, shown);
   }
 
   /** As {@link #offer(Call, String, ConsoleTarget)}, for a guest of any type. */
-  public Map<String, Object> offer(Call call, GuestType guest, String id, ConsoleTarget shown) {
+  public ConsoleOffer offer(Call call, GuestType guest, String id, ConsoleTarget shown) {
     ConsoleTicket console = issue(path(call, guest, id), call.user(), shown);
     String type = id.isEmpty() ? "vncshell" : "vncproxy";
     String upid;
@@ -91,12 +91,8 @@ public final class ConsoleTickets {
       throw refused;
     }
 
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("port", console.port());
-    answer.put("ticket", console.ticket().reveal());
-    answer.put("user", call.user().toString());
-    answer.put("upid", upid);
-    return answer;
+    return new ConsoleOffer(
+        console.port(), console.ticket().reveal(), call.user(), upid, null, null);
   }
 
   /**
@@ -185,14 +181,20 @@ public final class ConsoleTickets {
     long tickets = pending.values().stream().map(Issued::console).filter(own).count();
     if (!root && tickets >= MAX_TICKETS_PER_USER) {
       throw ApiException.failed(
-          "user '%s' has %d unused console tickets on this node, which is the limit: try again in a minute"
-              .formatted(user, MAX_TICKETS_PER_USER));
+          Message.of(
+              "console.ticket-limit",
+              "user '{user}' has {max} unused console tickets on this node, which is the limit: try again in a minute",
+              user,
+              MAX_TICKETS_PER_USER));
     }
     int limit = root ? MAX_CONSOLES_OF_ROOT : MAX_CONSOLES_PER_USER;
     if (tickets + open.stream().filter(own).count() >= limit) {
       throw ApiException.failed(
-          "too many consoles: user '%s' has %d consoles on this node, which is the limit: close some"
-              .formatted(user, limit));
+          Message.of(
+              "console.user-limit",
+              "too many consoles: user '{user}' has {limit} consoles on this node, which is the limit: close some",
+              user,
+              limit));
     }
     if (!root && pending.size() > LAST_PORT - FIRST_PORT - RESERVED_FOR_ROOT) {
       throw noTicketLeft();
@@ -200,7 +202,9 @@ public final class ConsoleTickets {
   }
 
   private static ApiException noTicketLeft() {
-    return ApiException.failed("too many consoles are being opened: try again in a minute");
+    return ApiException.failed(
+        Message.of(
+            "console.no-ticket-left", "too many consoles are being opened: try again in a minute"));
   }
 
   /**
@@ -241,6 +245,11 @@ public final class ConsoleTickets {
         .map(Issued::console)
         .filter(console -> console.path().equals(path) && console.user().equals(user))
         .filter(console -> console.ticket().equals(Secret.of(ticket)))
-        .orElseThrow(() -> new ApiException(401, "invalid PVEVNC ticket: request a new one"));
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    401,
+                    Message.of(
+                        "console.invalid-ticket", "invalid PVEVNC ticket: request a new one")));
   }
 }

@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
 import org.quorate.api.Request;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 
@@ -42,7 +43,7 @@ public final class NodeConsoles implements ConsoleOpener {
     Map<String, String> given = request.parameters();
     UserId user = request.caller().user();
     if (user == null) {
-      throw new ApiException(401, "No ticket");
+      throw new ApiException(401, Message.of("console.no-ticket", "No ticket"));
     }
     ConsoleTicket console =
         consoles.take(

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.quorate.api.ApiException;
+import org.quorate.model.Message;
 
 /**
  * Parses the input of a browser terminal: first {@code USER:TICKET} and a newline, then the
@@ -80,7 +81,8 @@ final class TerminalStream {
       return end;
     }
     if (!new String(bytes, at, end - at, StandardCharsets.UTF_8).strip().equals(greeting)) {
-      throw new ApiException(401, "invalid terminal ticket");
+      throw new ApiException(
+          401, Message.of("console.invalid-terminal-ticket", "invalid terminal ticket"));
     }
     greeted = true;
     return end + 1;
@@ -111,21 +113,25 @@ final class TerminalStream {
         input.write(bytes, colon + 1, length);
         yield colon + 1 + length;
       }
-      default -> throw new ApiException(400, "invalid terminal message");
+      default ->
+          throw new ApiException(
+              400, Message.of("console.invalid-terminal-message", "invalid terminal message"));
     };
   }
 
   private static int extent(byte[] bytes, int from, int to) {
     String text = new String(bytes, from, to - from, StandardCharsets.US_ASCII);
     if (!text.matches("[0-9]{1,4}")) {
-      throw new ApiException(400, "invalid terminal size");
+      throw new ApiException(
+          400, Message.of("console.invalid-terminal-size", "invalid terminal size"));
     }
     return Integer.parseInt(text);
   }
 
   private static int length(String text) {
     if (!text.matches("[0-9]{1,7}") || Integer.parseInt(text) > MAX_INPUT_BYTES) {
-      throw new ApiException(400, "invalid terminal input length");
+      throw new ApiException(
+          400, Message.of("console.invalid-input-length", "invalid terminal input length"));
     }
     return Integer.parseInt(text);
   }
@@ -136,7 +142,8 @@ final class TerminalStream {
         return at;
       }
       if (at - from > MAX_HEAD_BYTES) {
-        throw new ApiException(400, "invalid terminal message");
+        throw new ApiException(
+            400, Message.of("console.invalid-terminal-message", "invalid terminal message"));
       }
     }
     return -1;

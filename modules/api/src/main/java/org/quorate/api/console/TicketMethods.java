@@ -13,6 +13,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 
 /**
@@ -59,15 +60,17 @@ public final class TicketMethods implements MethodSet {
     try {
       user = UserId.parse(call.string("authid"));
     } catch (InvalidInput nobody) {
-      throw new ApiException(401, "permission denied - invalid PVEVNC ticket");
+      throw new ApiException(
+          401, Message.of("console.ticket-denied", "permission denied - invalid PVEVNC ticket"));
     }
     String path = call.string("path");
     if (consoles.opens(user, call.string("vncticket")).filter(path::equals).isEmpty()) {
-      throw new ApiException(401, "permission denied - invalid PVEVNC ticket");
+      throw new ApiException(
+          401, Message.of("console.ticket-denied", "permission denied - invalid PVEVNC ticket"));
     }
     Set<String> held = privileges.apply(user, path);
     if (held.isEmpty() || !held.containsAll(call.list("privs"))) {
-      throw new ApiException(403, "Permission check failed (" + path + ")");
+      throw ApiException.denied(Message.verbatim(path));
     }
     return null;
   }

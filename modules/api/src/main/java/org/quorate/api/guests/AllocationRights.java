@@ -12,6 +12,7 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.guest.restore.GuestRestores;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 
@@ -53,7 +54,10 @@ public record AllocationRights(
   /** The archive that a parameter names; refuses a path of the host. */
   public static VolumeId archive(Call call, String parameter) {
     if (call.string(parameter).startsWith("/")) {
-      throw ApiException.parameter(parameter, "Only root can pass arbitrary filesystem paths.");
+      throw ApiException.parameter(
+          parameter,
+          Message.of(
+              "allocation.path-root-only", "Only root can pass arbitrary filesystem paths."));
     }
     return VolumeId.parse(call.string(parameter));
   }
@@ -110,21 +114,30 @@ public record AllocationRights(
     }
     if (configs.everywhere().containsKey(vmid)) {
       throw ApiException.denied(
-          guest + ", " + ALLOCATE + ": " + driver.type().label(vmid) + " already exists");
+          Message.of(
+              "allocation.guest-exists",
+              "{path}, {privilege}: {guest} already exists",
+              guest,
+              ALLOCATE,
+              driver.type().label(vmid)));
     }
     if (registrations.pools().isAssigned(vmid)) {
       throw ApiException.denied(
-          guest + ", " + ALLOCATE + ": this VMID is reserved for other users. Choose another one");
+          Message.of(
+              "allocation.vmid-reserved",
+              "{path}, {privilege}: this VMID is reserved for other users. Choose another one",
+              guest,
+              ALLOCATE));
     }
     for (VolumeId disk : driver.volumes(vmid)) {
       if (!registrations.preallocatedDisks().isOwn(vmid, disk, call.user())) {
         throw ApiException.denied(
-            guest
-                + ", "
-                + ALLOCATE
-                + ": storage '"
-                + disk.storage()
-                + "' has disks of this VMID that are not yours. Choose another one");
+            Message.of(
+                "allocation.foreign-disks",
+                "{path}, {privilege}: storage '{storage}' has disks of this VMID that are not yours. Choose another one",
+                guest,
+                ALLOCATE,
+                disk.storage()));
       }
     }
     return "/pool/" + pool.get();

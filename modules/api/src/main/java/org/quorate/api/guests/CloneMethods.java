@@ -1,11 +1,12 @@
 package org.quorate.api.guests;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.pool.PoolPlacement;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -22,6 +23,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.guest.snapshot.GuestSnapshots;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -82,7 +84,7 @@ public record CloneMethods<C extends EditableConfig<C>>(
                 .optional(SNAPSHOT, Type.text(40), "Snapshot name")
                 .build(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
-            this::feature));
+            Answering.with(FeatureSupport.class, this::feature)));
   }
 
   private Parameters cloneParameters(String guest, String disks) {
@@ -142,7 +144,11 @@ public record CloneMethods<C extends EditableConfig<C>>(
   private void requireMember(NodeName node) {
     if (!conditions.others().contains(node)) {
       throw ApiException.parameter(
-          "target", "Node '" + node + "' is not online: see 'pvecm status'.");
+          "target",
+          Message.of(
+              "guest-request.target-offline",
+              "Node '{node}' is not online: see 'pvecm status'.",
+              node));
     }
   }
 
@@ -151,7 +157,11 @@ public record CloneMethods<C extends EditableConfig<C>>(
     if (!call.flag("full", true) && configs.require(call.vmid()).isTemplate()) {
       for (String key : List.of("storage", "format", SNAPSHOT)) {
         if (call.optional(key).isPresent()) {
-          throw ApiException.parameter(key, "Not allowed for a linked clone: use --full 1.");
+          throw ApiException.parameter(
+              key,
+              Message.of(
+                  "guest-request.full-clone-only",
+                  "Not allowed for a linked clone: use --full 1."));
         }
       }
     }
@@ -165,11 +175,12 @@ public record CloneMethods<C extends EditableConfig<C>>(
       return GuestTasks.start(call, "qmtemplate", convert);
     }
     templates.check(call.vmid());
-    GuestTasks.await(call, "vztemplate", "the conversion", convert);
+    GuestTasks.await(
+        call, "vztemplate", Message.of("guest-request.conversion", "the conversion"), convert);
     return null;
   }
 
-  private Object feature(Call call) throws IOException {
+  private FeatureSupport feature(Call call) throws IOException {
     C config = configs.require(call.vmid());
     boolean has =
         switch (call.string("feature")) {
@@ -178,7 +189,7 @@ public record CloneMethods<C extends EditableConfig<C>>(
           default -> clones.canCopy(config);
         };
     if (!(config instanceof VmConfig vm)) {
-      return Map.of("hasFeature", has ? 1 : 0);
+      return new FeatureSupport(has, null);
     }
     List<String> nodes = new ArrayList<>();
     if (has) {
@@ -189,10 +200,14 @@ public record CloneMethods<C extends EditableConfig<C>>(
         }
       }
     }
-    return Map.of("hasFeature", has ? 1 : 0, "nodes", nodes);
+    return new FeatureSupport(has, nodes);
   }
 
   private boolean isVm() {
     return configs.type() == GuestType.VM;
   }
+
+  /** The nodes are listed only for a VM. */
+  record FeatureSupport(
+      @JsonProperty("hasFeature") boolean hasFeature, @Nullable List<String> nodes) {}
 }

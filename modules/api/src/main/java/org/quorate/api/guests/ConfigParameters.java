@@ -1,12 +1,14 @@
 package org.quorate.api.guests;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
@@ -15,12 +17,18 @@ import org.quorate.api.Type;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.VmOption;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Tags;
+import org.quorate.model.json.OptionValue;
+import tools.jackson.core.type.TypeReference;
 
 /** What the configuration methods of all guest types have in common. */
 public final class ConfigParameters {
   private static final int MAX_TEXT = 1 << 16;
+
+  /** The answer type of a configuration. */
+  public static final TypeReference<Map<String, OptionValue>> OPTIONS = new TypeReference<>() {};
 
   private ConfigParameters() {}
 
@@ -41,17 +49,17 @@ public final class ConfigParameters {
   }
 
   /** A value as JSON: a number where the option is an integer or a boolean, else text. */
-  public static Object json(String key, VmOption.@Nullable Kind kind, String value) {
+  public static OptionValue json(String key, VmOption.@Nullable Kind kind, String value) {
     if (key.equals(Tags.KEY)) {
-      return Tags.joined(value);
+      return OptionValue.of(Tags.joined(value));
     }
     if (kind instanceof VmOption.Kind.Bool && Flag.parse(value).isPresent()) {
-      return Flag.isOn(value) ? 1L : 0L;
+      return OptionValue.of(Flag.isOn(value) ? 1L : 0L);
     }
     boolean number =
         (kind instanceof VmOption.Kind.Whole || kind instanceof VmOption.Kind.Bool)
             && value.matches("-?[0-9]{1,18}");
-    return number ? Long.valueOf(value) : value;
+    return OptionValue.of(number ? Long.valueOf(value) : value);
   }
 
   /** The change that a call asks for; status 400 if it is empty. */
@@ -74,7 +82,7 @@ public final class ConfigParameters {
             call.flag("skiplock", false),
             call.flag("force", false));
     if (wanted.set().isEmpty() && wanted.delete().isEmpty() && wanted.revert().isEmpty()) {
-      throw new ApiException(400, "no options specified");
+      throw new ApiException(400, Message.of("guest-request.no-options", "no options specified"));
     }
     return wanted;
   }
@@ -84,20 +92,23 @@ public final class ConfigParameters {
    *
    * @param current the answer of {@code …/config?current=1}, so that both have the same keys
    */
-  public static List<Map<String, Object>> pending(
-      Map<String, Object> current,
+  public static List<PendingOption> pending(
+      Map<String, OptionValue> current,
       PendingChanges pending,
-      BiFunction<String, String, Object> json) {
-    SortedMap<String, Map<String, Object>> rows = new TreeMap<>();
-    current.forEach((key, value) -> row(rows, key).put("value", value));
-    pending.values().forEach((key, value) -> row(rows, key).put("pending", json.apply(key, value)));
-    pending
-        .deletes()
-        .forEach(key -> row(rows, key).put("delete", pending.forced().contains(key) ? 2 : 1));
-    return List.copyOf(rows.values());
-  }
-
-  private static Map<String, Object> row(SortedMap<String, Map<String, Object>> rows, String key) {
-    return rows.computeIfAbsent(key, k -> new LinkedHashMap<>(Map.of("key", k)));
+      BiFunction<String, String, OptionValue> json) {
+    SortedSet<String> keys = new TreeSet<>(current.keySet());
+    keys.addAll(pending.values().keySet());
+    keys.addAll(pending.deletes());
+    List<PendingOption> rows = new ArrayList<>();
+    for (String key : keys) {
+      int deletion = pending.forced().contains(key) ? 2 : 1;
+      rows.add(
+          new PendingOption(
+              key,
+              Optional.ofNullable(current.get(key)),
+              Optional.ofNullable(pending.values().get(key)).map(value -> json.apply(key, value)),
+              pending.deletes().contains(key) ? deletion : 0));
+    }
+    return rows;
   }
 }

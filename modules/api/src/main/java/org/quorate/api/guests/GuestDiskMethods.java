@@ -11,6 +11,7 @@ import org.quorate.api.Type;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.disk.DiskOperations;
 import org.quorate.guest.disk.Reassignment.DriveSlot;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
@@ -57,7 +58,10 @@ public record GuestDiskMethods(
       return GuestTasks.start(call, taskType, log -> disks.give(from, to, log));
     }
     if (call.optional("storage").isEmpty()) {
-      throw ApiException.parameter("storage", "Specify a target storage or a target guest.");
+      throw ApiException.parameter(
+          "storage",
+          Message.of(
+              "guest-request.no-move-target", "Specify a target storage or a target guest."));
     }
     StorageId target = new StorageId(call.string("storage"));
     Set<StorageId> involved = new HashSet<>(Set.of(target));
@@ -82,7 +86,9 @@ public record GuestDiskMethods(
     if (call.differs(parameter, present.orElse(""))) {
       throw ApiException.parameter(
           parameter,
-          "A reassigned volume stays on its storage and keeps its format: omit this option.");
+          Message.of(
+              "guest-request.not-for-reassignment",
+              "A reassigned volume stays on its storage and keeps its format: omit this option."));
     }
   }
 

@@ -2,7 +2,6 @@ package org.quorate.api.guests;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.MigrationTargets.MigrationReasons;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestDriver;
 import org.quorate.guest.MigrationVerdict;
@@ -20,6 +20,7 @@ import org.quorate.guest.migration.MigrationRequest.HaRole;
 import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
@@ -78,9 +79,11 @@ public record GuestMigrateMethods(
   }
 
   /** Why the transfer options of a call for an HA-managed guest do not apply. */
-  public String migratedByHa(VmId vmid) {
-    return store.type().label(vmid)
-        + " is migrated by the HA manager, with the settings in datacenter.cfg";
+  public Message migratedByHa(VmId vmid) {
+    return Message.of(
+        "migration.by-ha",
+        "{guest} is migrated by the HA manager, with the settings in datacenter.cfg",
+        store.type().label(vmid));
   }
 
   /** Declares the method whose answer begins with {@link #targets}. */
@@ -94,36 +97,25 @@ public record GuestMigrateMethods(
         handler);
   }
 
-  /**
-   * Sorts the nodes by their verdicts. One that does not answer is both refused and unknown.
-   *
-   * @param separator between the words of the answer's keys
-   */
-  public Map<String, Object> targets(Call call, boolean running, char separator, Forecast forecast)
+  /** Sorts the nodes by their verdicts. One that does not answer is both refused and unknown. */
+  public MigrationTargets targets(Call call, boolean running, Forecast forecast)
       throws IOException {
     List<String> allowed = new ArrayList<>();
-    Map<String, Object> refused = new TreeMap<>();
-    Map<String, Object> unknown = new TreeMap<>();
+    Map<String, MigrationReasons> refused = new TreeMap<>();
+    Map<String, MigrationReasons> unknown = new TreeMap<>();
     for (NodeName node : nodes.allOthers()) {
       if (call.optional("target").map(node.value()::equals).orElse(true)) {
         MigrationVerdict verdict = forecast.of(node);
         if (!verdict.refusals().isEmpty()) {
-          refused.put(node.value(), Map.of("reasons", verdict.refusals()));
+          refused.put(node.value(), new MigrationReasons(verdict.refusals()));
         } else if (verdict.unknown().isEmpty()) {
           allowed.add(node.value());
         }
         if (verdict.isUncertain()) {
-          unknown.put(node.value(), Map.of("reasons", verdict.unknown()));
+          unknown.put(node.value(), new MigrationReasons(verdict.unknown()));
         }
       }
     }
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("running", running ? 1 : 0);
-    answer.put("allowed-nodes".replace('-', separator), allowed);
-    answer.put("not-allowed-nodes".replace('-', separator), refused);
-    if (!unknown.isEmpty()) {
-      answer.put("unknown-nodes".replace('-', separator), unknown);
-    }
-    return answer;
+    return new MigrationTargets(running, allowed, refused, unknown.isEmpty() ? null : unknown);
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.api.guests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -17,6 +18,7 @@ import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Mount;
@@ -28,7 +30,7 @@ import org.quorate.operations.tasks.TaskBody;
  *
  * @param here refuses a guest that this node neither owns nor runs
  * @param task the prefix of the task types
- * @param stopped follows the guest's name in the refusal of a stopped guest
+ * @param stopped the refusal for a guest that is not running
  */
 public record GuestPowerMethods(
     GuestDriver driver,
@@ -37,7 +39,7 @@ public record GuestPowerMethods(
     HaGuestRules ha,
     Check here,
     String task,
-    String stopped) {
+    Function<VmId, Message> stopped) {
   public static final String RECOVERED = "recovered";
   public static final String FENCED = "recovered-from";
   private static final int SHUTDOWN_SECONDS = 60;
@@ -56,7 +58,7 @@ public record GuestPowerMethods(
         ha,
         guests.misplaced()::requireHere,
         "qm",
-        " is not running");
+        vmid -> Message.of("vm.not-running", "VM {vmid} is not running", vmid));
   }
 
   public static GuestPowerMethods of(Containers containers, HaGuestRules ha) {
@@ -67,7 +69,7 @@ public record GuestPowerMethods(
         ha,
         containers.misplaced()::requireHere,
         "vz",
-        " not running");
+        vmid -> Message.of("guest-request.container-stopped", "CT {vmid} not running", vmid));
   }
 
   /** Declares a method below the guest's {@code status}. */
@@ -90,7 +92,8 @@ public record GuestPowerMethods(
       options = fenced.map(options::recoveredFrom).orElse(options).byHa();
     } else if (recovered || fenced.isPresent()) {
       throw ApiException.parameter(
-          recovered ? RECOVERED : FENCED, "Only the HA manager may use this option.");
+          recovered ? RECOVERED : FENCED,
+          Message.of("guest-request.ha-only", "Only the HA manager may use this option."));
     }
     requireOwned(call.vmid());
     return starter.startTask(
@@ -128,7 +131,7 @@ public record GuestPowerMethods(
     driver.requireNotHeld(call.vmid());
     requireOwned(call.vmid());
     if (!driver.running(call.vmid())) {
-      throw ApiException.failed(driver.type().label(call.vmid()) + stopped);
+      throw ApiException.failed(stopped.apply(call.vmid()));
     }
     return GuestTasks.start(call, type, body);
   }

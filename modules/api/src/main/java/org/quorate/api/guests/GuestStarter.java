@@ -11,6 +11,7 @@ import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.status.GuestLock;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -146,15 +147,18 @@ public final class GuestStarter {
   private static void requireConfiguredOptions(VmId vmid, Request request) {
     if (!request.overrides().equals(StartOverrides.NOTHING)) {
       throw ApiException.failed(
-          "VM "
-              + vmid
-              + " is managed by HA, which starts it with its configured options: change them with"
-              + " 'qm set', or remove the VM from HA first");
+          Message.of(
+              "guest-request.overrides-under-ha",
+              "VM {vmid} is managed by HA, which starts it with its configured options: change them with 'qm set', or remove the VM from HA first",
+              vmid));
     }
     if (request.debug()) {
       throw ApiException.parameter(
           "debug",
-          "CT %s is started by HA: use 'pct set %s --debug 1' instead.".formatted(vmid, vmid));
+          Message.of(
+              "container.debug-under-ha",
+              "CT {vmid} is started by HA: use 'pct set {vmid} --debug 1' instead.",
+              vmid));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.tasks.TaskBody;
 
@@ -37,7 +38,7 @@ public final class GuestTasks {
    *
    * @param work its name in a message, such as {@code the import}
    */
-  public static void await(Call call, String type, String work, TaskBody body)
+  public static void await(Call call, String type, Message work, TaskBody body)
       throws InterruptedException {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     String task =
@@ -60,8 +61,16 @@ public final class GuestTasks {
         case RuntimeException refused -> refused;
         case IOException broken -> ApiException.failed(ErrorText.message(broken));
         case InterruptedException stopped ->
-            ApiException.failed(work + " was stopped: see task " + task);
-        case null, default -> ApiException.failed(work + " failed: see task " + task);
+            ApiException.failed(
+                Message.of(
+                    "guest-request.task-stopped",
+                    "{work} was stopped: see task {task}",
+                    work,
+                    task));
+        case null, default ->
+            ApiException.failed(
+                Message.of(
+                    "guest-request.task-failed", "{work} failed: see task {task}", work, task));
       };
     }
   }

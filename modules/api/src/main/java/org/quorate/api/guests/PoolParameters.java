@@ -9,6 +9,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
@@ -35,7 +36,9 @@ public final class PoolParameters {
       throws IOException {
     Optional<String> name = call.optional(POOL);
     if (name.isPresent() && !pools.exists(name.get())) {
-      throw ApiException.parameter(POOL, "no such pool '" + Quoted.of(name.get()) + "'");
+      throw ApiException.parameter(
+          POOL,
+          Message.of("allocation.unknown-pool", "no such pool '{pool}'", Quoted.of(name.get())));
     }
     Optional<VmId> restored =
         call.optional("archive")

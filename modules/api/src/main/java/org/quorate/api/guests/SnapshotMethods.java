@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -24,6 +25,7 @@ import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.GuestType;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.tasks.TaskBody;
 
@@ -40,7 +42,7 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
     HaGuestRules ha,
     Replication replication,
     Permission mayRollBack,
-    BiFunction<C, String, Object> json)
+    BiFunction<C, String, Map<String, OptionValue>> json)
     implements MethodSet {
   private static final String NAME = "snapname";
   private static final String DESCRIPTION = "description";
@@ -75,7 +77,9 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
             "List the " + guest + "'s snapshots, including its present state as 'current'.",
             Parameters.none(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
-            call -> SnapshotRows.of(configs.require(call.vmid()), driver.running(call.vmid()))),
+            Answering.withList(
+                SnapshotRow.class,
+                call -> SnapshotRow.of(configs.require(call.vmid()), driver.running(call.vmid())))),
         new Method(
                 Verb.POST,
                 all,
@@ -103,7 +107,9 @@ public record SnapshotMethods<C extends EditableConfig<C>>(
             "Get a snapshot's configuration.",
             Parameters.none(),
             Permission.anyOn("/vms/{vmid}", "VM.Snapshot", "VM.Snapshot.Rollback", "VM.Audit"),
-            call -> json.apply(configs.require(call.vmid()), call.path(NAME))),
+            Answering.with(
+                ConfigParameters.OPTIONS,
+                call -> json.apply(configs.require(call.vmid()), call.path(NAME)))),
         new Method(
                 Verb.PUT,
                 one + "/config",

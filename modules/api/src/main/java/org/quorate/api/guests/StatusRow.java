@@ -1,98 +1,127 @@
 package org.quorate.api.guests;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.quorate.clusterfs.client.status.GuestState;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestStatus;
-import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Tags;
+import org.quorate.model.pressure.Pressure;
 
-/** The status fields of any guest, in the shape that clients of Proxmox VE read. */
-public final class StatusRow {
-  private StatusRow() {}
+/**
+ * What the status of a VM and of a container have in common. Sizes and traffic are in bytes.
+ *
+ * @param uptime in seconds
+ * @param cpu the used fraction of its CPUs
+ * @param pressure percentages, by the names of {@link Pressure}; null when the row was read
+ * @param held the seconds for which its node has held it
+ * @param misplaced set if it runs on a node that does not have its configuration
+ */
+public record StatusRow(
+    VmId vmid,
+    String name,
+    String status,
+    int cpus,
+    long maxmem,
+    long maxdisk,
+    long disk,
+    long uptime,
+    double cpu,
+    long mem,
+    long netin,
+    long netout,
+    long diskread,
+    long diskwrite,
+    @JsonAnyGetter @Nullable Map<String, Double> pressure,
+    Optional<Message> statusReason,
+    Optional<Long> held,
+    Optional<String> qmpstatus,
+    Optional<Long> pid,
+    Optional<String> lock,
+    Optional<String> tags,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean template,
+    Optional<Message> misplaced) {
+  public record HaManagement(boolean managed) {}
 
-  /** The keys and units of the guest lists: bytes, seconds, fractions. */
-  public static Map<String, Object> of(GuestStatus guest) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("vmid", guest.vmid().value());
-    row.put("name", guest.name());
-    row.put("status", guest.word());
-    row.put("cpus", guest.cpus());
-    row.put("maxmem", guest.maxMemoryBytes());
-    row.put("maxdisk", guest.maxDiskBytes());
-    row.put("disk", 0);
-    GuestStatus.Run stopped =
-        new GuestStatus.Run(0, Duration.ZERO, "stopped", 0, 0, 0, 0, Optional.empty());
-    GuestStatus.Run run = guest.run().orElse(stopped);
-    row.put("uptime", run.uptime().toSeconds());
-    row.put("cpu", run.cpu());
-    row.put("mem", Math.min(run.memoryBytes(), guest.maxMemoryBytes()));
-    row.put("netin", run.netInBytes());
-    row.put("netout", run.netOutBytes());
-    // Clients expect both keys in every row.
-    row.put("diskread", run.disks().map(GuestStatus.DiskTraffic::readBytes).orElse(0L));
-    row.put("diskwrite", run.disks().map(GuestStatus.DiskTraffic::writtenBytes).orElse(0L));
-    row.putAll(run.pressure().percentages());
-    guest.reason().ifPresent(reason -> row.put("status-reason", reason));
-    if (guest.held().isPresent()) {
-      row.put(GuestState.HELD, guest.held().get().toSeconds());
-      row.put(GuestState.QMP_STATUS, run.runState());
-    }
-    if (guest.run().isPresent()) {
-      row.put("pid", run.pid());
-    }
-    guest.lock().ifPresent(lock -> row.put("lock", lock));
-    Tags.shown(guest.tags()).ifPresent(tags -> row.put("tags", tags));
-    if (guest.template()) {
-      row.put("template", 1);
-    }
-    return row;
+  public static StatusRow of(GuestType type, GuestStatus guest, long usedDiskBytes) {
+    return of(type, guest, usedDiskBytes, Optional.empty());
   }
 
-  /**
-   * The row of a guest that runs on this node without a local configuration.
-   *
-   * @param owner the node that has its configuration; empty if none has
-   */
-  public static Map<String, Object> misplaced(GuestType type, VmId vmid, Optional<NodeName> owner) {
-    GuestStatus.Run run = new GuestStatus.Run(0, Duration.ZERO, "", 0, 0, 0, 0, Optional.empty());
-    Map<String, Object> row =
-        of(
-            new GuestStatus(
-                vmid,
-                type.label(vmid),
-                Optional.of(run),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                false,
-                1,
-                0,
-                0,
-                Optional.empty()));
-    row.remove("pid");
-    row.put(
-        "misplaced",
-        "%s is running on this node, but its configuration is %s: stop it here with '%s'"
-            .formatted(
-                type.label(vmid),
-                owner.map(node -> "on node '" + node + "'").orElse("gone"),
-                type.command("stop", vmid)));
-    return row;
+  /** A guest that runs here, while its configuration is on the owner's node or gone. */
+  public static StatusRow ofMisplaced(GuestType type, VmId vmid, Optional<NodeName> owner) {
+    String label = type.label(vmid);
+    String stop = type.command("stop", vmid);
+    Message why =
+        owner.isPresent()
+            ? Message.of(
+                "guest-status.config-elsewhere",
+                "{guest} is running on this node, but its configuration is on node '{node}': stop it here with '{command}'",
+                label,
+                owner.get(),
+                stop)
+            : Message.of(
+                "guest-status.config-gone",
+                "{guest} is running on this node, but its configuration is gone: stop it here with '{command}'",
+                label,
+                stop);
+    GuestStatus guest =
+        new GuestStatus(
+            vmid,
+            label,
+            Optional.of(unmeasured("running")),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            false,
+            1,
+            0,
+            0,
+            Optional.empty());
+    return of(type, guest, 0, Optional.of(why));
   }
 
-  /** The answer of {@code …/start-check}. */
-  public static Map<String, Object> of(StartCheck.Result result) {
-    List<Map<String, String>> obstacles =
-        result.obstacles().stream()
-            .map(one -> Map.of("kind", one.kind().word(), "name", one.name(), "text", one.text()))
-            .toList();
-    return Map.of("obstacles", obstacles, "timeout", result.timeout().toSeconds());
+  private static StatusRow of(
+      GuestType type, GuestStatus guest, long usedDiskBytes, Optional<Message> misplaced) {
+    GuestStatus.Run run = guest.run().orElse(unmeasured("stopped"));
+    Optional<String> runState =
+        type == GuestType.VM
+            ? Optional.of(run.runState().isEmpty() ? guest.word() : run.runState())
+            : guest.held().map(_ -> run.runState());
+    // Clients expect the traffic in every row.
+    GuestStatus.DiskTraffic disks = run.disks().orElse(new GuestStatus.DiskTraffic(0, 0));
+    return new StatusRow(
+        guest.vmid(),
+        guest.name(),
+        guest.word(),
+        guest.cpus(),
+        guest.maxMemoryBytes(),
+        guest.maxDiskBytes(),
+        usedDiskBytes,
+        run.uptime().toSeconds(),
+        run.cpu(),
+        Math.min(run.memoryBytes(), guest.maxMemoryBytes()),
+        run.netInBytes(),
+        run.netOutBytes(),
+        disks.readBytes(),
+        disks.writtenBytes(),
+        run.pressure().percentages(),
+        guest.reason().map(Message::verbatim),
+        guest.held().map(Duration::toSeconds),
+        runState,
+        guest.run().filter(_ -> misplaced.isEmpty()).map(GuestStatus.Run::pid),
+        guest.lock(),
+        Tags.shown(guest.tags()),
+        guest.template(),
+        misplaced);
+  }
+
+  private static GuestStatus.Run unmeasured(String runState) {
+    return new GuestStatus.Run(0, Duration.ZERO, runState, 0, 0, 0, 0, Optional.empty());
   }
 }

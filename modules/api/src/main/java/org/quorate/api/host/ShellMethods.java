@@ -2,12 +2,14 @@ package org.quorate.api.host;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.console.ConsoleOffer;
 import org.quorate.api.console.ConsoleTarget;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.model.UserId;
@@ -35,7 +37,9 @@ public final class ShellMethods implements MethodSet {
                 .optional("cmd-opts", Type.text(0), "Command options; must be empty for 'login'")
                 .build(),
             MAY,
-            call -> consoles.offer(call, "", new ConsoleTarget.Shell(getty(call.user())))),
+            Answering.with(
+                ConsoleOffer.class,
+                call -> consoles.offer(call, "", new ConsoleTarget.Shell(getty(call.user()))))),
         consoles.socket(NODE, MAY));
   }
 

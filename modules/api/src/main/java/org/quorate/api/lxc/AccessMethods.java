@@ -4,11 +4,9 @@ import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -17,13 +15,14 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.console.ConsoleOffer;
 import org.quorate.api.console.ConsoleTarget;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.guests.GuestTasks;
 import org.quorate.guest.lxc.access.ContainerFiles;
-import org.quorate.guest.lxc.access.ContainerInterfaces;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 
 /** The ways into a running container: its console, commands, files and network addresses. */
 record AccessMethods(Containers containers, ConsoleTickets consoles) implements MethodSet {
@@ -39,14 +38,14 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
             "List the network interfaces and addresses of a running container.",
             Parameters.none(),
             ContainerMethods.AUDIT,
-            this::interfaces),
+            Answering.withList(ContainerLink.class, this::interfaces)),
         new Method(
             Verb.POST,
             CONTAINER + "/termproxy",
             "Create a single-use ticket for the container's console, valid for 40 seconds.",
             Parameters.none(),
             CONSOLE,
-            this::terminal),
+            Answering.with(ConsoleOffer.class, this::terminal)),
         consoles.socket(CONTAINER, CONSOLE),
         new Method(
             Verb.GET,
@@ -64,7 +63,7 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
                 .optional("escape", Type.text(2), "The console's escape key (default: ^a)")
                 .build(),
             Permission.rootOnly(),
-            this::attach),
+            Answering.withList(String.class, this::attach)),
         new Method(
             Verb.POST,
             CONTAINER + "/quorate/push",
@@ -98,34 +97,18 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
         .optional("perms", Type.text(1, 8), "Mode of the copy, in octal");
   }
 
-  private Object interfaces(Call call) throws IOException, InterruptedException {
+  private List<ContainerLink> interfaces(Call call) throws IOException, InterruptedException {
     containers.config(call.vmid());
-    return containers.interfaces().of(call.vmid()).stream().map(AccessMethods::row).toList();
+    return containers.interfaces().of(call.vmid()).stream().map(ContainerLink::of).toList();
   }
 
-  private static Map<String, Object> row(ContainerInterfaces.Interface link) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("name", link.name());
-    row.put("hwaddr", link.mac());
-    row.put("hardware-address", link.mac());
-    List<Map<String, Object>> addresses = new ArrayList<>();
-    for (ContainerInterfaces.Address one : link.addresses()) {
-      String family = one.ipv6() ? "inet6" : "inet";
-      row.putIfAbsent(family, one.address() + "/" + one.prefix());
-      addresses.add(
-          Map.of("ip-address", one.address(), "ip-address-type", family, "prefix", one.prefix()));
-    }
-    row.put("ip-addresses", addresses);
-    return row;
-  }
-
-  private Object terminal(Call call) throws IOException {
+  private ConsoleOffer terminal(Call call) throws IOException {
     List<String> console = containers.commands().consoleOfDaemon(call.vmid());
     return consoles.offer(
         call, GuestType.CONTAINER, call.vmid().toString(), ConsoleTarget.Shell.running(console));
   }
 
-  private Object attach(Call call) throws IOException {
+  private List<String> attach(Call call) throws IOException {
     String command = call.string("command");
     if (command.equals("console")) {
       return containers.commands().console(call.vmid(), call.optional("escape"));
@@ -165,7 +148,9 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
   private static int umask(Call call) {
     String octal = call.optional("umask").orElse("0022");
     if (!octal.matches("0?[0-7]{1,3}")) {
-      throw ApiException.parameter("umask", "The umask must be octal, such as 0022.");
+      throw ApiException.parameter(
+          "umask",
+          Message.of("container.umask-not-octal", "The umask must be octal, such as 0022."));
     }
     return Integer.parseInt(octal, 8);
   }
@@ -173,7 +158,8 @@ record AccessMethods(Containers containers, ConsoleTickets consoles) implements 
   private static Path hostFile(Call call, String parameter) {
     Path file = Path.of(call.string(parameter));
     if (!file.isAbsolute()) {
-      throw ApiException.parameter(parameter, "The path must be absolute.");
+      throw ApiException.parameter(
+          parameter, Message.of("guest-request.relative-path", "The path must be absolute."));
     }
     return file;
   }

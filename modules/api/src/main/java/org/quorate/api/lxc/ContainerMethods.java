@@ -3,6 +3,7 @@ package org.quorate.api.lxc;
 import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
 import static org.quorate.api.lxc.ContainerParameters.CONTAINERS;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -25,6 +27,7 @@ import org.quorate.api.guests.CloneMethods;
 import org.quorate.api.guests.ConfigParameters;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
+import org.quorate.api.guests.PendingOption;
 import org.quorate.api.guests.RemovalMethods;
 import org.quorate.api.guests.RepeatedRights;
 import org.quorate.api.guests.SnapshotMethods;
@@ -33,7 +36,6 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.launch.CpuSets;
-import org.quorate.guest.lxc.lifecycle.ContainerStatus;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
@@ -41,6 +43,7 @@ import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.json.OptionValue;
 
 /**
  * All methods below {@code /nodes/{node}/lxc}. This class queries, changes and destroys containers.
@@ -114,14 +117,14 @@ public final class ContainerMethods implements MethodSet {
             "List the node's containers.",
             Parameters.none(),
             Permission.rows(PATH, "VM.Audit"),
-            call -> list()),
+            Answering.withList(ContainerRow.class, call -> list())),
         new Method(
             Verb.GET,
             CONTAINER + "/status/current",
             "Get the container's status.",
             Parameters.none(),
             AUDIT,
-            this::current),
+            Answering.with(ContainerStatusAnswer.class, this::current)),
         new Method(
             Verb.GET,
             CONTAINER + "/config",
@@ -135,21 +138,21 @@ public final class ContainerMethods implements MethodSet {
                     "Return the configuration of this snapshot")
                 .build(),
             AUDIT,
-            this::config),
+            Answering.with(ConfigParameters.OPTIONS, this::config)),
         new Method(
             Verb.GET,
             CONTAINER + "/pending",
             "Get the container's configuration with current and pending values listed separately.",
             Parameters.none(),
             AUDIT,
-            this::pending),
+            Answering.withList(PendingOption.class, this::pending)),
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/container-cpusets",
             "List the host's CPUs that each running container uses.",
             Parameters.none(),
             Permission.rows(PATH, "VM.Audit"),
-            call -> cpuSets()));
+            Answering.withList(ContainerCpus.class, call -> cpuSets())));
   }
 
   private List<Method> changes() {
@@ -195,57 +198,48 @@ public final class ContainerMethods implements MethodSet {
             .changing(ChangeScope.GUEST_REMOVAL));
   }
 
-  private Object list() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    containers.status().all().forEach(status -> rows.add(row(status)));
-    containers.misplaced().find().forEach((vmid, owner) -> rows.add(misplaced(vmid, owner)));
+  private List<ContainerRow> list() throws IOException {
+    List<ContainerRow> rows = new ArrayList<>();
+    containers.status().all().forEach(status -> rows.add(ContainerRow.of(status)));
+    containers
+        .misplaced()
+        .find()
+        .forEach((vmid, owner) -> rows.add(ContainerRow.misplaced(vmid, owner)));
     return rows;
   }
 
-  private Object current(Call call) throws IOException {
+  record ContainerStatusAnswer(@JsonUnwrapped ContainerRow container, StatusRow.HaManagement ha) {}
+
+  private ContainerStatusAnswer current(Call call) throws IOException {
     VmId vmid = call.vmid();
     SortedMap<VmId, Optional<NodeName>> misplaced = containers.misplaced().find();
-    Map<String, Object> row =
+    return new ContainerStatusAnswer(
         misplaced.containsKey(vmid)
-            ? misplaced(vmid, misplaced.get(vmid))
-            : row(containers.status().of(vmid));
-    row.put("ha", Map.of("managed", ha.managed(GuestType.CONTAINER.service(vmid)) ? 1 : 0));
-    return row;
+            ? ContainerRow.misplaced(vmid, misplaced.get(vmid))
+            : ContainerRow.of(containers.status().of(vmid)),
+        new StatusRow.HaManagement(ha.managed(GuestType.CONTAINER.service(vmid))));
   }
 
-  private static Map<String, Object> row(ContainerStatus status) {
-    Map<String, Object> row = StatusRow.of(status.guest());
-    row.put("type", GuestType.CONTAINER.apiName());
-    row.put("disk", status.diskBytes());
-    row.put("swap", status.swapBytes());
-    row.put("maxswap", status.maxSwapBytes());
-    return row;
-  }
+  /** The host's CPUs of a container, as a list such as {@code 0-2,5}. */
+  public record ContainerCpus(VmId vmid, String cpus) {}
 
-  private static Map<String, Object> misplaced(VmId vmid, Optional<NodeName> owner) {
-    Map<String, Object> row = StatusRow.misplaced(GuestType.CONTAINER, vmid, owner);
-    row.put("type", GuestType.CONTAINER.apiName());
-    return row;
-  }
-
-  private Object cpuSets() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  private List<ContainerCpus> cpuSets() throws IOException {
+    List<ContainerCpus> rows = new ArrayList<>();
     containers
         .cpuSets()
         .assigned()
-        .forEach(
-            (vmid, cpus) -> rows.add(Map.of("vmid", vmid.value(), "cpus", CpuSets.list(cpus))));
+        .forEach((vmid, cpus) -> rows.add(new ContainerCpus(vmid, CpuSets.list(cpus))));
     return rows;
   }
 
-  private Object config(Call call) throws IOException {
+  private Map<String, OptionValue> config(Call call) throws IOException {
     ContainerConfig config = containers.config(call.vmid());
     return call.optional("snapshot")
         .map(name -> ContainerParameters.snapshot(config, name))
         .orElseGet(() -> ContainerParameters.json(config, !call.flag("current", false)));
   }
 
-  private Object pending(Call call) throws IOException {
+  private List<PendingOption> pending(Call call) throws IOException {
     ContainerConfig config = containers.config(call.vmid());
     return ConfigParameters.pending(
         ContainerParameters.json(config, false),

@@ -22,6 +22,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
 
 /** A container's options as parameters of methods, and as JSON in answers. */
 final class ContainerParameters {
@@ -157,12 +158,7 @@ final class ContainerParameters {
                       ContainerOption.normal(
                           key, OptionValidator.entered(key, expanded.apply(key, value))));
                 } catch (InvalidInput refused) {
-                  // Clients print the key before the message.
-                  errors.put(
-                      key,
-                      Message.verbatim(
-                          ErrorText.describe(refused)
-                              .replaceFirst("^" + Pattern.quote(key + ": "), "")));
+                  errors.put(key, withoutKey(key, ErrorText.message(refused)));
                 }
               }
             });
@@ -196,12 +192,12 @@ final class ContainerParameters {
   }
 
   /** The answer of {@code …/config}. */
-  static Map<String, Object> json(ContainerConfig config, boolean withPending) {
-    Map<String, Object> json = new LinkedHashMap<>();
+  static Map<String, OptionValue> json(ContainerConfig config, boolean withPending) {
+    Map<String, OptionValue> json = new LinkedHashMap<>();
     (withPending ? pending(config).over(current(config)) : current(config))
         .forEach((key, value) -> json.put(key, json(key, value)));
     if (!config.description().isEmpty()) {
-      json.put(ContainerOption.DESCRIPTION, config.description());
+      json.put(ContainerOption.DESCRIPTION, OptionValue.of(config.description()));
     }
     List<List<String>> raw =
         config.rawLines().stream()
@@ -212,22 +208,28 @@ final class ContainerParameters {
             .map(line -> List.of(line.key(), line.value()))
             .toList();
     if (!raw.isEmpty()) {
-      json.put("lxc", raw);
+      json.put("lxc", OptionValue.of(raw));
     }
-    json.put("digest", config.digest());
+    json.put("digest", OptionValue.of(config.digest()));
     return json;
   }
 
   /** A snapshot's configuration, with the digest of the whole file. */
-  static Map<String, Object> snapshot(ContainerConfig config, String name) {
-    Map<String, Object> json =
+  static Map<String, OptionValue> snapshot(ContainerConfig config, String name) {
+    Map<String, OptionValue> json =
         json(config.atSnapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)), false);
-    json.put("digest", config.digest());
+    json.put("digest", OptionValue.of(config.digest()));
     return json;
   }
 
-  static Object json(String key, String value) {
+  static OptionValue json(String key, String value) {
     return ConfigParameters.json(
         key, ContainerOption.of(key).map(ContainerOption::kind).orElse(null), value);
+  }
+
+  /** Clients print the key before the text. Code and arguments stay as they are. */
+  private static Message withoutKey(String key, Message why) {
+    return new Message(
+        why.code(), why.arguments(), why.text().replaceFirst("^" + Pattern.quote(key + ": "), ""));
   }
 }

@@ -20,6 +20,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.edit.CreationRequest;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
@@ -47,7 +48,10 @@ record CreationMethods(
 
   private Object create(Call call) throws IOException {
     if (call.flag("unique", false)) {
-      throw ApiException.parameter("unique", "Only a restore takes this option: omit it.");
+      throw ApiException.parameter(
+          "unique",
+          Message.of(
+              "container.restore-only-option", "Only a restore takes this option: omit it."));
     }
     Set<StorageId> storages =
         CreationParameters.allocating(CreationParameters.creation(call, 0).volumeOptions());
@@ -87,7 +91,9 @@ record CreationMethods(
     if (call.flag("template", false) && (first.start() || first.managed())) {
       throw ApiException.parameter(
           first.start() ? "start" : "ha-managed",
-          "A template cannot be started: omit this option.");
+          Message.of(
+              "container.template-start-option",
+              "A template cannot be started: omit this option."));
     }
     return registrations.create(
         call, type, containers.configs(), GuestStarter.of(containers, ha), ha, work);

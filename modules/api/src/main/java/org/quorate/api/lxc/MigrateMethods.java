@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -17,12 +18,14 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestMigrateMethods;
+import org.quorate.api.guests.MigrationTargets;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
 import org.quorate.guest.migration.TargetStorages;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
@@ -40,7 +43,8 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
   @Override
   public List<Method> methods() {
     return List.of(
-        GuestMigrateMethods.preconditions(MIGRATE, this::preconditions),
+        GuestMigrateMethods.preconditions(
+            MIGRATE, Answering.with(MigrationTargets.class, this::preconditions)),
         new Method(
             Verb.POST,
             MIGRATE,
@@ -103,22 +107,24 @@ record MigrateMethods(Containers containers, HaRequests ha, Supplier<String> dat
             ContainerParameters.ignoreLock(call));
     containers.migration().check(request);
     if (role == HaRole.MANAGED) {
-      String reason = shared().migratedByHa(vmid);
+      Message reason = shared().migratedByHa(vmid);
       if (call.differs(STORAGES, "1")) {
-        throw ApiException.parameter(STORAGES, reason + ": omit this option.");
+        throw ApiException.parameter(
+            STORAGES,
+            Message.of("migration.option-under-ha", "{reason}: omit this option.", reason));
       }
-      call.ignore("bwlimit", "0", reason);
+      call.ignore("bwlimit", "0", reason.text());
       call.ignore("timeout", "", "HA uses the shutdown time of the option 'startup'");
     }
     return log -> containers.migration().migrate(request, log);
   }
 
-  private Object preconditions(Call call) throws IOException {
+  private MigrationTargets preconditions(Call call) throws IOException {
     VmId vmid = call.vmid();
     containers.config(vmid);
     var conditions = containers.migrationConditions();
     boolean running = containers.driver().running(vmid);
     return shared()
-        .targets(call, running, '-', node -> conditions.forecast(vmid, node, TargetStorages.SAME));
+        .targets(call, running, node -> conditions.forecast(vmid, node, TargetStorages.SAME));
   }
 }

@@ -17,6 +17,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.storage.VolumeId;
@@ -69,8 +70,11 @@ record OptionRights(Call call, VmId vmid, String path) {
               if (!volume.isSubvolume() && present.volumes().stream().noneMatch(volume::isSameAs)) {
                 throw new ApiException(
                     403,
-                    "%s: only root@pam may attach '%s', an image that the container does not have: use STORAGE:SIZE for a new one"
-                        .formatted(key, volume));
+                    Message.of(
+                        "container.foreign-image-root-only",
+                        "{key}: only root@pam may attach '{volume}', an image that the container does not have: use STORAGE:SIZE for a new one",
+                        key,
+                        volume));
               }
             });
   }
@@ -212,8 +216,10 @@ record OptionRights(Call call, VmId vmid, String path) {
     if (!reserved.isEmpty()) {
       throw new ApiException(
           403,
-          "only root@pam may set, copy or remove what gives a container access to its host: "
-              + String.join(", ", reserved));
+          Message.of(
+              "container.host-access-root-only",
+              "only root@pam may set, copy or remove what gives a container access to its host: {reserved}",
+              reserved));
     }
   }
 }

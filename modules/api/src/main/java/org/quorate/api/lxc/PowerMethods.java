@@ -1,6 +1,7 @@
 package org.quorate.api.lxc;
 
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -8,7 +9,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.GuestPowerMethods;
-import org.quorate.api.guests.StatusRow;
+import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.ha.manage.commands.HaGuestRules;
@@ -35,7 +36,9 @@ record PowerMethods(Containers containers, HaGuestRules ha) implements MethodSet
             "List what prevents a container from starting on this node. The container may be on another node.",
             Parameters.none(),
             ContainerMethods.AUDIT,
-            call -> StatusRow.of(containers.startCheck().of(call.vmid()))),
+            Answering.with(
+                ObstacleAnswer.class,
+                call -> ObstacleAnswer.of(containers.startCheck().of(call.vmid())))),
         power.method(
             "start",
             "Start the container.",

@@ -4,7 +4,7 @@ import static org.quorate.api.lxc.ContainerParameters.CONTAINER;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -19,6 +19,7 @@ import org.quorate.api.guests.GuestTasks;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.driver.Containers;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.operations.tasks.TaskBody;
@@ -78,7 +79,7 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
             "Get the usage of the container's file systems.",
             Parameters.none(),
             Permission.rootOnly(),
-            this::df),
+            Answering.withList(MountUsage.class, this::df)),
         new Method(
             Verb.POST,
             OWN + "fsck",
@@ -172,28 +173,25 @@ record VolumeMethods(Containers containers, BandwidthLimit speed) implements Met
     for (String parameter : List.of(TARGET_KEY, TARGET_DIGEST)) {
       if (call.optional(TARGET).isEmpty() && call.optional(parameter).isPresent()) {
         throw ApiException.parameter(
-            parameter, "Only a reassignment takes this option: add target-vmid.");
+            parameter,
+            Message.of(
+                "container.reassignment-only-option",
+                "Only a reassignment takes this option: add target-vmid."));
       }
     }
     return shared().move(call, "move_volume", VOLUME);
   }
 
-  private Object df(Call call) throws IOException, InterruptedException {
+  private List<MountUsage> df(Call call) throws IOException, InterruptedException {
     return containers.disks().df(call.vmid()).stream()
         .map(
             one ->
-                Map.of(
-                    "mp",
+                new MountUsage(
                     one.mount().key(),
-                    VOLUME,
                     one.mount().source(),
-                    "path",
                     one.mount().path(),
-                    "total",
                     one.size(),
-                    "used",
                     one.used(),
-                    "avail",
                     one.available()))
         .toList();
   }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
@@ -13,6 +14,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.lxc.migration.IncomingContainers;
 import org.quorate.guest.migration.Migration;
@@ -38,7 +40,7 @@ public record ContainerTargetMethods(Containers containers) implements MethodSet
             OBSTACLES,
             "List what keeps another node's container from starting on this node",
             Parameters.builder(),
-            this::obstacles),
+            Answering.with(ObstacleAnswer.class, this::obstacles)),
         method(
             Verb.POST,
             INCOMING,
@@ -103,12 +105,8 @@ public record ContainerTargetMethods(Containers containers) implements MethodSet
         call.vmid(), new MigrationId(call.string("id")), new NodeName(call.string("source")));
   }
 
-  private Object obstacles(Call call) throws IOException, InterruptedException {
-    return Map.of(
-        "obstacles",
-        containers.startCheck().of(call.vmid()).obstacles().stream()
-            .map(one -> Map.of("kind", one.kind().word(), "name", one.name(), "text", one.text()))
-            .toList());
+  private ObstacleAnswer obstacles(Call call) throws IOException, InterruptedException {
+    return ObstacleAnswer.of(containers.startCheck().of(call.vmid())).withoutTimeout();
   }
 
   private @Nullable Object allocate(Call call) throws IOException, InterruptedException {

@@ -22,6 +22,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.guest.migration.nodes.VolumeRequest;
 import org.quorate.guest.stream.StreamEndpoint;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -91,7 +92,7 @@ public record RemoteContainerTarget(NodeName node, NodeForwarder others)
       if ("stopped".equals(status.get("status"))) {
         String result = String.valueOf(status.get("exitstatus"));
         if (!result.equals("OK") && !result.startsWith("WARNINGS")) {
-          throw new Refused(result);
+          throw new Refused(Message.verbatim(result));
         }
         return;
       }
@@ -137,9 +138,10 @@ public record RemoteContainerTarget(NodeName node, NodeForwarder others)
         case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
         case NO_SUCH_METHOD ->
             throw new Refused(
-                "the Quorate release on node '"
-                    + node
-                    + "' does not support containers: upgrade that node",
+                Message.of(
+                    "container.release-unsupported",
+                    "the Quorate release on node '{node}' does not support containers: upgrade that node",
+                    node),
                 failed);
         default -> throw new Refused(failed.message(), failed);
       }

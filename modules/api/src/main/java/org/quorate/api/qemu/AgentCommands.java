@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -19,6 +20,8 @@ import org.quorate.guest.agent.GuestAgent;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
+import tools.jackson.core.type.TypeReference;
 
 /** The guest agent's commands: queries, program execution and file transfer. */
 final class AgentCommands {
@@ -91,7 +94,9 @@ final class AgentCommands {
                     "Guest agent command")
                 .build(),
             may(ALL),
-            call -> result(call, "guest-" + call.string("command"), Map.of())));
+            Answering.with(
+                AgentResult.class,
+                call -> result(call, "guest-" + call.string("command"), Map.of()))));
     for (Simple command : SIMPLE) {
       methods.add(
           new Method(
@@ -102,7 +107,8 @@ final class AgentCommands {
               command.name().equals("fsfreeze-status")
                   ? may(AUDIT, FILE_SYSTEMS, ALL)
                   : may(command.privilege(), ALL),
-              call -> result(call, "guest-" + command.name(), Map.of())));
+              Answering.with(
+                  AgentResult.class, call -> result(call, "guest-" + command.name(), Map.of()))));
     }
     methods.addAll(programs());
     methods.addAll(files());
@@ -120,7 +126,7 @@ final class AgentCommands {
                 .optional("input-data", Type.text(64 << 10), "Data to pass to standard input")
                 .build(),
             may(ALL),
-            this::exec),
+            Answering.withAnswerOf(AgentProcess.class, this::exec)),
         new Method(
             Verb.GET,
             AGENT + "/exec-status",
@@ -129,7 +135,7 @@ final class AgentCommands {
                 .required("pid", Type.integer(1, Integer.MAX_VALUE), "PID returned by 'exec'")
                 .build(),
             may(ALL),
-            this::execStatus),
+            Answering.with(new TypeReference<Map<String, OptionValue>>() {}, this::execStatus)),
         new Method(
             Verb.POST,
             AGENT + "/set-user-password",
@@ -140,14 +146,15 @@ final class AgentCommands {
                 .optional("crypted", Type.BOOLEAN, "The password is a crypt(3) hash")
                 .build(),
             may(ALL),
-            call ->
-                Map.of(
-                    "result",
-                    agent(call)
-                        .setPassword(
-                            call.string("username"),
-                            call.string("password"),
-                            call.flag("crypted", false)))));
+            Answering.with(
+                AgentResult.class,
+                call ->
+                    AgentResult.of(
+                        agent(call)
+                            .setPassword(
+                                call.string("username"),
+                                call.string("password"),
+                                call.flag("crypted", false))))));
   }
 
   private List<Method> files() {
@@ -187,20 +194,14 @@ final class AgentCommands {
   private Object exec(Call call) throws IOException, InterruptedException {
     List<String> words = call.list("command");
     if (words.isEmpty()) {
-      throw ApiException.parameter("command", "specify a program and its arguments");
+      throw ApiException.parameter(
+          "command", Message.of("agent.no-program", "specify a program and its arguments"));
     }
     return agent(call).exec(words, call.optional("input-data"));
   }
 
-  private Object execStatus(Call call) throws IOException, InterruptedException {
-    Map<String, Object> status = new LinkedHashMap<>();
-    agent(call)
-        .execStatus(call.integer("pid", 0))
-        .forEach(
-            (key, value) ->
-                status.put(
-                    key, value instanceof Boolean flag ? Integer.valueOf(flag ? 1 : 0) : value));
-    return status;
+  private Map<String, OptionValue> execStatus(Call call) throws IOException, InterruptedException {
+    return OptionValue.ofAll(agent(call).execStatus(call.integer("pid", 0)));
   }
 
   private Object read(Call call) throws IOException, InterruptedException {
@@ -227,9 +228,9 @@ final class AgentCommands {
     return null;
   }
 
-  private Object result(Call call, String command, Map<String, ?> arguments)
+  private AgentResult result(Call call, String command, Map<String, ?> arguments)
       throws IOException, InterruptedException {
-    return Map.of("result", ask(call, command, arguments));
+    return AgentResult.of(ask(call, command, arguments));
   }
 
   private Object ask(Call call, String command, Map<String, ?> arguments)
@@ -238,23 +239,36 @@ final class AgentCommands {
     try {
       return guests.agents().ask(call.vmid(), command, arguments, AgentOperations.timeout(command));
     } catch (GuestAgent.CommandRejected no) {
-      String text = "the guest agent refused " + command + ": " + ErrorText.describe(no);
+      Message text =
+          Message.of(
+              "agent.refused",
+              "the guest agent refused {command}: {cause}",
+              command,
+              ErrorText.message(no));
       // The request names the file, so the guest's words for a missing one stay.
       throw command.equals("guest-file-open")
-          ? ApiException.remote(500, Message.verbatim(text), Map.of())
+          ? ApiException.remote(500, text, Map.of())
           : ApiException.failed(text);
     } catch (AgentChannel.Busy busy) {
       throw new ApiException(
-          503, "QEMU guest agent is busy, the command was not sent: " + ErrorText.describe(busy));
+          503,
+          Message.of(
+              "agent.busy",
+              "QEMU guest agent is busy, the command was not sent: {cause}",
+              ErrorText.message(busy)));
     } catch (IOException silent) {
       throw ApiException.failed(
-          "QEMU guest agent is not running: "
-              + ErrorText.describe(silent)
-              + " (install qemu-guest-agent in the guest and set 'agent' to 1)");
+          Message.of(
+              "agent.not-running",
+              "QEMU guest agent is not running: {cause} (install qemu-guest-agent in the guest and set 'agent' to 1)",
+              ErrorText.message(silent)));
     }
   }
 
   private static Permission may(String... privileges) {
     return Permission.anyOn("/vms/{vmid}", privileges);
   }
+
+  /** The guest agent's answer to the start of a program. */
+  record AgentProcess(long pid) {}
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -13,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.agent.AgentChannel;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 
 /** The methods of the QEMU guest agent. */
@@ -45,10 +47,10 @@ final class AgentMethods {
                     "Timeout in seconds (default: 3)")
                 .build(),
             Permission.anyOn("/vms/{vmid}", "VM.GuestAgent.Audit", "VM.GuestAgent.Unrestricted"),
-            this::ping));
+            Answering.with(AgentResult.class, this::ping)));
   }
 
-  private Object ping(Call call) throws IOException, InterruptedException {
+  private AgentResult ping(Call call) throws IOException, InterruptedException {
     try {
       guests
           .agents()
@@ -56,10 +58,17 @@ final class AgentMethods {
     } catch (AgentChannel.Busy busy) {
       throw new ApiException(
           UNAVAILABLE,
-          "QEMU guest agent is busy, the command was not sent: " + ErrorText.describe(busy));
+          Message.of(
+              "agent.busy",
+              "QEMU guest agent is busy, the command was not sent: {cause}",
+              ErrorText.message(busy)));
     } catch (IOException silent) {
-      throw ApiException.failed("QEMU guest agent is not running: " + ErrorText.describe(silent));
+      throw ApiException.failed(
+          Message.of(
+              "agent.ping-failed",
+              "QEMU guest agent is not running: {cause}",
+              ErrorText.message(silent)));
     }
-    return Map.of("result", Map.of());
+    return AgentResult.of(Map.of());
   }
 }

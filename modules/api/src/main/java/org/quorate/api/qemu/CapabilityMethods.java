@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
@@ -43,7 +44,7 @@ public final class CapabilityMethods implements MethodSet {
                 "custom models only if the caller has Sys.Audit on /nodes, or a Mapping privilege on"
                     + " /mapping/cpu/NAME",
                 CapabilityMethods::isVisible),
-            this::types),
+            Answering.withList(CpuModelRow.class, this::types)),
         method(
             PATH + "cpu-flags",
             "List the CPU flags that can be set for a VM.",
@@ -55,7 +56,7 @@ public final class CapabilityMethods implements MethodSet {
             "List the available machine types.",
             architecture,
             Permission.anyUser(),
-            this::boards),
+            Answering.withList(MachineTypeRow.class, this::boards)),
         method(
             PATH + "migration",
             "Get the migration capabilities: the state that a live migration transfers besides"
@@ -96,14 +97,13 @@ public final class CapabilityMethods implements MethodSet {
     return call.optional("arch").filter("aarch64"::equals).isPresent();
   }
 
-  private Object types(Call call) throws IOException, InterruptedException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  private List<CpuModelRow> types(Call call) throws IOException, InterruptedException {
+    List<CpuModelRow> rows = new ArrayList<>();
     if (isForeign(call)) {
       return rows;
     }
     for (var type : qemu.cpuTypes()) {
-      rows.add(
-          Map.of("name", type.name(), "vendor", type.vendor(), "custom", type.custom() ? 1 : 0));
+      rows.add(new CpuModelRow(type.name(), type.vendor(), type.custom()));
     }
     return rows;
   }
@@ -116,14 +116,18 @@ public final class CapabilityMethods implements MethodSet {
             .toList();
   }
 
-  private Object boards(Call call) throws IOException, InterruptedException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  private List<MachineTypeRow> boards(Call call) throws IOException, InterruptedException {
+    List<MachineTypeRow> rows = new ArrayList<>();
     if (isForeign(call)) {
       return rows;
     }
     for (var machine : qemu.machines()) {
-      rows.add(Map.of("id", machine.id(), "type", machine.chipset(), "version", machine.version()));
+      rows.add(new MachineTypeRow(machine.id(), machine.chipset(), machine.version()));
     }
     return rows;
   }
+
+  record CpuModelRow(String name, String vendor, boolean custom) {}
+
+  record MachineTypeRow(String id, String type, String version) {}
 }

@@ -1,12 +1,10 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -15,9 +13,10 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.GuestView;
+import org.quorate.api.guests.PendingOption;
 import org.quorate.api.rights.VolumeRights;
-import org.quorate.guest.cloudinit.CloudInit;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
 
@@ -40,7 +39,7 @@ final class CloudInitMethods {
             "List the cloud-init options with their current and pending values.",
             Parameters.none(),
             MAY_LOOK,
-            this::pending),
+            Answering.withList(PendingOption.class, this::pending)),
         new Method(
             Verb.PUT,
             DRIVE,
@@ -62,19 +61,16 @@ final class CloudInitMethods {
             this::dump));
   }
 
-  private Object pending(Call call) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (CloudInit.Row each : guests.cloudInit().rows(call.vmid())) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("key", each.key());
-      each.value().ifPresent(value -> row.put("value", GuestOptions.json(each.key(), value)));
-      each.pending().ifPresent(value -> row.put("pending", GuestOptions.json(each.key(), value)));
-      if (each.deleted()) {
-        row.put("delete", 1);
-      }
-      rows.add(row);
-    }
-    return rows;
+  private List<PendingOption> pending(Call call) throws IOException {
+    return guests.cloudInit().rows(call.vmid()).stream()
+        .map(
+            row ->
+                new PendingOption(
+                    row.key(),
+                    row.value().map(value -> GuestOptions.json(row.key(), value)),
+                    row.pending().map(value -> GuestOptions.json(row.key(), value)),
+                    row.deleted() ? 1 : 0))
+        .toList();
   }
 
   /** No other method shows a snippet's content, and snippets often hold credentials. */
@@ -83,7 +79,8 @@ final class CloudInitMethods {
     if (snippet.isPresent()) {
       String guest = "/vms/" + call.vmid();
       if (!call.may(guest, "VM.Config.Cloudinit")) {
-        throw ApiException.denied(guest + ", VM.Config.Cloudinit");
+        throw ApiException.denied(
+            Message.of("cloudinit.snippet-privilege", "{path}, VM.Config.Cloudinit", guest));
       }
       VolumeRights.require(call, VolumeId.parse(snippet.get()), new VolumeRights.Use.Snippet());
     }

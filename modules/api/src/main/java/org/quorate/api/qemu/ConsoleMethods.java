@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -13,9 +13,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.console.ConsoleOffer;
 import org.quorate.api.console.ConsoleTarget;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /** A guest's display and serial ports: a ticket first, then the WebSocket that it opens. */
@@ -45,7 +47,7 @@ public final class ConsoleMethods implements MethodSet {
                     "Also return a password, although the VNC server does not require one")
                 .build(),
             MAY,
-            this::screen),
+            Answering.with(ConsoleOffer.class, this::screen)),
         new Method(
             Verb.POST,
             QemuMethods.GUEST + "/termproxy",
@@ -57,7 +59,7 @@ public final class ConsoleMethods implements MethodSet {
                     "Serial port (default: the first one)")
                 .build(),
             MAY,
-            this::terminal),
+            Answering.with(ConsoleOffer.class, this::terminal)),
         consoles.socket(QemuMethods.GUEST, MAY),
         new Method(
             Verb.POST,
@@ -67,28 +69,28 @@ public final class ConsoleMethods implements MethodSet {
             MAY,
             call -> {
               throw new ApiException(
-                  501, "remote SPICE access is not supported yet: use the VNC console (vncproxy)");
+                  501,
+                  Message.of(
+                      "console.spice-unsupported",
+                      "remote SPICE access is not supported yet: use the VNC console (vncproxy)"));
             }));
   }
 
-  private Object screen(Call call) throws IOException {
+  private ConsoleOffer screen(Call call) throws IOException {
     requireRunning(call.vmid());
     Path socket = guests.consoles().screen(call.vmid());
     if (!Files.exists(socket)) {
       throw ApiException.failed(
-          "VM "
-              + call.vmid()
-              + " has no VNC console: it has no display (vga), or was started by Quorate 0.1.0;"
-              + " try its serial console with 'qm terminal'");
+          Message.of(
+              "console.no-display",
+              "VM {vmid} has no VNC console: it has no display (vga), or was started by Quorate 0.1.0; try its serial console with 'qm terminal'",
+              call.vmid()));
     }
-    Map<String, Object> answer = promised(call, new ConsoleTarget.Screen(socket));
-    if (call.flag("generate-password", false)) {
-      answer.put("password", String.valueOf(answer.get("ticket")).substring(7, 15));
-    }
-    return answer;
+    ConsoleOffer offer = promised(call, new ConsoleTarget.Screen(socket));
+    return call.flag("generate-password", false) ? offer.withPassword() : offer;
   }
 
-  private Object terminal(Call call) throws IOException {
+  private ConsoleOffer terminal(Call call) throws IOException {
     VmId vmid = call.vmid();
     requireRunning(vmid);
     for (int port = 0; port < 4; port++) {
@@ -98,24 +100,23 @@ public final class ConsoleMethods implements MethodSet {
       }
     }
     throw ApiException.failed(
-        "VM "
-            + vmid
-            + " has no such serial port: add one with 'qm set "
-            + vmid
-            + " --serial0 socket' and restart the VM");
+        Message.of(
+            "console.no-serial-port",
+            "VM {vmid} has no such serial port: add one with 'qm set {vmid} --serial0 socket' and restart the VM",
+            vmid));
   }
 
   private void requireRunning(VmId vmid) throws IOException {
     guests.driver().requireNotHeld(vmid);
     guests.misplaced().requireHere(vmid);
     if (!guests.driver().running(vmid)) {
-      throw ApiException.failed("VM " + vmid + " not running");
+      throw ApiException.failed(Message.of("console.vm-stopped", "VM {vmid} not running", vmid));
     }
   }
 
-  private Map<String, Object> promised(Call call, ConsoleTarget shown) {
-    Map<String, Object> answer = consoles.offer(call, call.vmid().toString(), shown);
-    answer.put("cert", guests.consoles().caCertificate());
-    return answer;
+  private ConsoleOffer promised(Call call, ConsoleTarget shown) {
+    return consoles
+        .offer(call, call.vmid().toString(), shown)
+        .withCertificate(guests.consoles().caCertificate());
   }
 }

@@ -22,6 +22,7 @@ import org.quorate.guest.ConfigChange;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -148,7 +149,8 @@ record DiskMethods(Guests guests, BandwidthLimit speed) implements MethodSet {
   private @Nullable Object unlink(Call call) throws IOException, InterruptedException {
     for (String disk : call.list("idlist")) {
       if (!disk.matches(ANY_DISK)) {
-        throw ApiException.parameter("idlist", "'" + disk + "' is not a disk.");
+        throw ApiException.parameter(
+            "idlist", Message.of("guest-request.not-a-disk", "'{disk}' is not a disk.", disk));
       }
     }
     guests
@@ -170,7 +172,8 @@ record DiskMethods(Guests guests, BandwidthLimit speed) implements MethodSet {
     VmId vmid = call.vmid();
     Path file = Path.of(call.string("source"));
     if (!file.isAbsolute()) {
-      throw ApiException.parameter("source", "The path must be absolute.");
+      throw ApiException.parameter(
+          "source", Message.of("guest-request.relative-path", "The path must be absolute."));
     }
     StorageId storage = new StorageId(call.string("storage"));
     Optional<DiskFormat> format = call.optional("format").map(DiskFormat::parse);
@@ -179,9 +182,10 @@ record DiskMethods(Guests guests, BandwidthLimit speed) implements MethodSet {
     if (drive.filter(key -> !key.matches(DISK) || config.get(key).isPresent()).isPresent()) {
       throw ApiException.parameter(
           "target-disk",
-          "'"
-              + drive.get()
-              + "' is not a free drive. Choose another, or omit it to get an unused disk.");
+          Message.of(
+              "guest-request.drive-taken",
+              "'{drive}' is not a free drive. Choose another, or omit it to get an unused disk.",
+              drive.get()));
     }
     return GuestTasks.start(
         call,
@@ -200,7 +204,8 @@ record DiskMethods(Guests guests, BandwidthLimit speed) implements MethodSet {
     VmId vmid = call.vmid();
     Path file = Path.of(call.string("manifest"));
     if (!file.isAbsolute()) {
-      throw ApiException.parameter("manifest", "The path must be absolute.");
+      throw ApiException.parameter(
+          "manifest", Message.of("guest-request.relative-path", "The path must be absolute."));
     }
     OvfMachine machine = guests.ovf().read(file);
     if (call.flag("dryrun", false)) {

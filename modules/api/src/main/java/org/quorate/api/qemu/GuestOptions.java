@@ -16,6 +16,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
 
 /** A guest's options as parameters of methods, and as JSON in answers. */
 final class GuestOptions {
@@ -80,24 +81,24 @@ final class GuestOptions {
   }
 
   /** The values as JSON: numbers where the option is a number or a boolean, else text. */
-  static Map<String, Object> json(
+  static Map<String, OptionValue> json(
       SortedMap<String, String> values, String description, VmConfig config) {
-    Map<String, Object> json = new LinkedHashMap<>();
+    Map<String, OptionValue> json = new LinkedHashMap<>();
     values.forEach((key, value) -> json.put(key, json(key, value)));
     if (!description.isEmpty()) {
-      json.put("description", description);
+      json.put("description", OptionValue.of(description));
     }
-    json.put("digest", config.digest());
+    json.put("digest", OptionValue.of(config.digest()));
     return json;
   }
 
-  static Object json(String key, String stored) {
+  static OptionValue json(String key, String stored) {
     return ConfigParameters.json(
         key, VmOption.of(key).map(VmOption::kind).orElse(null), GuestView.value(key, stored));
   }
 
   /** A snapshot's configuration, with the digest of the whole file. */
-  static Object snapshot(VmConfig config, String name) {
+  static Map<String, OptionValue> snapshot(VmConfig config, String name) {
     return json(
         config.snapshot(name).orElseThrow(() -> ObjectKind.SNAPSHOT.missing(name)),
         config.snapshotDescription(name),

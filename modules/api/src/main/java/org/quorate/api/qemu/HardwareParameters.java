@@ -11,6 +11,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.guest.qemu.DeviceTopology;
 import org.quorate.guest.qemu.RunningHardware;
+import org.quorate.model.Message;
 
 /** A running VM's hardware as the parameters of a call from a migration's source to its target. */
 final class HardwareParameters {
@@ -57,7 +58,12 @@ final class HardwareParameters {
         call.flag("kvm", false),
         call.optional("memory")
             .map(Long::parseLong)
-            .orElseThrow(() -> ApiException.parameter("memory", "It is required with 'machine'.")),
+            .orElseThrow(
+                () ->
+                    ApiException.parameter(
+                        "memory",
+                        Message.of(
+                            "migration.required-with-machine", "It is required with 'machine'."))),
         MigrationTargetMethods.mtus(call.optional("mtus").orElse("")),
         call.optional("arrangement").map(DeviceTopology::parse).orElse(DeviceTopology.FIRST),
         keys(call, MigrationTargetMethods.EJECTED));

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -21,7 +22,9 @@ import org.quorate.api.guests.GuestTasks;
 import org.quorate.guest.launch.CommandPreview;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
+import tools.jackson.core.type.TypeReference;
 
 /** The methods that control a guest's machine: pause, key presses and QEMU's monitor. */
 final class MachineMethods {
@@ -102,7 +105,7 @@ final class MachineMethods {
             "Get the paths of the VM's VNC and serial sockets on the node.",
             Parameters.none(),
             Permission.rootOnly(),
-            this::sockets),
+            Answering.with(new TypeReference<Map<String, String>>() {}, this::sockets)),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/command",
@@ -115,7 +118,7 @@ final class MachineMethods {
                         + " requirements that this node does not meet in 'missing'")
                 .build(),
             Permission.on("/vms/{vmid}", "VM.Audit"),
-            this::command));
+            Answering.with(QemuCommandAnswer.class, this::command)));
   }
 
   private @Nullable Object cleanUp(Call call) throws IOException, InterruptedException {
@@ -123,26 +126,28 @@ final class MachineMethods {
     return null;
   }
 
-  private Object sockets(Call call) throws IOException {
+  private Map<String, String> sockets(Call call) throws IOException {
     guests.driver().requireNotHeld(call.vmid());
     guests.misplaced().requireHere(call.vmid());
     if (!guests.driver().running(call.vmid())) {
-      throw ApiException.failed("VM " + call.vmid() + " is not running");
+      throw ApiException.failed(
+          Message.of("vm.not-running", "VM {vmid} is not running", call.vmid()));
     }
-    Map<String, Object> sockets = new TreeMap<>();
+    Map<String, String> sockets = new TreeMap<>();
     sockets.put("screen", guests.consoles().screen(call.vmid()).toString());
     for (int port = 0; port < SERIAL_PORTS; port++) {
       sockets.put("serial" + port, guests.consoles().serial(call.vmid(), port).toString());
     }
-    sockets.values().removeIf(path -> !Files.exists(Path.of(path.toString())));
+    sockets.values().removeIf(path -> !Files.exists(Path.of(path)));
     return sockets;
   }
 
-  private Object command(Call call) throws IOException, InterruptedException {
+  private QemuCommandAnswer command(Call call) throws IOException, InterruptedException {
     CommandPreview preview = guests.launchPlanner().preview(call.vmid());
     return call.flag("missing", false)
-        ? Map.of("words", preview.words(), "missing", preview.missing())
-        : preview.words();
+        ? new QemuCommandAnswer.CheckedQemuCommand(
+            preview.words(), preview.missing().stream().map(Message::verbatim).toList())
+        : new QemuCommandAnswer.Arguments(preview.words());
   }
 
   private Object suspend(Call call) throws IOException {
@@ -172,7 +177,11 @@ final class MachineMethods {
   private @Nullable Object press(Call call) throws IOException, InterruptedException {
     String keys = call.string("key");
     if (!KEYS.matcher(keys).matches()) {
-      throw ApiException.parameter("key", "Use QEMU key names, such as ctrl-alt-delete, ret or a.");
+      throw ApiException.parameter(
+          "key",
+          Message.of(
+              "console.invalid-key-name",
+              "Use QEMU key names, such as ctrl-alt-delete, ret or a."));
     }
     guests.machines().press(call.vmid(), List.of(keys.split("-")), QemuMethods.ignoreLock(call));
     return null;

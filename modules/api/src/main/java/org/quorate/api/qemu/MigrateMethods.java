@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -20,7 +21,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.AllocationRights;
 import org.quorate.api.guests.GuestMigrateMethods;
-import org.quorate.guest.config.Drive;
+import org.quorate.api.qemu.MigrationEstimate.MigrationTime;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.migration.MigrationForecast;
 import org.quorate.guest.migration.MigrationOptions;
@@ -34,6 +35,7 @@ import org.quorate.guest.migration.nodes.Cidr;
 import org.quorate.guest.qemu.CpuBaseline;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaRequests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.TaskBody;
@@ -51,7 +53,8 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
 
   List<Method> methods() {
     return List.of(
-        GuestMigrateMethods.preconditions(MIGRATE, this::preconditions),
+        GuestMigrateMethods.preconditions(
+            MIGRATE, Answering.with(VmMigrationTargets.class, this::preconditions)),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/obstacles",
@@ -78,28 +81,29 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
                             "Drives that the migration copies: scsi0,sata1"))
                 .build(),
             MAY,
-            call -> Map.of("missing", obstacles(call))),
+            Answering.with(
+                UnmetRequirements.class, call -> new UnmetRequirements(obstacles(call)))),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/volume",
             "Look up a VM's volume on this node. The VM may be on another node.",
             Parameters.builder().required("volume", Type.text(1024), "Volume ID").build(),
             MAY,
-            this::findVolume),
+            Answering.with(TargetVolume.class, this::findVolume)),
         new Method(
             Verb.GET,
             QemuMethods.GUEST + "/quorate/migration-forecast",
             "Measure a running VM's dirty page rate and estimate the migration time.",
             Parameters.none(),
             MAY,
-            this::forecast),
+            Answering.with(MigrationEstimate.class, this::forecast)),
         new Method(
             Verb.GET,
             "/nodes/{node}/quorate/cpu-baseline",
             "Get the best CPU model that all nodes support.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            call -> baseline()),
+            Answering.with(CommonCpuModel.class, call -> baseline())),
         new Method(
             Verb.POST,
             MIGRATE,
@@ -152,9 +156,11 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
             shared().migrate("qmigrate", this::plan)));
   }
 
-  private List<String> obstacles(Call call) throws IOException, InterruptedException {
+  private List<Message> obstacles(Call call) throws IOException, InterruptedException {
     if (call.optional(HardwareParameters.MACHINE).isEmpty()) {
-      return guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false));
+      return guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false)).stream()
+          .map(Message::verbatim)
+          .toList();
     }
     Arrival arrival =
         new Arrival(
@@ -165,29 +171,18 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
     return guests.migrationConditions().arrivals().obstacles(call.vmid(), arrival);
   }
 
-  private Object findVolume(Call call) throws IOException {
-    Map<String, Object> answer = new TreeMap<>();
-    guests
-        .volumeLookup()
-        .find(call.vmid(), VolumeId.parse(call.string("volume")))
-        .ifPresent(
-            found -> {
-              answer.put("size", found.size().bytes());
-              found.changed().ifPresent(time -> answer.put("mtime", time.getEpochSecond()));
-              found.copy().ifPresent(kind -> answer.put("copy", kind));
-            });
-    return answer;
+  private TargetVolume findVolume(Call call) throws IOException {
+    return TargetVolume.of(
+        guests.volumeLookup().find(call.vmid(), VolumeId.parse(call.string("volume"))));
   }
 
-  private Object baseline() throws IOException {
+  private CommonCpuModel baseline() throws IOException {
     Map<String, Set<String>> told = new TreeMap<>(guests.migrationConditions().cpuFlags());
     List<String> silent = new ArrayList<>(told.keySet());
     silent.removeIf(node -> !told.getOrDefault(node, Set.of()).isEmpty());
     told.keySet().removeAll(silent);
     CpuBaseline best = CpuBaseline.of(told);
-    Map<String, List<String>> lacking = new TreeMap<>();
-    best.lacking().forEach((node, flags) -> lacking.put(node, List.copyOf(flags)));
-    return Map.of("type", best.type(), "next", best.next(), "lacking", lacking, "silent", silent);
+    return new CommonCpuModel(best.type(), best.next(), best.lacking(), silent);
   }
 
   private GuestMigrateMethods shared() {
@@ -213,9 +208,10 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
       if (plan.copiesDisks()) {
         throw ApiException.parameter(
             "with-local-disks",
-            "VM "
-                + vmid
-                + " is managed by HA, so its disks must be available on every node: move them first.");
+            Message.of(
+                "migration.local-disks-under-ha",
+                "VM {vmid} is managed by HA, so its disks must be available on every node: move them first.",
+                vmid));
       }
     }
     return log -> guests.migrator().migrate(plan, log);
@@ -230,8 +226,9 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
     if (insecure && !MigrationOptions.isInsecure(datacenter.get())) {
       throw ApiException.parameter(
           TYPE,
-          "Only root may use unencrypted migration: set 'migration: type=insecure' in"
-              + " datacenter.cfg to allow it for all users.");
+          Message.of(
+              "migration.insecure-root-only",
+              "Only root may use unencrypted migration: set 'migration: type=insecure' in datacenter.cfg to allow it for all users."));
     }
   }
 
@@ -240,7 +237,7 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
    * memory would then be sent unencrypted against the caller's wish, or over another network.
    */
   private void ignoreTransferOptions(Call call, VmId vmid) {
-    String reason = shared().migratedByHa(vmid);
+    Message reason = shared().migratedByHa(vmid);
     boolean insecure = MigrationOptions.isInsecure(datacenter.get());
     Map<String, String> encryption =
         Map.of(TYPE, insecure ? "insecure" : "secure", "migration_network", "");
@@ -248,14 +245,18 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
         (option, usual) -> {
           if (insecure && call.differs(option, usual)) {
             throw ApiException.parameter(
-                option, reason + ", which disable encryption: omit this option.");
+                option,
+                Message.of(
+                    "migration.insecure-under-ha",
+                    "{reason}, which disable encryption: omit this option.",
+                    reason));
           }
-          call.ignore(option, usual, reason);
+          call.ignore(option, usual, reason.text());
         });
-    call.ignore("bwlimit", "0", reason);
-    call.ignore("compressed", "0", reason);
-    call.ignore("auto-converge", "1", reason);
-    call.ignore("post-copy", "0", reason);
+    call.ignore("bwlimit", "0", reason.text());
+    call.ignore("compressed", "0", reason.text());
+    call.ignore("auto-converge", "1", reason.text());
+    call.ignore("post-copy", "0", reason.text());
   }
 
   private MigrationOptions transferOptions(Call call, VmConfig config) {
@@ -272,31 +273,26 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
   }
 
   /** Estimates for the bandwidth limit, or else for typical network speeds. */
-  private Object forecast(Call call) throws IOException, InterruptedException {
+  private MigrationEstimate forecast(Call call) throws IOException, InterruptedException {
     VmId vmid = call.vmid();
     long limit =
         MigrationOptions.of(-1, Optional.empty(), guests.config(vmid).values(), datacenter.get())
             .bytesPerSecond();
-    Map<String, Long> speeds = new LinkedHashMap<>();
+    Map<Message, Long> speeds = new LinkedHashMap<>();
     if (limit > 0) {
-      speeds.put("the limit of " + limit / 1024 + " KiB/s", limit);
+      speeds.put(
+          Message.of("migration.speed-limit", "the limit of {limit} KiB/s", limit / 1024), limit);
     } else {
-      speeds.put("1 Gbit/s", GIGABIT);
-      speeds.put("10 Gbit/s", 10 * GIGABIT);
+      speeds.put(Message.of("migration.link-speed", "{speed} Gbit/s", 1), GIGABIT);
+      speeds.put(Message.of("migration.link-speed", "{speed} Gbit/s", 10), 10 * GIGABIT);
     }
     MigrationForecast forecast = guests.liveMigration().forecast(vmid);
-    List<Map<String, Object>> times = new ArrayList<>();
-    speeds.forEach(
-        (speed, bytes) -> {
-          Map<String, Object> time = new LinkedHashMap<>(Map.of("speed", speed));
-          forecast.seconds(bytes).ifPresent(seconds -> time.put("seconds", seconds));
-          times.add(time);
-        });
-    return Map.of(
-        "memory", forecast.memoryBytes(), "dirtied", forecast.dirtiedBytes(), "times", times);
+    List<MigrationTime> times = new ArrayList<>();
+    speeds.forEach((speed, bytes) -> times.add(new MigrationTime(speed, forecast.seconds(bytes))));
+    return new MigrationEstimate(forecast.memoryBytes(), forecast.dirtiedBytes(), times);
   }
 
-  private Object preconditions(Call call) throws IOException {
+  private VmMigrationTargets preconditions(Call call) throws IOException {
     VmId vmid = call.vmid();
     VmConfig config = guests.config(vmid);
     MigrationPreconditions conditions = guests.migrationConditions();
@@ -305,27 +301,11 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
         MigrationOptions.of(-1, Optional.empty(), config.values(), datacenter.get());
     GuestMigrateMethods.Forecast forecast =
         node -> conditions.forecast(vmid, config, node, running, options);
-    Map<String, Object> answer = shared().targets(call, running, '_', forecast);
-    answer.put("local_disks", localDisks(config));
-    answer.put("local_resources", conditions.localDevices(config));
-    answer.put("mapped-resources", List.of());
-    answer.put("mapped-resource-info", Map.of());
-    answer.put("has-dbus-vmstate", 0);
-    return answer;
+    return VmMigrationTargets.of(
+        shared().targets(call, running, forecast),
+        conditions.localDrives(config),
+        conditions.localDevices(config));
   }
 
-  private List<Map<String, Object>> localDisks(VmConfig config) throws IOException {
-    List<Map<String, Object>> disks = new ArrayList<>();
-    for (Drive drive : guests.migrationConditions().localDrives(config)) {
-      disks.add(
-          Map.of(
-              "volid",
-              drive.volume().map(String::valueOf).orElse(""),
-              "drivename",
-              drive.key(),
-              "cdrom",
-              drive.cdrom() ? 1 : 0));
-    }
-    return disks;
-  }
+  record UnmetRequirements(List<Message> missing) {}
 }

@@ -11,6 +11,7 @@ import org.quorate.guest.migration.check.MigrationPreconditions;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -37,7 +38,9 @@ public record MigrationObstacles(
             VmId.parse(sid.name()), ContainerConfig.parse(config), target);
       }
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
-      return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target);
+      return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target).stream()
+          .map(Message::text)
+          .toList();
     } catch (InvalidInput broken) {
       return List.of("its configuration cannot be read: " + ErrorText.describe(broken));
     }
@@ -59,7 +62,7 @@ public record MigrationObstacles(
   @Override
   public Optional<String> machineType(ServiceId sid, NodeName home, NodeName target) {
     return GuestType.VM.matches(sid)
-        ? machines.obstacle(VmId.parse(sid.name()), home, target)
+        ? machines.obstacle(VmId.parse(sid.name()), home, target).map(Message::text)
         : Optional.empty();
   }
 }

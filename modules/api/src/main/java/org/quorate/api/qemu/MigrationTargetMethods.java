@@ -24,6 +24,7 @@ import org.quorate.guest.migration.nodes.DiskRequest;
 import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode.Resumption;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -157,7 +158,11 @@ final class MigrationTargetMethods {
             (disk, bytes) -> {
               if (!bytes.matches("[0-9]{1,15}")) {
                 throw ApiException.parameter(
-                    "disks", "'" + bytes + "' is not a valid size in bytes.");
+                    "disks",
+                    Message.of(
+                        "migration.invalid-size",
+                        "'{bytes}' is not a valid size in bytes.",
+                        bytes));
               }
               Optional<StorageId> to = Optional.ofNullable(storages.get(disk)).map(StorageId::new);
               rooms.put(disk, new DiskRequest(Long.parseLong(bytes), to));
@@ -170,7 +175,9 @@ final class MigrationTargetMethods {
     Map<String, String> values = new TreeMap<>();
     for (String disk : text.isEmpty() ? new String[0] : text.split(",")) {
       if (!disk.matches("[a-z]{2,10}[0-9]{1,2}=[A-Za-z0-9_.-]{1,100}")) {
-        throw ApiException.parameter(parameter, "Use the format scsi0=…,virtio1=….");
+        throw ApiException.parameter(
+            parameter,
+            Message.of("migration.invalid-disk-list", "Use the format scsi0=…,virtio1=…."));
       }
       int equals = disk.indexOf('=');
       values.put(disk.substring(0, equals), disk.substring(equals + 1));
@@ -222,7 +229,9 @@ final class MigrationTargetMethods {
     Map<String, Integer> mtus = new TreeMap<>();
     for (String card : text.isEmpty() ? new String[0] : text.split(",")) {
       if (!card.matches("net[0-9]{1,2}=[0-9]{1,5}")) {
-        throw ApiException.parameter("mtus", "Use the format net0=9000,net1=1400.");
+        throw ApiException.parameter(
+            "mtus",
+            Message.of("migration.invalid-mtu-list", "Use the format net0=9000,net1=1400."));
       }
       int equals = card.indexOf('=');
       mtus.put(card.substring(0, equals), Integer.parseInt(card.substring(equals + 1)));
@@ -234,9 +243,10 @@ final class MigrationTargetMethods {
     if (!protection.covers(vmid)) {
       throw new ApiException(
           NOT_YET,
-          "quorate-ha on this node is not ready to manage vm:"
-              + vmid
-              + ": its LRM lock and a watchdog are required, see 'ha-manager status'");
+          Message.of(
+              "migration.target-unprotected",
+              "quorate-ha on this node is not ready to manage vm:{vmid}: its LRM lock and a watchdog are required, see 'ha-manager status'",
+              vmid));
     }
   }
 

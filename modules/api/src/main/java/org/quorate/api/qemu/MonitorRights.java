@@ -4,6 +4,7 @@ import java.util.Set;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Permission;
+import org.quorate.model.Message;
 
 /** Decides who may send which command to QEMU's monitor. Unknown commands are root@pam's. */
 final class MonitorRights {
@@ -41,7 +42,7 @@ final class MonitorRights {
     String command = line.strip().split("[ /]", 2)[0];
     boolean oneLine = line.strip().chars().noneMatch(Character::isISOControl);
     if (!oneLine || (!READING.contains(command) && !CHANGING.contains(command))) {
-      throw ApiException.denied("user != root@pam");
+      throw ApiException.denied(Message.of("guest-request.monitor-root-only", "user != root@pam"));
     }
     if (CHANGING.contains(command)) {
       call.require("/vms/" + call.vmid(), "Sys.Modify");

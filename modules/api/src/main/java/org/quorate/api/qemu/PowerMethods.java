@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
@@ -11,7 +12,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.guests.GuestPowerMethods;
-import org.quorate.api.guests.StatusRow;
+import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
@@ -47,7 +48,7 @@ final class PowerMethods {
             "List what prevents a VM from starting on this node. The VM may be on another node.",
             Parameters.none(),
             Permission.on(GuestRights.VM, "VM.Audit"),
-            this::startCheck),
+            Answering.with(ObstacleAnswer.class, this::startCheck)),
         power.method(
             "start",
             "Start the VM.",
@@ -123,8 +124,8 @@ final class PowerMethods {
         .optional("ha", Type.BOOLEAN, "The call comes from the HA manager; root@pam only");
   }
 
-  private Object startCheck(Call call) throws IOException, InterruptedException {
-    return StatusRow.of(guests.startCheck().of(call.vmid()));
+  private ObstacleAnswer startCheck(Call call) throws IOException, InterruptedException {
+    return ObstacleAnswer.of(guests.startCheck().of(call.vmid()));
   }
 
   private static StartOverrides overrides(Call call) {

@@ -8,6 +8,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.migration.check.ArrivalCheck;
 import org.quorate.guest.migration.check.NodeMachines;
 import org.quorate.health.node.NodeReporter;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -44,7 +45,7 @@ public record PublishedMachines(ClusterView cluster) {
   }
 
   /** Why the VM cannot migrate live to that node; empty if nothing is known. */
-  Optional<String> obstacle(VmId vmid, NodeName home, NodeName target) {
+  Optional<Message> obstacle(VmId vmid, NodeName home, NodeName target) {
     return of(home)
         .flatMap(here -> of(target).flatMap(there -> here.obstacle(vmid, target, there)));
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
@@ -28,10 +29,12 @@ import org.quorate.api.guests.FirstStart;
 import org.quorate.api.guests.GuestRegistrations;
 import org.quorate.api.guests.GuestStarter;
 import org.quorate.api.guests.GuestTasks;
+import org.quorate.api.guests.PendingOption;
 import org.quorate.api.guests.PoolParameters;
 import org.quorate.api.guests.RemovalMethods;
 import org.quorate.api.guests.RepeatedRights;
 import org.quorate.api.guests.SnapshotMethods;
+import org.quorate.api.guests.StatusRow;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.GuestStatus;
 import org.quorate.guest.config.Drive;
@@ -41,10 +44,12 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.model.json.OptionValue;
 
 /** Creates, changes and queries guests; {@link PowerMethods} has their power operations. */
 public final class QemuMethods implements MethodSet {
@@ -136,7 +141,7 @@ public final class QemuMethods implements MethodSet {
                 .optional("full", Type.BOOLEAN, "Query QEMU for the full status of running VMs")
                 .build(),
             Permission.rows(GuestRights.VM, "VM.Audit"),
-            this::list),
+            Answering.withList(StatusRow.class, this::list)),
         new Method(
             Verb.GET,
             GUEST,
@@ -173,14 +178,14 @@ public final class QemuMethods implements MethodSet {
                 .optional("snapshot", Type.text(40), "Return the configuration of this snapshot")
                 .build(),
             MAY_LOOK,
-            this::config),
+            Answering.with(ConfigParameters.OPTIONS, this::config)),
         new Method(
             Verb.GET,
             GUEST + "/pending",
             "Get the VM's configuration with current and pending values listed separately.",
             Parameters.none(),
             MAY_LOOK,
-            this::pending),
+            Answering.withList(PendingOption.class, this::pending)),
         new Method(
             Verb.GET,
             GUEST + "/status",
@@ -203,7 +208,7 @@ public final class QemuMethods implements MethodSet {
             "Get the VM's status.",
             Parameters.none(),
             MAY_LOOK,
-            this::current));
+            Answering.with(VmStatusAnswer.class, this::current)));
   }
 
   private List<Method> changing() {
@@ -313,35 +318,39 @@ public final class QemuMethods implements MethodSet {
     return rows;
   }
 
-  private Object list(Call call) throws IOException, InterruptedException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  private List<StatusRow> list(Call call) throws IOException, InterruptedException {
+    List<StatusRow> rows = new ArrayList<>();
     for (GuestStatus guest : guests.driver().list()) {
       // QEMU is queried only for guests that the caller may see.
       boolean ask =
           call.flag("full", false)
               && guest.run().isPresent()
               && call.may("/vms/" + guest.vmid(), "VM.Audit");
-      rows.add(GuestRows.row(ask ? guests.driver().status(guest.vmid()) : guest));
+      rows.add(StatusRow.of(GuestType.VM, ask ? guests.driver().status(guest.vmid()) : guest, 0));
     }
-    guests.misplaced().find().forEach((vmid, owner) -> rows.add(GuestRows.misplaced(vmid, owner)));
+    guests
+        .misplaced()
+        .find()
+        .forEach((vmid, owner) -> rows.add(StatusRow.ofMisplaced(GuestType.VM, vmid, owner)));
     return rows;
   }
 
-  private Object current(Call call) throws IOException, InterruptedException {
+  private VmStatusAnswer current(Call call) throws IOException, InterruptedException {
     SortedMap<VmId, Optional<NodeName>> misplaced = guests.misplaced().find();
     if (misplaced.containsKey(call.vmid())) {
-      return GuestRows.misplaced(call.vmid(), misplaced.get(call.vmid()));
+      return new VmStatusAnswer(
+          StatusRow.ofMisplaced(GuestType.VM, call.vmid(), misplaced.get(call.vmid())),
+          null,
+          false);
     }
     GuestStatus guest = guests.driver().status(call.vmid());
-    Map<String, Object> row = GuestRows.row(guest);
-    row.put("ha", Map.of("managed", ha.managed(GuestType.VM.service(call.vmid())) ? 1 : 0));
-    if (guest.agent()) {
-      row.put("agent", 1);
-    }
-    return row;
+    return new VmStatusAnswer(
+        StatusRow.of(GuestType.VM, guest, 0),
+        new StatusRow.HaManagement(ha.managed(GuestType.VM.service(call.vmid()))),
+        guest.agent());
   }
 
-  private Object config(Call call) throws IOException {
+  private Map<String, OptionValue> config(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
     if (call.optional("snapshot").isPresent()) {
       return GuestOptions.snapshot(config, call.string("snapshot"));
@@ -353,7 +362,7 @@ public final class QemuMethods implements MethodSet {
     return GuestOptions.json(values, config.description(), config);
   }
 
-  private Object pending(Call call) throws IOException {
+  private List<PendingOption> pending(Call call) throws IOException {
     VmConfig config = guests.config(call.vmid());
     return ConfigParameters.pending(
         GuestOptions.json(config.values(), config.description(), config),
@@ -380,7 +389,11 @@ public final class QemuMethods implements MethodSet {
 
     if (Drive.in(new TreeMap<>(wanted.set())).stream().anyMatch(Drive::isImport)) {
       // A copy can take hours.
-      GuestTasks.await(call, "qmconfig", "the import", log -> apply(call, wanted, log));
+      GuestTasks.await(
+          call,
+          "qmconfig",
+          Message.of("guest-request.import", "the import"),
+          log -> apply(call, wanted, log));
     } else {
       apply(call, wanted, Progress.SILENT);
     }

@@ -1,7 +1,6 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +28,14 @@ import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.CpuFlags;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ErrorText;
-import org.quorate.storage.DiskSize;
+import org.quorate.model.json.JsonData;
 import org.quorate.storage.VolumeId;
 
 /** The client for another node's {@link MigrationTargetMethods}, called as root. */
@@ -71,7 +71,7 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   @Override
-  public List<String> obstacles(VmId vmid, boolean running) throws IOException {
+  public List<Message> obstacles(VmId vmid, boolean running) throws IOException {
     String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/obstacles";
     try {
       return missing(call(Verb.GET, url, Map.of("running", running ? "1" : "0")));
@@ -84,7 +84,7 @@ final class RemoteTargetNode implements TargetNode {
   }
 
   @Override
-  public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
+  public Optional<List<Message>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
     Map<String, String> parameters = HardwareParameters.of(arrival.hardware());
     arrival.network().ifPresent(cidr -> parameters.put("network", cidr));
     if (!arrival.needsFreeMemory()) {
@@ -106,9 +106,9 @@ final class RemoteTargetNode implements TargetNode {
     }
   }
 
-  private List<String> missing(Map<?, ?> answer) throws IOException {
-    if (answer.get("missing") instanceof List<?> missing) {
-      return missing.stream().map(String::valueOf).toList();
+  private List<Message> missing(Map<?, ?> answer) throws IOException {
+    if (answer.get("missing") instanceof List<?>) {
+      return JsonData.read(answer, MigrateMethods.UnmetRequirements.class).missing();
     }
     throw new IOException("node '" + node + "' did not report what it lacks for the VM");
   }
@@ -139,8 +139,12 @@ final class RemoteTargetNode implements TargetNode {
       answer = call(Verb.GET, url, Map.of());
     } catch (Refused failed) {
       throw new Refused(
-          "cannot query node '%s' for the disks of VM %s (Quorate 0.2.0 and earlier do not report them): %s"
-              .formatted(node, vmid, ErrorText.describe(failed)),
+          Message.of(
+              "migration.target-disks-unknown",
+              "cannot query node '{node}' for the disks of VM {vmid} (Quorate 0.2.0 and earlier do not report them): {cause}",
+              node,
+              vmid,
+              ErrorText.message(failed)),
           failed);
     }
     return ObstacleAnswer.read(node, answer);
@@ -150,16 +154,7 @@ final class RemoteTargetNode implements TargetNode {
   public Optional<FoundVolume> findVolume(VmId vmid, VolumeId volume) throws IOException {
     String url = "/nodes/" + node + "/qemu/" + vmid + "/quorate/volume";
     Map<?, ?> answer = call(Verb.GET, url, Map.of("volume", volume.toString()));
-    if (!(answer.get("size") instanceof Number size)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new FoundVolume(
-            new DiskSize(size.longValue()),
-            answer.get("mtime") instanceof Number seconds
-                ? Optional.of(Instant.ofEpochSecond(seconds.longValue()))
-                : Optional.empty(),
-            answer.get("copy") instanceof String kind ? Optional.of(kind) : Optional.empty()));
+    return JsonData.read(answer, TargetVolume.class).found();
   }
 
   @Override

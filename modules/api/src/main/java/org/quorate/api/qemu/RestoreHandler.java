@@ -13,6 +13,7 @@ import org.quorate.guest.backup.Restores;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 
@@ -47,12 +48,19 @@ record RestoreHandler(
 
   /** A restored VM has the options of its backup. */
   private static void ignoreOptions(Call call, VmConfig saved) {
-    String remedy = "change it after the restore with 'qm set'";
+
     for (String key : GuestOptions.givenAtCreation(call).keySet()) {
       if (call.extra().containsKey(key) || (GUARDS.contains(key) && call.differs(key, "0"))) {
-        throw ApiException.parameter(key, "cannot be set during a restore: " + remedy + ".");
+        throw ApiException.parameter(
+            key,
+            Message.of(
+                "guest-request.not-during-restore",
+                "cannot be set during a restore: change it after the restore with 'qm set'."));
       }
-      call.ignore(key, saved.get(key).orElse("0"), "the backup's value applies; " + remedy);
+      call.ignore(
+          key,
+          saved.get(key).orElse("0"),
+          "the backup's value applies; change it after the restore with 'qm set'");
     }
   }
 

@@ -9,6 +9,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
@@ -27,8 +28,12 @@ record SnippetRights(Call call, OptionRights.Configs configs) {
       String storage = "/storage/" + snippet.storage();
       if (!call.may(storage, VolumeRights.ALLOCATE) && isForeign(snippet)) {
         throw ApiException.denied(
-            "%s, %s: '%s' belongs to a guest that you cannot access. Use your own copy"
-                .formatted(storage, VolumeRights.ALLOCATE, snippet));
+            Message.of(
+                "cloudinit.foreign-snippet",
+                "{path}, {privilege}: '{snippet}' belongs to a guest that you cannot access. Use your own copy",
+                storage,
+                VolumeRights.ALLOCATE,
+                snippet));
       }
     }
   }

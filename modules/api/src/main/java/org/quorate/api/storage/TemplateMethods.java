@@ -3,9 +3,8 @@ package org.quorate.api.storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -13,13 +12,11 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
-import org.quorate.guest.lxc.catalog.Appliance;
 import org.quorate.guest.lxc.catalog.DebianTemplate;
 import org.quorate.guest.lxc.catalog.Mirror;
 import org.quorate.guest.lxc.catalog.Mirrors;
 import org.quorate.guest.lxc.catalog.TemplateCatalog;
 import org.quorate.model.StorageId;
-import org.quorate.storage.download.Download;
 
 /** Container templates on mirrors, and the mirrors themselves. */
 public final class TemplateMethods implements MethodSet {
@@ -47,7 +44,7 @@ public final class TemplateMethods implements MethodSet {
                 .optional("section", Type.text(64), "Only list this section, such as system")
                 .build(),
             Permission.anyUser(),
-            this::available),
+            Answering.withList(OfferedTemplate.class, this::available)),
         new Method(
             Verb.POST,
             INDEX,
@@ -81,7 +78,7 @@ public final class TemplateMethods implements MethodSet {
             "List the template mirrors.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> mirrorRows()),
+            Answering.withList(TemplateMirrorRow.class, call -> mirrorRows())),
         new Method(
             Verb.POST,
             MIRRORS,
@@ -115,20 +112,11 @@ public final class TemplateMethods implements MethodSet {
             }));
   }
 
-  private Object available(Call call) throws IOException {
+  private List<OfferedTemplate> available(Call call) throws IOException {
     return catalog.available().stream()
         .filter(one -> call.optional("section").map(one.section()::equals).orElse(true))
-        .map(TemplateMethods::row)
+        .map(OfferedTemplate::of)
         .toList();
-  }
-
-  private static Map<String, String> row(Appliance appliance) {
-    Map<String, String> row = new TreeMap<>(appliance.fields());
-    row.put("template", appliance.template());
-    row.put("section", appliance.section());
-    row.put("location", Download.shown(appliance.location()));
-    row.put("source", appliance.mirror().index().toString());
-    return row;
   }
 
   private Object download(Call call) throws IOException {
@@ -145,17 +133,13 @@ public final class TemplateMethods implements MethodSet {
   }
 
   /** An invalid mirror is a row with only {@code error}. */
-  private Object mirrorRows() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (Mirror mirror : mirrors.list(problem -> rows.add(Map.of("error", problem)))) {
+  private List<TemplateMirrorRow> mirrorRows() throws IOException {
+    List<TemplateMirrorRow> rows = new ArrayList<>();
+    for (Mirror mirror :
+        mirrors.list(problem -> rows.add(new TemplateMirrorRow(null, null, null, problem)))) {
       rows.add(
-          Map.of(
-              "id",
-              mirror.id(),
-              "url",
-              mirror.index().toString(),
-              "verify-signature",
-              mirror.keyring().isPresent() ? 1 : 0));
+          new TemplateMirrorRow(
+              mirror.id(), mirror.index().toString(), mirror.keyring().isPresent(), null));
     }
     return rows;
   }

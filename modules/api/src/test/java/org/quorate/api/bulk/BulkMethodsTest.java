@@ -53,6 +53,7 @@ import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.host.system.HaAbsence;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -193,8 +194,8 @@ class BulkMethodsTest {
     public TargetNode target(NodeName node) {
       return new TargetNode() {
         @Override
-        public List<String> obstacles(VmId vmid, boolean running) {
-          return others.getOrDefault(node, List.of());
+        public List<Message> obstacles(VmId vmid, boolean running) {
+          return others.getOrDefault(node, List.of()).stream().map(Message::verbatim).toList();
         }
 
         @Override

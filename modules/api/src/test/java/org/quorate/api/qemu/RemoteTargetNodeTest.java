@@ -22,6 +22,7 @@ import org.quorate.guest.migration.nodes.StreamAddress;
 import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.DeviceTopology;
 import org.quorate.guest.qemu.RunningHardware;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -102,7 +103,7 @@ class RemoteTargetNodeTest {
     Arrival arrival = new Arrival(HARDWARE, Set.of("scsi0"), Optional.empty(), true);
     VmId vmid = MIGRATION.vmid();
     assertThat(answering(Map.of("missing", List.of("no"))).arrivalObstacles(vmid, arrival))
-        .hasValue(List.of("no"));
+        .hasValue(List.of(Message.verbatim("no")));
     assertThat(calls)
         .containsExactly(
             "GET /nodes/node2/qemu/100/quorate/obstacles {machine=pc-i440fx-7.2, kvm=0,"

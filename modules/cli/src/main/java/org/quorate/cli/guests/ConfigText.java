@@ -5,9 +5,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.guests.PendingOption;
 import org.quorate.api.local.CommandSession;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PercentText;
+import org.quorate.model.json.CodedText;
+import org.quorate.model.json.JsonData;
+import org.quorate.model.json.OptionValue;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -33,22 +37,20 @@ public final class ConfigText {
    * One line for each current, pending and deleted value: {@code cur}, {@code new}, {@code del}.
    */
   public static int pending(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof List<?> rows) {
-      for (Object one : rows) {
-        Map<?, ?> row = (Map<?, ?>) one;
-        String key = text(row.get("key"));
-        if (row.get("value") instanceof List<?> rawLines) {
-          for (Object line : rawLines) {
-            List<?> pair = (List<?>) line;
-            value(session, "cur", text(pair.getFirst()), pair.getLast());
-          }
-        } else if (!key.equals("digest")) {
-          value(session, "cur", key, row.get("value"));
+    for (PendingOption row : JsonData.readList(answer, PendingOption.class)) {
+      String key = row.key();
+      Object current = row.value().map(OptionValue::plain).orElse(null);
+      if (current instanceof List<?> rawLines) {
+        for (Object line : rawLines) {
+          List<?> pair = (List<?>) line;
+          value(session, "cur", text(pair.getFirst()), pair.getLast());
         }
-        value(session, "new", key, row.get("pending"));
-        if (row.get("delete") != null) {
-          session.out().println("del " + key);
-        }
+      } else if (!key.equals("digest")) {
+        value(session, "cur", key, current);
+      }
+      value(session, "new", key, row.pending().orElse(null));
+      if (row.delete() != 0) {
+        session.out().println("del " + key);
       }
     }
     return 0;
@@ -106,8 +108,10 @@ public final class ConfigText {
   }
 
   /** Prints every field of a status. */
-  public static void fields(CommandSession session, Map<?, ?> status) {
-    values(session, "", status);
+  public static void fields(CommandSession session, @Nullable Object answer) {
+    if (CodedText.omit(answer) instanceof Map<?, ?> status) {
+      values(session, "", status);
+    }
   }
 
   private static String text(@Nullable Object value) {

@@ -5,14 +5,15 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.SnapshotRow;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.GuestType;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -47,44 +48,42 @@ public final class SnapshotCommands {
 
   /** Prints each snapshot below its parent. */
   private static int tree(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof List<?> rows) {
-      Set<String> names = new HashSet<>();
-      rows.forEach(row -> names.add(text((Map<?, ?>) row, "name")));
-      Set<String> shown = new HashSet<>();
-      for (Object row : rows) {
-        if (!names.contains(text((Map<?, ?>) row, "parent"))) {
-          branch(session, rows, (Map<?, ?>) row, "", shown);
-        }
+    List<SnapshotRow> rows = JsonData.readList(answer, SnapshotRow.class);
+    Set<String> names = new HashSet<>();
+    rows.forEach(row -> names.add(row.name()));
+    Set<String> shown = new HashSet<>();
+    for (SnapshotRow row : rows) {
+      if (!names.contains(row.parent().orElse(""))) {
+        branch(session, rows, row, "", shown);
       }
     }
     return 0;
   }
 
   private static void branch(
-      CommandSession session, List<?> rows, Map<?, ?> row, String indent, Set<String> shown) {
-    String name = text(row, "name");
+      CommandSession session,
+      List<SnapshotRow> rows,
+      SnapshotRow row,
+      String indent,
+      Set<String> shown) {
+    String name = row.name();
     if (!shown.add(name)) {
       return; // a manually edited file may contain a cycle
     }
     String time =
-        row.get("snaptime") instanceof Number seconds
-            ? TIME.format(Instant.ofEpochSecond(seconds.longValue()).atZone(ZoneId.systemDefault()))
+        row.snaptime() instanceof Long seconds
+            ? TIME.format(Instant.ofEpochSecond(seconds).atZone(ZoneId.systemDefault()))
             : "";
-    String description = text(row, "description").strip().replace("\n", " ");
+    String description = row.description().strip().replace("\n", " ");
     String line =
         String.format(
             "%s`-> %-24s %-20s %s",
             indent, name, time, description.isEmpty() ? "no-description" : description);
     session.out().println(line);
-    for (Object child : rows) {
-      if (text((Map<?, ?>) child, "parent").equals(name)) {
-        branch(session, rows, (Map<?, ?>) child, indent + " ", shown);
+    for (SnapshotRow child : rows) {
+      if (child.parent().orElse("").equals(name)) {
+        branch(session, rows, child, indent + " ", shown);
       }
     }
-  }
-
-  private static String text(Map<?, ?> row, String key) {
-    Object value = row.get(key);
-    return value == null ? "" : value.toString();
   }
 }

@@ -6,10 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.guests.StatusRow;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.lxc.ContainerMethods;
+import org.quorate.api.lxc.MountUsage;
 import org.quorate.cli.guests.ConfigText;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** Containers as text, in the columns and lines that scripts parse. */
@@ -22,16 +25,16 @@ final class ContainerText {
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     // Written in one piece, because each print is a separate frame.
     StringBuilder lines = new StringBuilder(line("VMID", "Status", "Lock", "Name"));
-    rows(answer).stream()
-        .sorted(Comparator.comparingLong(row -> number(row, "vmid")))
+    JsonData.readList(answer, StatusRow.class).stream()
+        .sorted(Comparator.comparing(StatusRow::vmid))
         .forEach(
             row ->
                 lines.append(
                     line(
-                        text(row, "vmid"),
-                        text(row, "status"),
-                        row.containsKey("held") ? "held" : text(row, "lock"),
-                        text(row, "name"))));
+                        row.vmid().toString(),
+                        row.status(),
+                        row.held().isPresent() ? "held" : row.lock().orElse(""),
+                        row.name())));
     session.out().print(lines);
     return 0;
   }
@@ -41,16 +44,13 @@ final class ContainerText {
   }
 
   static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> status) {
-      if (ConfigText.isVerbose(parsed)) {
-        ConfigText.fields(session, status);
-        return 0;
-      }
-      session.out().println("status: " + text(status, "status"));
-      if (status.get("status-reason") != null) {
-        session.out().println("reason: " + text(status, "status-reason"));
-      }
+    if (ConfigText.isVerbose(parsed)) {
+      ConfigText.fields(session, answer);
+      return 0;
     }
+    StatusRow guest = JsonData.read(answer, StatusRow.class);
+    session.out().println("status: " + guest.status());
+    guest.statusReason().ifPresent(reason -> session.out().println("reason: " + reason));
     return 0;
   }
 
@@ -71,18 +71,18 @@ final class ContainerText {
   static int df(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     List<List<String>> table = new ArrayList<>();
     table.add(List.of("MP", "Volume", "Size", "Used", "Avail", "Use%", "Path"));
-    for (Map<?, ?> row : rows(answer)) {
-      long total = number(row, "total");
-      long used = number(row, "used");
+    for (MountUsage row : JsonData.readList(answer, MountUsage.class)) {
+      long total = row.total();
+      long used = row.used();
       table.add(
           List.of(
-              text(row, "mp"),
-              text(row, "volume"),
+              row.mp(),
+              row.volume(),
               size(total),
               size(used),
-              size(number(row, "avail")),
+              size(row.avail()),
               String.format(Locale.ROOT, "%.1f", total == 0 ? 0 : 100.0 * used / total),
-              text(row, "path")));
+              row.path()));
     }
     StringBuilder format = new StringBuilder();
     for (int column = 0; column < table.getFirst().size() - 1; column++) {
@@ -105,25 +105,11 @@ final class ContainerText {
   }
 
   static int cpusets(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (rows(answer).isEmpty()) {
+    var rows = JsonData.readList(answer, ContainerMethods.ContainerCpus.class);
+    if (rows.isEmpty()) {
       session.out().println("no running containers");
     }
-    rows(answer)
-        .forEach(row -> session.out().println(text(row, "vmid") + ": " + text(row, "cpus")));
+    rows.forEach(row -> session.out().println(row.vmid() + ": " + row.cpus()));
     return 0;
-  }
-
-  private static List<Map<?, ?>> rows(@Nullable Object answer) {
-    return answer instanceof List<?> rows
-        ? rows.stream().<Map<?, ?>>map(row -> (Map<?, ?>) row).toList()
-        : List.of();
-  }
-
-  private static String text(Map<?, ?> row, String key) {
-    return Objects.toString(row.get(key), "");
-  }
-
-  private static long number(Map<?, ?> row, String key) {
-    return row.get(key) instanceof Number number ? number.longValue() : 0;
   }
 }

@@ -1,10 +1,15 @@
 package org.quorate.cli.pveam;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.storage.OfferedTemplate;
+import org.quorate.api.storage.TemplateMirrorRow;
 import org.quorate.cli.output.Rows;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** Templates and mirrors as text, in the columns that scripts parse. */
@@ -14,10 +19,11 @@ final class TemplateText {
   private TemplateText() {}
 
   static int available(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    for (Map<?, ?> row : Rows.of(answer)) {
-      session.out().printf("%-15s %s%n", row.get("section"), row.get("template"));
+    List<OfferedTemplate> offered = JsonData.readList(answer, OfferedTemplate.class);
+    for (OfferedTemplate row : offered) {
+      session.out().printf("%-15s %s%n", row.section(), row.template());
     }
-    if (Rows.of(answer).isEmpty()) {
+    if (offered.isEmpty()) {
       session
           .err()
           .println(
@@ -40,17 +46,17 @@ final class TemplateText {
   static int mirrors(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     String columns = "%-20s %-10s %s%n";
     session.out().printf(columns, "NAME", "VERIFIED", "URL");
-    for (Map<?, ?> row : Rows.of(answer)) {
-      if (row.containsKey("error")) {
-        session.err().println(row.get("error"));
+    for (TemplateMirrorRow row : JsonData.readList(answer, TemplateMirrorRow.class)) {
+      if (row.error() != null) {
+        session.err().println(row.error());
       } else {
         session
             .out()
             .printf(
                 columns,
-                row.get("id"),
-                Rows.number(row, "verify-signature") == 0 ? "no" : "yes",
-                row.get("url"));
+                row.id(),
+                Objects.equals(row.verifySignature(), true) ? "yes" : "no",
+                row.url());
       }
     }
     return 0;

@@ -1,11 +1,11 @@
 package org.quorate.cli.qm;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.qemu.QemuCommandAnswer;
 import org.quorate.cli.schema.Options;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -25,13 +25,9 @@ final class ShellQuoting {
   }
 
   static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    List<String> words = new ArrayList<>();
-    if (answer instanceof Map<?, ?> preview
-        && preview.get("words") instanceof List<?> all
-        && preview.get("missing") instanceof List<?> missing) {
-      all.forEach(word -> words.add(quoted(String.valueOf(word))));
-      missing.forEach(what -> session.err().println("missing: " + what));
-    }
+    var command = JsonData.read(answer, QemuCommandAnswer.CheckedQemuCommand.class);
+    List<String> words = command.words().stream().map(ShellQuoting::quoted).toList();
+    command.missing().forEach(what -> session.err().println("missing: " + what));
     boolean pretty = Options.isOn(parsed, PRETTY, false);
     StringBuilder text = new StringBuilder();
     for (String word : words) {

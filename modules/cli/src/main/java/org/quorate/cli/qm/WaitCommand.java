@@ -2,9 +2,11 @@ package org.quorate.cli.qm;
 
 import java.util.Map;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.StatusRow;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -39,7 +41,7 @@ final class WaitCommand {
     long left = 1000L * parsed.matchedOptionValue("--timeout", Integer.MAX_VALUE / 1000);
     while (true) {
       Object status = session.calls().call(Verb.GET, path, Map.of());
-      if (status instanceof Map<?, ?> told && "stopped".equals(told.get("status"))) {
+      if (JsonData.read(status, StatusRow.class).status().equals("stopped")) {
         return 0;
       }
       left -= PAUSE_MS;

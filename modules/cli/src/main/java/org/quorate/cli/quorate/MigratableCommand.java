@@ -5,14 +5,19 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
+import org.quorate.api.guests.MigrationTargets;
+import org.quorate.api.guests.MigrationTargets.MigrationReasons;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.qemu.MigrationEstimate;
+import org.quorate.api.qemu.MigrationEstimate.MigrationTime;
 import org.quorate.cli.schema.Commands;
 import org.quorate.model.GuestType;
-import org.quorate.model.config.Flag;
+import org.quorate.model.Message;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
@@ -43,22 +48,18 @@ final class MigratableCommand {
   }
 
   /** One guest and its node's report on the possible targets. */
-  private record Row(GuestType type, String vmid, String name, String node, Map<?, ?> answer) {
-    /** A container's report has hyphens in its names. */
-    private @Nullable Object field(String name) {
-      return answer.get(type == GuestType.VM ? name : name.replace('_', '-'));
+  private record Row(
+      GuestType type, String vmid, String name, String node, MigrationTargets answer) {
+    List<String> allowed() {
+      return answer.allowedNodes();
     }
 
-    List<?> allowed() {
-      return field("allowed_nodes") instanceof List<?> nodes ? nodes : List.of();
+    Map<String, MigrationReasons> refused() {
+      return answer.notAllowedNodes();
     }
 
-    Map<?, ?> refused() {
-      return field("not_allowed_nodes") instanceof Map<?, ?> nodes ? nodes : Map.of();
-    }
-
-    Map<?, ?> unknown() {
-      return field("unknown_nodes") instanceof Map<?, ?> nodes ? nodes : Map.of();
+    Map<String, MigrationReasons> unknown() {
+      return Objects.requireNonNullElse(answer.unknownNodes(), Map.of());
     }
 
     String cell(String other) {
@@ -89,7 +90,7 @@ final class MigratableCommand {
     show(session, rows);
     if (!only.isEmpty()
         && rows.getFirst().type() == GuestType.VM
-        && isOne(rows.getFirst().answer().get("running"))) {
+        && rows.getFirst().answer().running()) {
       try {
         forecast(session, rows.getFirst());
       } catch (ApiException unknown) { // 0.1.0 on its node, or a QEMU that is busy
@@ -105,11 +106,10 @@ final class MigratableCommand {
     String vmid = String.valueOf(guest.get("vmid"));
     String node = String.valueOf(guest.get("node"));
     String path = "/nodes/" + node + "/" + type.apiName() + "/" + vmid + "/migrate";
-    Map<?, ?> answer = Map.of();
+    MigrationTargets answer = new MigrationTargets(false, List.of(), Map.of(), null);
     try {
-      if (session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> told) {
-        answer = told;
-      }
+      answer =
+          JsonData.read(session.calls().call(Verb.GET, path, Map.of()), MigrationTargets.class);
     } catch (ApiException unknown) {
       if (type == GuestType.VM || !inList) {
         throw unknown;
@@ -119,39 +119,25 @@ final class MigratableCommand {
     return new Row(type, vmid, String.valueOf(guest.get("name")), node, answer);
   }
 
-  private static boolean isOne(@Nullable Object flag) {
-    return Flag.isOn(String.valueOf(flag));
-  }
-
   /** The estimated migration time of a running VM. */
   private static void forecast(CommandSession session, Row row) {
     String path = "/nodes/" + row.node() + "/qemu/" + row.vmid() + "/quorate/migration-forecast";
-    if (session.calls().call(Verb.GET, path, Map.of()) instanceof Map<?, ?> told
-        && told.get("dirtied") instanceof Number dirtied
-        && told.get("times") instanceof List<?> times) {
-      session
-          .out()
-          .println(
-              "VM "
-                  + row.vmid()
-                  + " has a memory dirty rate of "
-                  + dirtied.longValue() / MIB
-                  + " MiB/s");
-      for (Object each : times) {
-        if (each instanceof Map<?, ?> time) {
-          session
-              .out()
-              .println(
-                  "VM "
-                      + row.vmid()
-                      + " at "
-                      + time.get("speed")
-                      + ": "
-                      + (time.get("seconds") instanceof Number seconds
-                          ? "migrates within " + seconds + " s"
-                          : "needs CPU throttling to migrate, which is applied automatically (auto-converge)"));
-        }
-      }
+    MigrationEstimate estimate =
+        JsonData.read(session.calls().call(Verb.GET, path, Map.of()), MigrationEstimate.class);
+    session
+        .out()
+        .println(
+            "VM "
+                + row.vmid()
+                + " has a memory dirty rate of "
+                + estimate.dirtied() / MIB
+                + " MiB/s");
+    for (MigrationTime time : estimate.times()) {
+      String outcome =
+          time.seconds().isPresent()
+              ? "migrates within " + time.seconds().getAsLong() + " s"
+              : "needs CPU throttling to migrate, which is applied automatically (auto-converge)";
+      session.out().println("VM " + row.vmid() + " at " + time.speed() + ": " + outcome);
     }
   }
 
@@ -159,9 +145,9 @@ final class MigratableCommand {
     TreeSet<String> nodes = new TreeSet<>();
     for (Row row : rows) {
       nodes.add(row.node());
-      row.allowed().forEach(node -> nodes.add(String.valueOf(node)));
-      row.refused().keySet().forEach(node -> nodes.add(String.valueOf(node)));
-      row.unknown().keySet().forEach(node -> nodes.add(String.valueOf(node)));
+      nodes.addAll(row.allowed());
+      nodes.addAll(row.refused().keySet());
+      nodes.addAll(row.unknown().keySet());
     }
     StringBuilder head = new StringBuilder(String.format("%10s %-20s", "VMID", "NAME"));
     nodes.forEach(node -> head.append(String.format(" %-12s", node)));
@@ -172,24 +158,23 @@ final class MigratableCommand {
       session.out().println(line.toString().stripTrailing());
     }
     for (Row row : rows) {
-      Map<?, ?> doubted = new LinkedHashMap<>(row.unknown());
+      Map<String, MigrationReasons> doubted = new LinkedHashMap<>(row.unknown());
       doubted.keySet().removeIf(row.refused()::containsKey);
       explain(session, row, row.refused(), "cannot migrate to");
       explain(session, row, doubted, "may not be able to migrate to");
     }
   }
 
-  private static void explain(CommandSession session, Row row, Map<?, ?> nodes, String verdict) {
+  private static void explain(
+      CommandSession session, Row row, Map<String, MigrationReasons> nodes, String verdict) {
     nodes.forEach(
         (node, told) -> {
-          if (told instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> reasons) {
-            for (Object reason : reasons) {
-              session
-                  .out()
-                  .println(
-                      "%s %s %s %s: %s"
-                          .formatted(row.type().label(), row.vmid(), verdict, node, reason));
-            }
+          for (Message reason : told.reasons()) {
+            session
+                .out()
+                .println(
+                    "%s %s %s %s: %s"
+                        .formatted(row.type().label(), row.vmid(), verdict, node, reason));
           }
         });
   }

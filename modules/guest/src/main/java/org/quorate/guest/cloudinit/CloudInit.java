@@ -28,6 +28,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.ActiveVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -127,9 +128,10 @@ public final class CloudInit {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "'"
-                        + part
-                        + "' is not a cloud-init configuration type: use user, network or meta"));
+                    Message.of(
+                        "cloudinit.unknown-part",
+                        "'{part}' is not a cloud-init configuration type: use user, network or meta",
+                        part)));
   }
 
   /**
@@ -143,7 +145,10 @@ public final class CloudInit {
       ConfigLock.requireUnlocked(vmid, config, false);
       if (drives(config).isEmpty()) {
         throw new Refused(
-            "VM " + vmid + " has no cloud-init drive: add one with --ide2 STORAGE:cloudinit");
+            Message.of(
+                "cloudinit.no-drive",
+                "VM {vmid} has no cloud-init drive: add one with --ide2 STORAGE:cloudinit",
+                vmid));
       }
       if (processes.find(vmid).isEmpty()) {
         try {
@@ -272,19 +277,29 @@ public final class CloudInit {
       Path file = nodeStorages.path(snippet);
       if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
         throw new Refused(
-            "cicustom: cannot read '%s': store it at '%s', or specify another snippet"
-                .formatted(snippet, file));
+            Message.of(
+                "cloudinit.snippet-unreadable",
+                "cicustom: cannot read '{snippet}': store it at '{file}', or specify another snippet",
+                snippet,
+                file));
       }
       bytes += Files.size(file);
       if (bytes > SNIPPETS.maxBytes()) {
         throw new Refused(
-            "cicustom: '%s' is too large: the limit for a VM's snippets together is %s. Shorten it, or let cloud-init download the data"
-                .formatted(snippet, SNIPPETS));
+            Message.of(
+                "cloudinit.snippet-too-large",
+                "cicustom: '{snippet}' is too large: the limit for a VM's snippets together is {limit}. Shorten it, or let cloud-init download the data",
+                snippet,
+                SNIPPETS));
       }
       try {
         texts.put(part.getKey(), SNIPPETS.readString(file));
       } catch (CharacterCodingException binary) {
-        throw new Refused("cicustom: '" + snippet + "' is not UTF-8 text: save it as UTF-8");
+        throw new Refused(
+            Message.of(
+                "cloudinit.snippet-not-utf8",
+                "cicustom: '{snippet}' is not UTF-8 text: save it as UTF-8",
+                snippet));
       }
     }
     return texts;

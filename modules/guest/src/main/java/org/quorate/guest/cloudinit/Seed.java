@@ -15,6 +15,7 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.OsType;
 import org.quorate.guest.config.SshKeys;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -50,7 +51,10 @@ public record Seed(String label, SortedMap<String, String> files) {
       case "configdrive2" -> configDrive(vmid, values, custom, user, dns);
       default ->
           throw new InvalidInput(
-              "citype '" + Quoted.of(type) + "' is not supported: use nocloud or configdrive2");
+              Message.of(
+                  "cloudinit.type-unsupported",
+                  "citype '{type}' is not supported: use nocloud or configdrive2",
+                  Quoted.of(type)));
     };
   }
 

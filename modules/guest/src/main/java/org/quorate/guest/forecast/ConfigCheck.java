@@ -23,6 +23,7 @@ import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.SectionConfig;
@@ -72,7 +73,11 @@ public final class ConfigCheck {
   public static List<Finding> of(Path directory, Optional<String> release)
       throws IOException, InterruptedException {
     if (!Files.isDirectory(directory)) {
-      throw new InvalidInput("'" + directory + "' is not a directory: specify a copy of /etc/pve");
+      throw new InvalidInput(
+          Message.of(
+              "guest-check.not-a-directory",
+              "'{directory}' is not a directory: specify a copy of /etc/pve",
+              directory));
     }
     Optional<DebianRelease> debian = release.map(DebianRelease::of);
     Host host =
@@ -86,9 +91,10 @@ public final class ConfigCheck {
     List<GuestFile> files = GuestFile.in(directory, GuestFile::entries);
     if (files.isEmpty() && GuestFile.entries(directory.resolve("nodes")).isEmpty()) {
       throw new InvalidInput(
-          "'"
-              + directory
-              + "' has neither 'nodes' nor VMID.conf files: specify a copy of /etc/pve");
+          Message.of(
+              "guest-check.no-configurations",
+              "'{directory}' has neither 'nodes' nor VMID.conf files: specify a copy of /etc/pve",
+              directory));
     }
     return files.stream().map(this::guest).toList();
   }

@@ -14,6 +14,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.NewDisks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -119,13 +120,20 @@ public final class DiskImport {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "'"
-                            + to
-                            + "' is not a valid disk name: use vm-ID-NAME, with the ID of a guest"));
+                        Message.of(
+                            "disk-import.invalid-name",
+                            "'{name}' is not a valid disk name: use vm-ID-NAME, with the ID of a guest",
+                            to)));
     Volume source =
         storages
             .find(from)
-            .orElseThrow(() -> new Refused("volume '" + from + "' does not exist on this node"));
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of(
+                            "disk-import.not-on-node",
+                            "volume '{volume}' does not exist on this node",
+                            from)));
     String name = to.name().replaceFirst(".*/", "");
     DiskFormat format =
         name.matches(".*\\.(raw|qcow2)")

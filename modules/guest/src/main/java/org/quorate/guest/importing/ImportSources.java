@@ -18,6 +18,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -71,8 +72,11 @@ public final class ImportSources {
     String source = drive.importFrom().orElseThrow();
     if (!drive.isImport()) {
       throw new InvalidInput(
-          "%s: import-from needs a new disk of size 0: use STORAGE:0,import-from=%s"
-              .formatted(drive.key(), source));
+          Message.of(
+              "disk-import.size-not-zero",
+              "{key}: import-from needs a new disk of size 0: use STORAGE:0,import-from={source}",
+              drive.key(),
+              source));
     }
     if (isDisk(drive)) {
       requireIdle(vmid, drive, disk(drive).id());
@@ -140,8 +144,11 @@ public final class ImportSources {
       // copy may have read blocks that now belong to another volume.
       if (template.isPresent()
           && (storages.find(id).isEmpty() || !remoteTemplate(id).equals(template))) {
-        throw new Refused(
-            failed(drive) + "the source template changed during the copy. Import it again");
+        throw refusal(
+            drive,
+            Message.of(
+                "disk-import.template-changed",
+                "the source template changed during the copy. Import it again"));
       }
       return made;
     } finally {
@@ -161,8 +168,13 @@ public final class ImportSources {
     String from = drive.importFrom().orElseThrow();
     if (drive.bus() == Drive.Bus.EFIDISK && size.compareTo(wanted.size()) < 0) {
       throw new InvalidInput(
-          "%s: '%s' has size %s, but these EFI variables need %s: specify the efitype of the source"
-              .formatted(drive.key(), from, size, wanted.size()));
+          Message.of(
+              "disk-import.efi-size",
+              "{key}: '{source}' has size {size}, but these EFI variables need {needed}: specify the efitype of the source",
+              drive.key(),
+              from,
+              size,
+              wanted.size()));
     }
     DiskFormat format = drive.newFormat(storages.defaultFormat(wanted.storage()));
     Volume made = guestDisks.allocate(wanted.storage(), vmid, format, size, allocated, progress);
@@ -179,8 +191,12 @@ public final class ImportSources {
     VolumeId volume = VolumeId.parse(source);
     if (volume.content() != Content.IMPORT && volume.content() != Content.IMAGES) {
       throw new InvalidInput(
-          "%s: cannot import from '%s', which has content type '%s': use a disk or a volume of content type 'import'"
-              .formatted(drive.key(), volume, volume.content().word()));
+          Message.of(
+              "disk-import.wrong-content",
+              "{key}: cannot import from '{volume}', which has content type '{content}': use a disk or a volume of content type 'import'",
+              drive.key(),
+              volume,
+              volume.content().word()));
     }
     return volume.content() == Content.IMAGES;
   }
@@ -205,7 +221,14 @@ public final class ImportSources {
     storages.requireNoBaseOfStorage(id);
     return storages
         .find(id)
-        .orElseThrow(() -> new InvalidInput(drive.key() + ": volume '" + id + "' does not exist"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "disk-import.source-missing",
+                        "{key}: volume '{volume}' does not exist",
+                        drive.key(),
+                        id)));
   }
 
   /** The guests that could change a disk. Linked clones only read their base. */
@@ -240,24 +263,45 @@ public final class ImportSources {
    */
   private void requireIdle(VmId target, Drive drive, VolumeId disk) throws IOException {
     for (VmId user : users(disk)) {
-      String failed = failed(drive) + "VM " + user + " uses it and ";
+
       NodeName node = node(user);
       if (!disk.isBase() && !node.equals(settings.node())) {
-        throw new Refused(
-            failed + "is on node '" + node + "'. Import it there, or migrate that VM here");
+        throw refusal(
+            drive,
+            Message.of(
+                "disk-import.vm-elsewhere",
+                "VM {vmid} uses it and is on node '{node}'. Import it there, or migrate that VM here",
+                user,
+                node));
       }
       if (processes.findUnlessEnded(user).isPresent()) {
-        throw new Refused(failed + "is running. Shut that VM down, or clone it");
+        throw refusal(
+            drive,
+            Message.of(
+                "disk-import.vm-running",
+                "VM {vmid} uses it and is running. Shut that VM down, or clone it",
+                user));
       }
       Optional<String> lock = store.read(node, user).flatMap(config -> config.get("lock"));
       if (lock.isPresent() && !user.equals(target)) {
-        throw new Refused(
-            failed + "is locked (" + lock.get() + "). Wait for that operation to end");
+        throw refusal(
+            drive,
+            Message.of(
+                "disk-import.vm-locked",
+                "VM {vmid} uses it and is locked ({lock}). Wait for that operation to end",
+                user,
+                lock.get()));
       }
     }
   }
 
-  private static String failed(Drive drive) {
-    return drive.key() + ": cannot import from '" + drive.importFrom().orElseThrow() + "': ";
+  private static Refused refusal(Drive drive, Message reason) {
+    return new Refused(
+        Message.of(
+            "disk-import.refused",
+            "{key}: cannot import from '{source}': {reason}",
+            drive.key(),
+            drive.importFrom().orElseThrow(),
+            reason));
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -44,12 +45,17 @@ public final class VolumeCopy {
     Optional<Content> content = DirectoryLayout.content(from);
     if (!content.equals(DirectoryLayout.content(to))) {
       throw Refused.parameter(
-          "target", "The target must have the same content type as '" + from + "'.");
+          "target",
+          Message.of(
+              "disk-import.content-differs",
+              "The target must have the same content type as '{source}'.",
+              from));
     }
     if (content.isEmpty()) {
       requireIdle(from);
     } else if (storages.files(to.storage()).find(to).isPresent()) {
-      throw new Refused("volume '" + to + "' already exists");
+      throw new Refused(
+          Message.of("disk-import.target-exists", "volume '{volume}' already exists", to));
     }
   }
 
@@ -76,7 +82,11 @@ public final class VolumeCopy {
     for (VmId user : users) {
       if (!guests.isStoppedHere(user)) {
         throw new Refused(
-            "'" + disk + "' is in use by VM " + user + ": shut the VM down, or make a full clone");
+            Message.of(
+                "disk-import.in-use",
+                "'{disk}' is in use by VM {vmid}: shut the VM down, or make a full clone",
+                disk,
+                user));
       }
     }
   }

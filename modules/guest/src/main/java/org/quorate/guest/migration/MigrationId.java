@@ -2,6 +2,7 @@ package org.quorate.guest.migration;
 
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -13,7 +14,9 @@ public record MigrationId(String value) {
 
   public MigrationId {
     if (!FORM.matcher(value).matches()) {
-      throw new InvalidInput("'" + Quoted.of(value) + "' is not a valid migration ID");
+      throw new InvalidInput(
+          Message.of(
+              "migration.invalid-id", "'{value}' is not a valid migration ID", Quoted.of(value)));
     }
   }
 

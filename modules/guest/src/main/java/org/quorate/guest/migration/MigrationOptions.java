@@ -3,6 +3,7 @@ package org.quorate.guest.migration;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
@@ -125,7 +126,9 @@ public record MigrationOptions(
   public MigrationOptions withPostCopy() {
     if (localDisks || compressed) {
       throw new InvalidInput(
-          "post-copy cannot be combined with local disks or compression: omit one of these options");
+          Message.of(
+              "migration.post-copy-conflict",
+              "post-copy cannot be combined with local disks or compression: omit one of these options"));
     }
     return new MigrationOptions(
         bytesPerSecond, downtimeMs, network, false, storages, false, false, encrypted, true);
@@ -182,7 +185,12 @@ public record MigrationOptions(
       return 0;
     }
     if (!text.get().matches("[0-9]{1,12}(\\.[0-9]{1,6})?")) {
-      throw new InvalidInput(key + " '" + Quoted.of(text.get()) + "' is not a number");
+      throw new InvalidInput(
+          Message.of(
+              "migration.not-a-number",
+              "{key} '{value}' is not a number",
+              key,
+              Quoted.of(text.get())));
     }
     return Double.parseDouble(text.get());
   }

@@ -1,5 +1,6 @@
 package org.quorate.guest.migration;
 
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -40,11 +41,16 @@ public record MigrationRequest(
   /** Refuses a request that does not fit the VM's state. */
   public void validate(boolean running) {
     if (!mayCopyDisks(running) && !storages.equals(TargetStorages.SAME)) {
-      throw Refused.parameter("targetstorage", "This option requires with-local-disks.");
+      throw Refused.parameter(
+          "targetstorage",
+          Message.of("migration.needs-local-disks", "This option requires with-local-disks."));
     }
     if (running && !online) {
       throw new Refused(
-          "VM " + vmid + " is running: use --online for a live migration, or shut it down");
+          Message.of(
+              "migration.needs-online",
+              "VM {vmid} is running: use --online for a live migration, or shut it down",
+              vmid));
     }
   }
 }

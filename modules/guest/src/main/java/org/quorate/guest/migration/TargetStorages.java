@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 
@@ -43,10 +44,10 @@ public record TargetStorages(Map<StorageId, StorageId> pairs, Optional<StorageId
       }
       if (twice) {
         throw new InvalidInput(
-            "'"
-                + Quoted.of(text)
-                + "' is not a valid storage mapping: use 1 to keep the storage IDs, a list"
-                + " SOURCE:TARGET,SOURCE:TARGET, or one target storage for all disks");
+            Message.of(
+                "migration.invalid-storage-mapping",
+                "'{value}' is not a valid storage mapping: use 1 to keep the storage IDs, a list SOURCE:TARGET,SOURCE:TARGET, or one target storage for all disks",
+                Quoted.of(text)));
       }
     }
     return new TargetStorages(pairs, others);

@@ -15,6 +15,7 @@ import org.quorate.guest.importing.DiskImport;
 import org.quorate.guest.reconfigure.GuestChange;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -65,15 +66,19 @@ public final class OvfImport {
     byte[] text = descriptor.read(0, OvfReader.MAX_BYTES + 1);
     if (text.length > OvfReader.MAX_BYTES) {
       throw new InvalidInput(
-          "'%s' is too large for an OVF descriptor: the limit is %d MiB"
-              .formatted(descriptor.label(), OvfReader.MAX_BYTES >> 20));
+          Message.of(
+              "ovf.too-large",
+              "'{file}' is too large for an OVF descriptor: the limit is {max} MiB",
+              descriptor.label(),
+              OvfReader.MAX_BYTES >> 20));
     }
     OvfMachine machine = OvfReader.read(text);
     for (OvfMachine.Disk disk : machine.disks()) {
       if (disk.file().isPresent()) {
         var size = withImage(file, disk.file().get(), image -> requireWhole(disk, image));
       } else if (disk.size().isEmpty()) {
-        throw new InvalidInput(disk.key() + " has neither an image nor a size");
+        throw new InvalidInput(
+            Message.of("ovf.empty-disk", "{key} has neither an image nor a size", disk.key()));
       }
     }
     return machine;
@@ -98,10 +103,17 @@ public final class OvfImport {
     Path image = directory.resolve(name);
     if (!Files.isReadable(image)) {
       throw new InvalidInput(
-          "'" + image + "', which the OVF descriptor references, does not exist");
+          Message.of(
+              "ovf.image-missing",
+              "'{image}', which the OVF descriptor references, does not exist",
+              image));
     }
     if (!image.toRealPath().startsWith(directory)) {
-      throw new InvalidInput("'" + image + "' points outside the OVF descriptor's directory");
+      throw new InvalidInput(
+          Message.of(
+              "ovf.image-outside",
+              "'{image}' points outside the OVF descriptor's directory",
+              image));
     }
     try (FileRange open = FileRange.open(image)) {
       return use.apply(open);
@@ -114,23 +126,22 @@ public final class OvfImport {
     long bytes = file.bytes();
     if (disk.fileBytes().filter(said -> said != bytes).isPresent()) {
       throw new InvalidInput(
-          "'"
-              + image
-              + "' has "
-              + bytes
-              + " bytes, but the OVF descriptor specifies "
-              + disk.fileBytes().get()
-              + ": copy it again");
+          Message.of(
+              "ovf.file-size-differs",
+              "'{image}' has {bytes} bytes, but the OVF descriptor specifies {expected}: copy it again",
+              image,
+              bytes,
+              disk.fileBytes().get()));
     }
     DiskSize size = ForeignImage.of(file, disk.file().orElseThrow()).size();
     if (disk.size().filter(said -> said.compareTo(size) < 0).isPresent()) {
       throw new InvalidInput(
-          "'"
-              + image
-              + "' has a virtual size of "
-              + size
-              + ", but the OVF descriptor specifies "
-              + disk.size().get());
+          Message.of(
+              "ovf.virtual-size-differs",
+              "'{image}' has a virtual size of {size}, but the OVF descriptor specifies {expected}",
+              image,
+              size,
+              disk.size().get()));
     }
     return size;
   }

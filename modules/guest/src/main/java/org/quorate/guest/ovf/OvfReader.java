@@ -18,6 +18,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DiskSize;
@@ -88,18 +89,24 @@ public final class OvfReader {
       builder.setErrorHandler(new Strict());
       return builder.parse(new ByteArrayInputStream(descriptor));
     } catch (SAXParseException broken) {
-      String where = " in line " + broken.getLineNumber();
+      int line = broken.getLineNumber();
       throw new InvalidInput(
           ErrorText.describe(broken).contains("DOCTYPE")
-              ? "the OVF descriptor has a DOCTYPE declaration"
-                  + where
-                  + ", which could reference other files: remove it"
-              : "the OVF descriptor is not well-formed"
-                  + where
-                  + ": "
-                  + ErrorText.describe(broken));
+              ? Message.of(
+                  "ovf.doctype",
+                  "the OVF descriptor has a DOCTYPE declaration in line {line}, which could reference other files: remove it",
+                  line)
+              : Message.of(
+                  "ovf.malformed",
+                  "the OVF descriptor is not well-formed in line {line}: {cause}",
+                  line,
+                  ErrorText.message(broken)));
     } catch (SAXException | IOException broken) {
-      throw new InvalidInput("the OVF descriptor cannot be read: " + ErrorText.describe(broken));
+      throw new InvalidInput(
+          Message.of(
+              "ovf.unreadable",
+              "the OVF descriptor cannot be read: {cause}",
+              ErrorText.message(broken)));
     } catch (ParserConfigurationException impossible) {
       throw new IllegalStateException(impossible);
     }
@@ -132,8 +139,12 @@ public final class OvfReader {
     if (systems.size() != 1) {
       throw new InvalidInput(
           systems.isEmpty()
-              ? "the OVF descriptor does not describe a VM: it has no VirtualSystem"
-              : "the OVF descriptor has " + systems.size() + " VMs: export them individually");
+              ? Message.of(
+                  "ovf.no-vm", "the OVF descriptor does not describe a VM: it has no VirtualSystem")
+              : Message.of(
+                  "ovf.several-vms",
+                  "the OVF descriptor has {count} VMs: export them individually",
+                  systems.size()));
     }
     Element system = systems.getFirst();
     List<Element> items = new ArrayList<>(all(system, "Item"));
@@ -191,9 +202,10 @@ public final class OvfReader {
     Matcher m = UNITS.matcher(units.strip());
     if (!m.matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(units)
-              + "' is not a valid unit in the OVF descriptor: use a unit such as 'byte * 2^20' (MiB)");
+          Message.of(
+              "ovf.invalid-unit",
+              "'{unit}' is not a valid unit in the OVF descriptor: use a unit such as 'byte * 2^20' (MiB)",
+              Quoted.of(units)));
     }
     return m.group(1) == null ? 0 : Integer.parseInt(m.group(1));
   }
@@ -205,7 +217,12 @@ public final class OvfReader {
   private static long number(String name, String text, long most) {
     if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > most || Long.parseLong(text) == 0) {
       throw new InvalidInput(
-          name + " is '" + Quoted.of(text) + "' in the OVF descriptor: it must be 1 to " + most);
+          Message.of(
+              "ovf.out-of-range",
+              "{name} is '{value}' in the OVF descriptor: it must be 1 to {max}",
+              name,
+              Quoted.of(text),
+              most));
     }
     return Long.parseLong(text);
   }
@@ -214,7 +231,9 @@ public final class OvfReader {
     String source = text(item, "HostResource");
     Element disk = named("Disk", "diskId", source.replaceFirst("^(ovf:)?/?disk/", ""));
     if (disk == null) {
-      throw new InvalidInput("the OVF descriptor has no disk '" + Quoted.of(source) + "'");
+      throw new InvalidInput(
+          Message.of(
+              "ovf.unknown-disk", "the OVF descriptor has no disk '{disk}'", Quoted.of(source)));
     }
     Optional<DiskSize> size =
         Optional.of(attribute(disk, "capacity"))
@@ -227,13 +246,16 @@ public final class OvfReader {
     }
     Element file = named("File", "id", reference);
     if (file == null) {
-      throw new InvalidInput("the OVF descriptor has no file '" + Quoted.of(reference) + "'");
+      throw new InvalidInput(
+          Message.of(
+              "ovf.unknown-file", "the OVF descriptor has no file '{file}'", Quoted.of(reference)));
     }
     if (!attribute(file, "compression").isEmpty() || !attribute(file, "chunkSize").isEmpty()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(attribute(file, "href"))
-              + "' is compressed or split into chunks: unpack it first");
+          Message.of(
+              "ovf.file-packed",
+              "'{file}' is compressed or split into chunks: unpack it first",
+              Quoted.of(attribute(file, "href"))));
     }
     String bytes = attribute(file, "size");
     return new OvfMachine.Disk(
@@ -259,10 +281,10 @@ public final class OvfReader {
     }
     if (name.isBlank() || name.startsWith(".") || name.matches(".*[/\\\\:\\p{Cntrl}].*")) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(reference)
-              + "' is not in the OVF descriptor's directory: copy the file there, and reference it"
-              + " by its name only");
+          Message.of(
+              "ovf.file-elsewhere",
+              "'{file}' is not in the OVF descriptor's directory: copy the file there, and reference it by its name only",
+              Quoted.of(reference)));
     }
     return name;
   }
@@ -280,7 +302,8 @@ public final class OvfReader {
     String free = plugged.getOrDefault(bus, 0) < PLACES.getOrDefault(bus, 0) ? bus : "scsi";
     int place = plugged.merge(free, 1, Integer::sum) - 1;
     if (place >= PLACES.getOrDefault(free, 0)) {
-      throw new InvalidInput("the OVF descriptor has more disks than a VM can have");
+      throw new InvalidInput(
+          Message.of("ovf.too-many-disks", "the OVF descriptor has more disks than a VM can have"));
     }
     return free + place;
   }

@@ -17,6 +17,7 @@ import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -289,7 +290,7 @@ public final class BulkActions {
           } else {
             boolean here = new GuestShutdown(guest, limit, force, log).run();
             if (!here && selection.follower().isPresent() && !local().contains(guest.vmid())) {
-              throw new Refused("it has left this node");
+              throw new Refused(Message.of("bulk.guest-left", "it has left this node"));
             }
           }
         };
@@ -339,7 +340,10 @@ public final class BulkActions {
           } else if (!guest.driver().canHibernate() && selection.everything()) {
             log.line("skipping " + guest.label() + ": guests of its type cannot be hibernated");
           } else if (ha.controls(guest.service())) {
-            throw new Refused("HA would restart it: change its state with 'ha-manager set' first");
+            throw new Refused(
+                Message.of(
+                    "bulk.ha-would-restart",
+                    "HA would restart it: change its state with 'ha-manager set' first"));
           } else {
             guest.driver().hibernate(guest.vmid(), storage, new GuestProgress(log, guest));
             log.line(BulkResult.HIBERNATED.line(guest.label()));

@@ -8,14 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -81,7 +80,8 @@ final class NodeEvacuation {
       throws IOException, InterruptedException {
     EvacuationDriver driver = migrations.get(leaving.driver().type());
     if (driver == null) {
-      throw new Refused("this node cannot migrate guests of its type");
+      throw new Refused(
+          Message.of("bulk.type-unsupported", "this node cannot migrate guests of its type"));
     }
     EvacuationDriver.Candidate guest = driver.candidate(leaving.vmid(), copies);
     ServiceId sid = leaving.service();
@@ -118,11 +118,11 @@ final class NodeEvacuation {
     List<NodeName> verified = new ArrayList<>();
     List<NodeName> unchecked = new ArrayList<>();
     List<NodeName> avoided = new ArrayList<>();
-    Map<NodeName, String> why = new LinkedHashMap<>();
+    Map<NodeName, Message> why = new LinkedHashMap<>();
     for (NodeName node : driver.targets()) {
       HaControl.ImpairedTarget impaired = impairments.get(node);
       if (impaired != null && impaired.barred()) {
-        why.put(node, impaired.text());
+        why.put(node, Message.verbatim(impaired.text()));
         continue;
       }
       MigrationVerdict verdict = guest.forecast(node);
@@ -147,14 +147,16 @@ final class NodeEvacuation {
   }
 
   /** A reason that several nodes all have, such as the guest's lock, is given once. */
-  private static String text(Map<NodeName, String> why) {
+  private static Message text(Map<NodeName, Message> why) {
     if (why.isEmpty()) {
-      return "there is no other node";
+      return Message.of("bulk.no-other-node", "there is no other node");
     }
-    return why.size() > 1 && Set.copyOf(why.values()).size() == 1
+    return why.size() > 1 && why.values().stream().map(Message::text).distinct().count() == 1
         ? why.values().iterator().next()
-        : why.entrySet().stream()
-            .map(node -> node.getKey() + ": " + node.getValue())
-            .collect(Collectors.joining("; "));
+        : Message.joined(
+            "; ",
+            why.entrySet().stream()
+                .map(node -> Message.verbatim(node.getKey().value()).then(": ", node.getValue()))
+                .toList());
   }
 }

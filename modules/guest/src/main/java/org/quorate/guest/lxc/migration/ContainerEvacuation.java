@@ -10,6 +10,7 @@ import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.bulk.action.EvacuationDriver;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.TargetStorages;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -43,7 +44,7 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
       @Override
       public void migrate(NodeName target, Progress progress)
           throws IOException, InterruptedException {
-        List<String> obstacles = copies ? List.of() : forecast(target).all();
+        List<Message> obstacles = copies ? List.of() : forecast(target).all();
         if (!obstacles.isEmpty()) {
           throw new Refused(obstacles.getFirst());
         }

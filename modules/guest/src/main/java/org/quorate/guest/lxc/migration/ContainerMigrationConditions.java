@@ -60,9 +60,9 @@ public record ContainerMigrationConditions(
     try {
       nodes.requireOnline(target);
     } catch (Refused offline) {
-      return MigrationVerdict.refusing(List.of(ErrorText.describe(offline)));
+      return MigrationVerdict.refusing(List.of(ErrorText.message(offline)));
     }
-    List<String> refusals = nodes.refusalsOfState(vmid, config, false);
+    List<Message> refusals = nodes.refusalsOfState(vmid, config, false);
     return refusals.isEmpty()
         ? verdict(vmid, config, target, route(vmid, config, target, mapping, noCopies))
         : MigrationVerdict.refusing(refusals);
@@ -97,7 +97,11 @@ public record ContainerMigrationConditions(
             && !processes.isRunning(vmid)
             && cluster.migratesInSinglePass(request.target());
     List<String> reasons =
-        movesFile ? route.obstacles() : verdict(vmid, config, request.target(), route).all();
+        movesFile
+            ? route.obstacles()
+            : verdict(vmid, config, request.target(), route).all().stream()
+                .map(Message::text)
+                .toList();
     if (!reasons.isEmpty()) {
       throw new Refused(
           "cannot migrate CT %s to node '%s': %s"
@@ -113,7 +117,7 @@ public record ContainerMigrationConditions(
   private MigrationVerdict verdict(
       VmId vmid, ContainerConfig config, NodeName target, VolumeRoute route) throws IOException {
     if (!route.obstacles().isEmpty()) {
-      return MigrationVerdict.refusing(route.obstacles());
+      return MigrationVerdict.refusing(route.obstacles().stream().map(Message::verbatim).toList());
     }
     List<StartObstacle> obstacles;
     try {
@@ -132,6 +136,7 @@ public record ContainerMigrationConditions(
                         || script.get().equals(obstacle.name())
                         || !obstacle.kind().isTransient())
             .map(StartObstacle::text)
+            .map(Message::verbatim)
             .toList());
   }
 

@@ -32,6 +32,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -62,20 +63,29 @@ public record ArrivalCheck(
   public RunningVm running(VmId vmid) throws IOException, InterruptedException {
     processes.holds().requireNotHeld(vmid);
     QemuProcess process =
-        processes.find(vmid).orElseThrow(() -> new Refused("VM " + vmid + " is not running"));
+        processes
+            .find(vmid)
+            .orElseThrow(
+                () -> new Refused(Message.of("vm.not-running", "VM {vmid} is not running", vmid)));
     RunningHardware hardware;
     boolean paused;
     try (QmpClient qmp = processes.qmp(vmid, QemuProcesses.QMP_LIMIT)) {
       String state = new SendingQemu(qmp).state();
       if (state.equals("paused") && processes.blocks(vmid).hasInternalPause()) {
         throw new Refused(
-            "VM " + vmid + " is paused by a disk operation: wait until it has resumed");
+            Message.of(
+                "migration.paused-by-disk-operation",
+                "VM {vmid} is paused by a disk operation: wait until it has resumed",
+                vmid));
       }
       paused = PauseState.REQUESTED.contains(state);
       if (!paused && !state.equals("running")) {
         throw new Refused(
-            "VM %s is in state '%s': it can be live-migrated only while it is running or paused"
-                .formatted(vmid, state));
+            Message.of(
+                "migration.wrong-run-state",
+                "VM {vmid} is in state '{state}': it can be live-migrated only while it is running or paused",
+                vmid,
+                state));
       }
       hardware = DeviceTopologyReader.of(process.argv(), qmp);
     }
@@ -106,16 +116,20 @@ public record ArrivalCheck(
   }
 
   /** On the target: what this node lacks to receive a VM of another node. */
-  public List<String> obstacles(VmId vmid, Arrival arrival)
+  public List<Message> obstacles(VmId vmid, Arrival arrival)
       throws IOException, InterruptedException {
-    List<String> found =
+    List<Message> found =
         new ArrayList<>(
-            launches.arrivalObstacles(
-                vmid, arrival.hardware(), arrival.copied(), arrival.needsFreeMemory()));
+            launches
+                .arrivalObstacles(
+                    vmid, arrival.hardware(), arrival.copied(), arrival.needsFreeMemory())
+                .stream()
+                .map(Message::verbatim)
+                .toList());
     try {
       var unused = Cidr.localAddress(settings.node(), cluster, arrival.network());
     } catch (Refused | InvalidInput none) {
-      found.add(ErrorText.describe(none));
+      found.add(ErrorText.message(none));
     }
     return found;
   }
@@ -134,12 +148,15 @@ public record ArrivalCheck(
       boolean needsFreeMemory)
       throws IOException {
     Arrival arrival = new Arrival(vm.hardware(), copied, network, needsFreeMemory);
-    Optional<List<String>> told = cluster.target(target).arrivalObstacles(vmid, arrival);
+    Optional<List<Message>> told = cluster.target(target).arrivalObstacles(vmid, arrival);
     if (told.isEmpty() && vm.paused()) {
       return MigrationVerdict.refusing(
           List.of(
-              "node '%s' cannot receive a paused VM: upgrade Quorate there, or run 'qm resume %s'"
-                  .formatted(target, vmid)));
+              Message.of(
+                  "migration.paused-unsupported",
+                  "node '{target}' cannot receive a paused VM: upgrade Quorate there, or run 'qm resume {vmid}'",
+                  target,
+                  vmid)));
     }
     MigrationVerdict verdict =
         told.isPresent()
@@ -153,14 +170,14 @@ public record ArrivalCheck(
       throws IOException {
     TargetNode node = cluster.target(target);
     RunningHardware hardware = arrival.hardware();
-    List<String> lacking = new ArrayList<>(node.obstacles(vmid, arrival.needsFreeMemory()));
+    List<Message> lacking = new ArrayList<>(node.obstacles(vmid, arrival.needsFreeMemory()));
     Stream.concat(arrival.copied().stream(), hardware.ejected().stream())
-        .forEach(key -> lacking.removeIf(why -> why.startsWith(key + ": ")));
+        .forEach(key -> lacking.removeIf(why -> why.text().startsWith(key + ": ")));
     // Its answer includes pending changes, for which it would not refuse a copy of local disks.
-    List<String> doubts = List.of();
+    List<Message> doubts = List.of();
     if (!arrival.copied().isEmpty()) {
       VmConfig config = store.require(vmid);
-      doubts = lacking.stream().filter(why -> mayBePending(why, config)).toList();
+      doubts = lacking.stream().filter(why -> mayBePending(why.text(), config)).toList();
     }
     lacking.removeAll(doubts);
     Set<String> machines = node.machineTypes();
@@ -170,8 +187,10 @@ public record ArrivalCheck(
         hardware.arrangement().layout() != Layout.STANDARD || cluster.migratesInSinglePass(target);
     return lacking.isEmpty() && (machines.isEmpty() || !hasLayout)
         ? MigrationVerdict.undecided(
-            "node '%s' does not report whether it supports the running VM's hardware: upgrade Quorate there"
-                .formatted(target))
+            Message.of(
+                "migration.hardware-unknown",
+                "node '{target}' does not report whether it supports the running VM's hardware: upgrade Quorate there",
+                target))
         : new MigrationVerdict(lacking, doubts);
   }
 
@@ -194,14 +213,16 @@ public record ArrivalCheck(
    * programs would crash on illegal instructions.
    */
   public MigrationVerdict sameCpu(VmId vmid, NodeName target) throws IOException {
-    String unknown =
-        "cannot determine whether the CPU of node '%s' has all features of this node's CPU"
-            .formatted(target);
+    Message unknown =
+        Message.of(
+            "migration.cpu-unknown",
+            "cannot determine whether the CPU of node '{target}' has all features of this node's CPU",
+            target);
     Set<String> there;
     try {
       there = cluster.target(target).cpuFlags();
     } catch (Refused | IOException silent) {
-      return MigrationVerdict.undecided(unknown + ": " + ErrorText.describe(silent));
+      return MigrationVerdict.undecided(unknown.then(": ", ErrorText.message(silent)));
     }
     if (there.isEmpty()) {
       return MigrationVerdict.undecided(unknown);
@@ -213,7 +234,11 @@ public record ArrivalCheck(
         missing.isEmpty()
             ? List.of()
             : List.of(
-                "VM %s has the CPU type 'host', and the CPU of node '%s' lacks %s: shut the VM down to migrate it, or use a CPU type that both nodes support"
-                    .formatted(vmid, target, String.join(", ", missing))));
+                Message.of(
+                    "migration.cpu-lacks-flags",
+                    "VM {vmid} has the CPU type 'host', and the CPU of node '{target}' lacks {flags}: shut the VM down to migrate it, or use a CPU type that both nodes support",
+                    vmid,
+                    target,
+                    missing)));
   }
 }

@@ -83,22 +83,24 @@ public final class MigrationPreconditions {
    *
    * @return empty if nothing does
    */
-  public SortedMap<String, String> obstacles(VmId vmid, VmConfig config, NodeName target)
+  public SortedMap<String, Message> obstacles(VmId vmid, VmConfig config, NodeName target)
       throws IOException {
-    SortedMap<String, String> found = new TreeMap<>();
+    SortedMap<String, Message> found = new TreeMap<>();
     StorageConfig storages = nodeStorages.config();
     for (Drive drive : Drive.in(config.values())) {
       Optional<VolumeId> volume = drive.volume();
       if (volume.isPresent()) {
         obstacle(volume.get(), drive.cdrom(), storages, target)
-            .ifPresent(why -> found.put(drive.key(), drive.key() + ": " + why));
+            .ifPresent(why -> found.put(drive.key(), ofDrive(drive, why)));
       } else if (isOnlyHere(drive)) {
         found.put(
             drive.key(),
-            drive.key()
-                + ": '"
-                + drive.device().orElseThrow()
-                + "' is a local host device: set shared=1 if every node can access it");
+            ofDrive(
+                drive,
+                Message.of(
+                    "migration.host-device",
+                    "'{device}' is a local host device: set shared=1 if every node can access it",
+                    drive.device().orElseThrow())));
       }
     }
     if (!found.isEmpty()) {
@@ -119,8 +121,10 @@ public final class MigrationPreconditions {
           found.computeIfPresent(
               drive.key(),
               (key, why) ->
-                  key
-                      + " is not replicated: migrate with --with-local-disks, or move it to a shared storage");
+                  Message.of(
+                      "migration.not-replicated",
+                      "{key} is not replicated: migrate with --with-local-disks, or move it to a shared storage",
+                      key));
         }
       }
       snapshotObstacle(config).ifPresent(why -> found.put("snapshots", why));
@@ -146,17 +150,16 @@ public final class MigrationPreconditions {
       return cdImages.unused(vmid, config);
     }
     try {
-      List<String> lacking = cluster.target(owner).obstacles(vmid, false);
-      images.removeIf(key -> lacking.stream().noneMatch(why -> why.startsWith(key + ": ")));
+      List<Message> lacking = cluster.target(owner).obstacles(vmid, false);
+      images.removeIf(key -> lacking.stream().noneMatch(why -> why.text().startsWith(key + ": ")));
       return images;
     } catch (Refused | IOException silent) {
       return Set.of();
     }
   }
 
-  private Optional<String> snapshotObstacle(VmConfig config) throws IOException {
-    return GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()))
-        .map(Message::text);
+  private Optional<Message> snapshotObstacle(VmConfig config) throws IOException {
+    return GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()));
   }
 
   /** Whether a migration to that node sends some of the guest's disks by syncing its replica. */
@@ -166,20 +169,25 @@ public final class MigrationPreconditions {
         .isEmpty();
   }
 
-  private static Optional<String> obstacle(
+  private static Optional<Message> obstacle(
       VolumeId volume, boolean image, StorageConfig storages, NodeName target) {
     Optional<StorageDefinition> storage = storages.storage(volume.storage());
     if (storage.isEmpty()) {
-      return Optional.of("the storage of '" + volume + "' does not exist");
+      return Optional.of(
+          Message.of(
+              "migration.storage-missing", "the storage of '{volume}' does not exist", volume));
     }
     if (!storage.get().shared()) {
       return Optional.of(
-          "'"
-              + volume
-              + "' is on local storage: "
-              + (image ? "eject it first" : "move it to shared storage first"));
+          image
+              ? Message.of(
+                  "migration.local-image", "'{volume}' is on local storage: eject it first", volume)
+              : Message.of(
+                  "migration.local-disk",
+                  "'{volume}' is on local storage: move it to shared storage first",
+                  volume));
     }
-    return storage.get().refusal(target).map(Message::text);
+    return storage.get().refusal(target);
   }
 
   /**
@@ -192,7 +200,7 @@ public final class MigrationPreconditions {
     if (!cluster.online().contains(target)) {
       return MigrationVerdict.refusing(List.of(notOnline(target)));
     }
-    List<String> reasons = refusalsOfState(vmid, config, false);
+    List<Message> reasons = refusalsOfState(vmid, config, false);
     if (running) {
       localDevices(config).forEach(device -> reasons.add(stays(device)));
     }
@@ -200,7 +208,7 @@ public final class MigrationPreconditions {
     VmConfig looked = copies ? copyable(vmid, config, target) : config;
     boolean copied = !looked.text().equals(config.text());
     boolean asksTarget = reasons.isEmpty();
-    List<String> disks = List.copyOf(obstacles(vmid, looked, target).values());
+    List<Message> disks = List.copyOf(obstacles(vmid, looked, target).values());
     reasons.addAll(disks);
     if (disks.isEmpty()) { // unused disks and those of snapshots count too
       boolean sends = copied || syncsReplica(vmid, config, target);
@@ -223,28 +231,30 @@ public final class MigrationPreconditions {
     try {
       there = onArrival(vmid, config, target, options, true);
     } catch (Refused no) {
-      there = MigrationVerdict.refusing(List.of(ErrorText.describe(no)));
+      there = MigrationVerdict.refusing(List.of(ErrorText.message(no)));
     } catch (TargetNode.Unreachable silent) {
       there = MigrationVerdict.unanswered(silent);
     }
-    there.refusals().stream().filter(why -> !reasons.contains(why)).forEach(reasons::add);
+    there.refusals().stream()
+        .filter(why -> reasons.stream().map(Message::text).noneMatch(why.text()::equals))
+        .forEach(reasons::add);
     return new MigrationVerdict(reasons, there.unknown());
   }
 
   /** The refusals that do not depend on the guest's hardware. */
-  public List<String> refusalsOfState(VmId vmid, GuestConfig config, boolean ignoreLock)
+  public List<Message> refusalsOfState(VmId vmid, GuestConfig config, boolean ignoreLock)
       throws IOException {
-    List<String> found = new ArrayList<>();
+    List<Message> found = new ArrayList<>();
     refusal(() -> ConfigLock.requireUnlocked(vmid, config, ignoreLock)).ifPresent(found::add);
     if (!cluster.quorate()) {
-      found.add("the cluster has no quorum: see 'pvecm status'");
+      found.add(Message.of("migration.no-quorum", "the cluster has no quorum: see 'pvecm status'"));
     }
     return found;
   }
 
   /** Refuses with the first of {@link #refusalsOfState}. */
   public void requireState(VmId vmid, GuestConfig config, boolean ignoreLock) throws IOException {
-    for (String why : refusalsOfState(vmid, config, ignoreLock)) {
+    for (Message why : refusalsOfState(vmid, config, ignoreLock)) {
       throw new Refused(why);
     }
   }
@@ -253,12 +263,12 @@ public final class MigrationPreconditions {
     void run() throws IOException;
   }
 
-  private static Optional<String> refusal(Requirement requirement) throws IOException {
+  private static Optional<Message> refusal(Requirement requirement) throws IOException {
     try {
       requirement.run();
       return Optional.empty();
     } catch (Refused no) {
-      return Optional.of(ErrorText.describe(no));
+      return Optional.of(ErrorText.message(no));
     }
   }
 
@@ -282,9 +292,13 @@ public final class MigrationPreconditions {
     try {
       vm = Uninterruptible.get(() -> arrivals.running(vmid));
     } catch (InvalidInput foreign) {
-      throw new Refused(ErrorText.describe(foreign), foreign);
+      throw new Refused(ErrorText.message(foreign), foreign);
     } catch (IOException busy) {
-      return MigrationVerdict.undecided("cannot query the VM's QEMU: " + ErrorText.describe(busy));
+      return MigrationVerdict.undecided(
+          Message.of(
+              "migration.qemu-silent",
+              "cannot query the VM's QEMU: {cause}",
+              ErrorText.message(busy)));
     }
     try {
       return arrivals.ask(vmid, target, vm, copied, options.network(), needsFreeMemory);
@@ -305,18 +319,18 @@ public final class MigrationPreconditions {
   }
 
   /** Why that node cannot receive disk copies. */
-  private List<String> withoutRoom(VmId vmid, NodeName target) {
+  private List<Message> withoutRoom(VmId vmid, NodeName target) {
     try {
       var unused = cluster.replicas(target).holding(vmid);
       return List.of();
     } catch (Refused | InvalidInput | IOException no) {
-      return List.of(ErrorText.describe(no));
+      return List.of(ErrorText.message(no));
     }
   }
 
   /** What that node lacks to start a stopped guest, but for CD images that it does without. */
   private MigrationVerdict onStart(VmId vmid, VmConfig config, NodeName target) throws IOException {
-    List<String> lacking;
+    List<Message> lacking;
     try {
       lacking = new ArrayList<>(cluster.target(target).obstacles(vmid, false));
     } catch (Refused | IOException silent) {
@@ -324,27 +338,34 @@ public final class MigrationPreconditions {
     }
     if (!lacking.isEmpty()) {
       for (String key : cdImages.unused(vmid, config)) {
-        lacking.removeIf(why -> why.startsWith(key + ": "));
+        lacking.removeIf(why -> why.text().startsWith(key + ": "));
       }
       if (syncsReplica(vmid, config, target)) { // the migration creates what is missing there
         for (Drive drive : localDrives(config)) {
-          lacking.removeIf(why -> why.startsWith(drive.key() + ": volume '"));
+          lacking.removeIf(why -> why.text().startsWith(drive.key() + ": volume '"));
         }
       }
     }
     return MigrationVerdict.refusing(lacking);
   }
 
-  private static String stays(String device) {
+  private static Message stays(String device) {
     if (device.matches("amd-sev|intel-tdx")) {
-      return device
-          + " encrypts the VM's memory with a key of this host's CPU: shut the VM down to migrate it";
+      return Message.of(
+          "migration.encrypted-memory",
+          "{device} encrypts the VM's memory with a key of this host's CPU: shut the VM down to migrate it",
+          device);
     }
     if (DriveKeys.VISIBLE_DRIVE.matcher(device).matches()) {
-      return device
-          + " has snapshot=1, and its temporary writes cannot be migrated: shut the VM down to migrate it";
+      return Message.of(
+          "migration.temporary-writes",
+          "{device} has snapshot=1, and its temporary writes cannot be migrated: shut the VM down to migrate it",
+          device);
     }
-    return device + " is a local device: delete the option, or shut the VM down to migrate it";
+    return Message.of(
+        "migration.local-device",
+        "{device} is a local device: delete the option, or shut the VM down to migrate it",
+        device);
   }
 
   /** The CPU flags of all online nodes; none for a node that does not report them. */
@@ -427,12 +448,12 @@ public final class MigrationPreconditions {
       Drive.in(config.values()).forEach(drive -> drive.volume().ifPresent(drives::add));
     }
     for (VolumeId volume : GuestDisks.owned(vmid, LostSnapshots.without(config))) {
-      Optional<String> why = obstacle(volume, false, storages, target);
+      Optional<Message> why = obstacle(volume, false, storages, target);
       if (why.isPresent() && !synced.contains(volume) && !drives.contains(volume)) {
         throw new Refused(why.get());
       }
     }
-    for (String why : obstacles(vmid, config, target).values()) {
+    for (Message why : obstacles(vmid, config, target).values()) {
       throw new Refused(why);
     }
   }
@@ -473,13 +494,19 @@ public final class MigrationPreconditions {
   public void check(VmId vmid, NodeName target, boolean ignoreLock, MigrationOptions options)
       throws IOException {
     checkHere(vmid, target, ignoreLock, options);
-    String refused = "cannot migrate VM " + vmid + " to node '" + target + "': ";
+
     try {
       // With local disks, 0.3.0 lets an administrator overcommit the target. Forecasts do not.
       boolean needsFreeMemory = !options.localDisks();
-      for (String why :
+      for (Message why :
           onArrival(vmid, store.require(vmid), target, options, needsFreeMemory).refusals()) {
-        throw new Refused(refused + why);
+        throw new Refused(
+            Message.of(
+                "migration.refused",
+                "cannot migrate VM {vmid} to node '{target}': {reason}",
+                vmid,
+                target,
+                why));
       }
     } catch (TargetNode.Unreachable starting) {
       // The migration itself retries until the node's daemon is up.
@@ -513,7 +540,12 @@ public final class MigrationPreconditions {
   /** Refuses a target that is this node, or is not online. */
   public void requireTarget(GuestType type, VmId vmid, NodeName target) {
     if (target.equals(settings.node())) {
-      throw new Refused(type.label(vmid) + " is already on node '" + target + "'");
+      throw new Refused(
+          Message.of(
+              "migration.already-there",
+              "{guest} is already on node '{target}'",
+              type.label(vmid),
+              target));
     }
     requireOnline(target);
   }
@@ -525,10 +557,12 @@ public final class MigrationPreconditions {
     }
   }
 
-  private String notOnline(NodeName target) {
+  private Message notOnline(NodeName target) {
     return cluster.nodes().contains(target) || cluster.address(target).isPresent()
-        ? "node '" + target + "' is not online: see 'pvecm status'"
-        : "no such cluster node '" + target + "': see 'pvecm nodes'";
+        ? Message.of(
+            "migration.target-offline", "node '{target}' is not online: see 'pvecm status'", target)
+        : Message.of(
+            "migration.unknown-node", "no such cluster node '{target}': see 'pvecm nodes'", target);
   }
 
   /** Refuses a guest with a disk that would not be copied, given those target storages. */
@@ -553,14 +587,21 @@ public final class MigrationPreconditions {
     copied.requireSameNames(vmid, config, target, synced);
     VmConfig left = config;
     for (Map.Entry<String, StorageId> disk : copied.except(synced).of(vmid, config).entrySet()) {
-      Optional<String> no = copied.refusal(disk.getValue(), target);
+      Optional<Message> no = copied.refusal(disk.getValue(), target);
       if (no.isPresent()) {
         throw new Refused(
-            disk.getKey() + ": " + no.get() + "; choose another storage with --targetstorage");
+            Message.of(
+                "migration.target-storage-refused",
+                "{disk}: {reason}; choose another storage with --targetstorage",
+                disk.getKey(),
+                no.get()));
       }
       if (!LostSnapshots.without(config).snapshots().isEmpty()) {
         throw new Refused(
-            disk.getKey() + " has snapshots, which are not copied: delete them first");
+            Message.of(
+                "migration.disk-has-snapshots",
+                "{disk} has snapshots, which are not copied: delete them first",
+                disk.getKey()));
       }
       left = left.without(disk.getKey());
     }
@@ -568,13 +609,18 @@ public final class MigrationPreconditions {
   }
 
   /** What prevents a migration because of the disks and devices of a VM of any node. */
-  public List<String> diskAndDeviceObstacles(VmId vmid, VmConfig config, NodeName target)
+  public List<Message> diskAndDeviceObstacles(VmId vmid, VmConfig config, NodeName target)
       throws IOException {
-    List<String> found = new ArrayList<>();
+    List<Message> found = new ArrayList<>();
     for (String device : localDevices(config)) {
-      found.add(device + " is a local device");
+      found.add(Message.of("migration.has-local-device", "{device} is a local device", device));
     }
     found.addAll(obstacles(vmid, config, target).values());
     return found;
+  }
+
+  /** The console offers a remedy by this code and that of the reason. */
+  private static Message ofDrive(Drive drive, Message reason) {
+    return Message.of("migration.drive-obstacle", "{key}: {reason}", drive.key(), reason);
   }
 }

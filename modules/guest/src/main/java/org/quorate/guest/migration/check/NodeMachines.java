@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -16,7 +17,7 @@ import org.quorate.model.VmId;
  */
 public record NodeMachines(SortedSet<String> supported, SortedMap<String, List<Integer>> running) {
   /** Why a VM that runs on this node cannot migrate live to that one; empty if nothing is known. */
-  public Optional<String> obstacle(VmId vmid, NodeName target, NodeMachines there) {
+  public Optional<Message> obstacle(VmId vmid, NodeName target, NodeMachines there) {
     return running.entrySet().stream()
         .filter(type -> type.getValue().contains(vmid.value()))
         .findFirst()
@@ -26,11 +27,14 @@ public record NodeMachines(SortedSet<String> supported, SortedMap<String, List<I
   /**
    * @param supported empty if they are unknown
    */
-  static Optional<String> obstacle(String machine, NodeName target, Set<String> supported) {
+  static Optional<Message> obstacle(String machine, NodeName target, Set<String> supported) {
     return supported.isEmpty() || supported.contains(machine)
         ? Optional.empty()
         : Optional.of(
-            "the VM runs with machine type '%s', which the QEMU of node '%s' does not have: upgrade QEMU there, or shut the VM down to migrate it"
-                .formatted(machine, target));
+            Message.of(
+                "migration.machine-type-missing",
+                "the VM runs with machine type '{machine}', which the QEMU of node '{target}' does not have: upgrade QEMU there, or shut the VM down to migrate it",
+                machine,
+                target));
   }
 }

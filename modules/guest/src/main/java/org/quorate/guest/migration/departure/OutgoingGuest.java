@@ -19,6 +19,7 @@ import org.quorate.guest.migration.nodes.TransferRoute;
 import org.quorate.guest.replication.replica.IncompleteFailover;
 import org.quorate.guest.replication.source.ReplicaHandOver;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -233,7 +234,10 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
     C config = node.store().require(vmid);
     if (!ConfigLock.isMigrating(config) || !volumes(config).equals(volumes(checked))) {
       throw new Refused(
-          "the configuration of " + guest + " was changed during its migration: try again");
+          Message.of(
+              "migration.config-changed",
+              "the configuration of {guest} was changed during its migration: try again",
+              guest));
     }
   }
 

@@ -72,35 +72,39 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
     others.removeAll(replicated);
     if (except(others).renames(vmid, config)) {
       throw new Refused(
-          "node '"
-              + there
-              + "' has a replica of VM "
-              + vmid
-              + ", which the migration reuses: omit --targetstorage, or remove the replica with"
-              + " 'pvesr delete'");
+          Message.of(
+              "migration.replica-reused",
+              "node '{node}' has a replica of VM {vmid}, which the migration reuses: omit --targetstorage, or remove the replica with 'pvesr delete'",
+              there,
+              vmid));
     }
   }
 
   /** Why that node cannot take a disk there; empty when it can, as far as storage.cfg says. */
-  public Optional<String> refusal(StorageId storage, NodeName target) throws IOException {
+  public Optional<Message> refusal(StorageId storage, NodeName target) throws IOException {
     StorageConfig known = nodeStorages.config();
     Optional<StorageDefinition> definition = known.storage(storage);
     if (definition.isEmpty()) {
-      return Optional.of(known.absence(storage).text());
+      return Optional.of(known.absence(storage));
     }
-    Optional<String> refusal = definition.get().refusal(target).map(Message::text);
+    Optional<Message> refusal = definition.get().refusal(target);
     if (refusal.isPresent()) {
       return refusal;
     }
     if (definition.get().offersLuns()) {
       return Optional.of(
-          "cannot allocate disks on storage '"
-              + storage
-              + "': its LUNs are created on the iSCSI server");
+          Message.of(
+              "migration.target-has-luns",
+              "cannot allocate disks on storage '{storage}': its LUNs are created on the iSCSI server",
+              storage));
     }
     return definition.get().content().contains("images")
         ? Optional.empty()
-        : Optional.of("storage '" + storage + "' does not have content type 'images'");
+        : Optional.of(
+            Message.of(
+                "migration.target-without-images",
+                "storage '{storage}' does not have content type 'images'",
+                storage));
   }
 
   /** The current sizes of the disks, with their target storages. */
@@ -111,12 +115,16 @@ public record CopiedDisks(Storages nodeStorages, TargetStorages storages, Set<St
       try {
         new VolumeChains(nodeStorages).require(VolumeChains.Operation.MIGRATE, volume);
       } catch (InvalidInput chained) {
-        throw new Refused(ErrorText.describe(chained));
+        throw new Refused(ErrorText.message(chained));
       }
       long now =
           nodeStorages
               .find(volume)
-              .orElseThrow(() -> new Refused("'" + volume + "' does not exist"))
+              .orElseThrow(
+                  () ->
+                      new Refused(
+                          Message.of(
+                              "migration.volume-missing", "'{volume}' does not exist", volume)))
               .size()
               .bytes();
       // A TPM state file is only as long as the data stored so far.

@@ -27,6 +27,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.ReceivedDisks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -97,7 +98,7 @@ public final class IncomingDisks {
       }
       done = true;
     } catch (InvalidInput no) {
-      throw new Refused(ErrorText.describe(no));
+      throw new Refused(ErrorText.message(no));
     } finally {
       if (!done) {
         discard(vmid);
@@ -146,15 +147,19 @@ public final class IncomingDisks {
   private void requireFreeName(VolumeId end) throws IOException {
     if (storages.find(end).isPresent()) {
       throw new Refused(
-          ("'%s' already exists on node '%s': mark the storage as shared if both nodes access the"
-                  + " same data, or remove the volume there with 'pvesm free --force 1'")
-              .formatted(end, settings.node()));
+          Message.of(
+              "migration.volume-exists",
+              "'{volume}' already exists on node '{node}': mark the storage as shared if both nodes access the same data, or remove the volume there with 'pvesm free --force 1'",
+              end,
+              settings.node()));
     }
     if (storages.reservedNames(end.storage()).contains(end.name())) {
       throw new Refused(
-          ("cannot create '%s' on node '%s': another volume of the volume group has that name."
-                  + " Remove or rename that volume, or choose another target storage")
-              .formatted(end, settings.node()));
+          Message.of(
+              "migration.volume-name-taken",
+              "cannot create '{volume}' on node '{node}': another volume of the volume group has that name. Remove or rename that volume, or choose another target storage",
+              end,
+              settings.node()));
     }
   }
 
@@ -212,7 +217,7 @@ public final class IncomingDisks {
       throws IOException, InterruptedException {
     List<Drive> drives = in(migration.vmid(), migration.id(), config);
     if (drives.isEmpty()) {
-      throw new Refused("no such migration");
+      throw new Refused(Message.of("migration.unknown", "no such migration"));
     }
     return received.listen(
         migration.vmid(), drives.stream().filter(drive -> !drive.isSeed()).toList(), address);

@@ -13,6 +13,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
@@ -41,7 +42,9 @@ public final class VolumeLookup {
   /** Empty if this node has no such volume. */
   public Optional<FoundVolume> find(VmId vmid, VolumeId volume) throws IOException {
     if (!GuestDisks.owned(vmid, store.requireOnAnyNode(vmid)).contains(volume)) {
-      throw new Refused("'" + volume + "' is not a volume of VM " + vmid);
+      throw new Refused(
+          Message.of(
+              "migration.foreign-volume", "'{volume}' is not a volume of VM {vmid}", volume, vmid));
     }
     Optional<Volume> found = nodeStorages.find(volume);
     return found.isEmpty()
@@ -57,17 +60,18 @@ public final class VolumeLookup {
         : Optional.empty();
   }
 
-  private Optional<String> copy(VmId vmid, VolumeId volume) throws IOException {
+  private Optional<Message> copy(VmId vmid, VolumeId volume) throws IOException {
     ReplicaInventory holding = new ReplicaRecords(settings.replicas()).read(vmid);
     if (Stream.concat(holding.disks().stream(), holding.arriving().stream())
         .anyMatch(disk -> disk.volume().own().equals(volume.own()))) {
-      return Optional.of("a replica");
+      return Optional.of(Message.of("migration.copy.replica", "a replica"));
     }
     if (ReplicaNames.isReserved(volume)) {
-      return Optional.of("a conflict copy or an incomplete replica");
+      return Optional.of(
+          Message.of("migration.copy.conflict", "a conflict copy or an incomplete replica"));
     }
     return diskRecords.names(vmid, volume)
-        ? Optional.of("an orphaned volume from a migration")
+        ? Optional.of(Message.of("migration.copy.orphan", "an orphaned volume from a migration"))
         : Optional.empty();
   }
 }

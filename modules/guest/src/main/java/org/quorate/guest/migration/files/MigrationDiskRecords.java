@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
@@ -56,7 +57,9 @@ public final class MigrationDiskRecords {
     public static Disk parse(String line) {
       String[] words = line.split(" ", -1);
       if (words.length < 3) {
-        throw new InvalidInput("invalid disk in a migration record: " + line);
+        throw new InvalidInput(
+            Message.of(
+                "migration.invalid-record", "invalid disk in a migration record: {line}", line));
       }
       return new Disk(words[0], VolumeId.parse(words[1]), VolumeId.parse(words[2]));
     }

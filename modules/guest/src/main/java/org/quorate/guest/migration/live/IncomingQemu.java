@@ -29,6 +29,7 @@ import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -107,7 +108,11 @@ public final class IncomingQemu {
   void endFormer(VmId vmid) throws IOException, InterruptedException {
     if (processes.find(vmid).isPresent()) {
       if (migrationRecords.incoming(vmid).isEmpty()) {
-        throw new Refused("VM " + vmid + " already has a QEMU process on this node: stop it first");
+        throw new Refused(
+            Message.of(
+                "migration.process-exists",
+                "VM {vmid} already has a QEMU process on this node: stop it first",
+                vmid));
       }
       end(vmid);
     }

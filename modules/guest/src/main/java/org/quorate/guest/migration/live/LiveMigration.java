@@ -37,6 +37,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -158,8 +159,8 @@ public final class LiveMigration {
     ArrivalCheck.RunningVm vm = conditions.arrivals().running(vmid);
     if (vm.hostCpu()) {
       MigrationVerdict cpu = conditions.arrivals().sameCpu(vmid, target);
-      cpu.unknown().forEach(progress::warn);
-      for (String why : cpu.refusals()) {
+      cpu.unknown().forEach(doubt -> progress.warn(doubt.text()));
+      for (Message why : cpu.refusals()) {
         throw new Refused(why);
       }
     }

@@ -23,6 +23,7 @@ import org.quorate.guest.migration.qmp.ReceivingQemu;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -81,9 +82,13 @@ public final class MigrationTarget {
 
   /** Records a heartbeat of the source. */
   void tell(VmId vmid, MigrationId id) throws IOException {
-    Entry mark = mine(vmid, id).orElseThrow(() -> new Refused("no such migration"));
+    Entry mark =
+        mine(vmid, id)
+            .orElseThrow(() -> new Refused(Message.of("migration.unknown", "no such migration")));
     if (!contact(mark).hears(now())) {
-      throw new Refused("the source node timed out: the migration was aborted");
+      throw new Refused(
+          Message.of(
+              "migration.source-timeout", "the source node timed out: the migration was aborted"));
     }
   }
 

@@ -22,6 +22,7 @@ import org.quorate.guest.qmp.QmpException;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -113,7 +114,12 @@ final class OutgoingMemory {
       downtimeMs = passes.downtimeMs(0);
       return options.stream().offeringMultifd(qemu.canUseMultifd());
     } catch (IOException silent) {
-      throw new Refused("QEMU cannot start the migration: " + ErrorText.describe(silent), silent);
+      throw new Refused(
+          Message.of(
+              "migration.qemu-refused",
+              "QEMU cannot start the migration: {cause}",
+              ErrorText.message(silent)),
+          silent);
     }
   }
 

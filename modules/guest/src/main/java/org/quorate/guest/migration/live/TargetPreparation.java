@@ -29,6 +29,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.slf4j.Logger;
@@ -91,10 +92,21 @@ public final class TargetPreparation {
         store
             .read(migration.source(), vmid)
             .orElseThrow(
-                () -> new Refused("VM " + vmid + " is not on node '" + migration.source() + "'"));
+                () ->
+                    new Refused(
+                        Message.of(
+                            "migration.not-on-source",
+                            "VM {vmid} is not on node '{source}'",
+                            vmid,
+                            migration.source())));
     if (migration.source().equals(settings.node())
         || config.get("lock").filter(ConfigLock.MIGRATE::equals).isEmpty()) {
-      throw new Refused("VM " + vmid + " is not being migrated from '" + migration.source() + "'");
+      throw new Refused(
+          Message.of(
+              "migration.not-in-progress",
+              "VM {vmid} is not being migrated from '{source}'",
+              vmid,
+              migration.source()));
     }
     return config;
   }
@@ -123,7 +135,7 @@ public final class TargetPreparation {
       return disks.open(migration, config, Cidr.localAddress(settings.node(), cluster, network));
     }
     if (!mark.get().id().equals(migration.id())) {
-      throw new Refused("no such migration");
+      throw new Refused(Message.of("migration.unknown", "no such migration"));
     }
     try (TlsDirectory identity = TlsDirectory.of(settings);
         QmpClient qmp = processes.qmp(vmid)) {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -36,7 +37,10 @@ public record Cidr(InetAddress base, int bits) {
 
   private static InvalidInput refused(String text) {
     return new InvalidInput(
-        "'" + Quoted.of(text) + "' is not a valid network: use CIDR notation, such as 10.0.0.0/24");
+        Message.of(
+            "migration.invalid-network",
+            "'{value}' is not a valid network: use CIDR notation, such as 10.0.0.0/24",
+            Quoted.of(text)));
   }
 
   /** Whether the address belongs to it. */
@@ -66,7 +70,12 @@ public record Cidr(InetAddress base, int bits) {
     if (network.isEmpty()) {
       return cluster
           .address(node)
-          .orElseThrow(() -> new Refused("cannot determine this node's cluster address"));
+          .orElseThrow(
+              () ->
+                  new Refused(
+                      Message.of(
+                          "migration.own-address-unknown",
+                          "cannot determine this node's cluster address")));
     }
     Cidr wanted = parse(network.get());
     return NetworkInterface.networkInterfaces()
@@ -78,10 +87,10 @@ public record Cidr(InetAddress base, int bits) {
         .orElseThrow(
             () ->
                 new Refused(
-                    "node '"
-                        + node
-                        + "' has no address in the migration network '"
-                        + wanted
-                        + "'"));
+                    Message.of(
+                        "migration.not-in-network",
+                        "node '{node}' has no address in the migration network '{network}'",
+                        node,
+                        wanted)));
   }
 }

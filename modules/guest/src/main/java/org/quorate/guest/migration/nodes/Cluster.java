@@ -5,6 +5,7 @@ import java.util.Set;
 import org.quorate.guest.replication.nodes.ReplicaHost;
 import org.quorate.guest.stream.StreamTls;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 
@@ -89,16 +90,25 @@ public interface Cluster {
 
   /** The client for a node that stores replicas. */
   default ReplicaHost replicas(NodeName node) {
-    throw new InvalidInput("node '" + node + "' does not support replication");
+    throw new InvalidInput(
+        Message.of(
+            "migration.replication-unsupported",
+            "node '{node}' does not support replication",
+            node));
   }
 
   /** Secures the connections over which containers' volumes are sent. */
   default StreamTls streams() {
-    throw new InvalidInput("this node cannot exchange container volumes with other nodes");
+    throw new InvalidInput(
+        Message.of(
+            "container.no-volume-exchange",
+            "this node cannot exchange container volumes with other nodes"));
   }
 
   /** The client for the target of a container's migration. */
   default ContainerTarget containers(NodeName node) {
-    throw new InvalidInput("node '" + node + "' does not support containers");
+    throw new InvalidInput(
+        Message.of(
+            "container.node-unsupported", "node '{node}' does not support containers", node));
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.guest.migration.nodes;
 
 import java.time.Instant;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.storage.DiskSize;
 
 /**
@@ -10,4 +11,4 @@ import org.quorate.storage.DiskSize;
  * @param changed the last write; empty where the storage does not record it
  * @param copy what it is if the node knows it to be only a copy: {@code a replica}
  */
-public record FoundVolume(DiskSize size, Optional<Instant> changed, Optional<String> copy) {}
+public record FoundVolume(DiskSize size, Optional<Instant> changed, Optional<Message> copy) {}

@@ -2,6 +2,7 @@ package org.quorate.guest.migration.nodes;
 
 import java.net.InetAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -21,11 +22,16 @@ public record StreamAddress(String address, int port, boolean encrypted, boolean
     try {
       var unused = InetAddress.ofLiteral(address);
     } catch (IllegalArgumentException malformed) {
-      throw new InvalidInput("'" + Quoted.of(address) + "' is not an IP address");
+      throw new InvalidInput(
+          Message.of(
+              "migration.invalid-address", "'{address}' is not an IP address", Quoted.of(address)));
     }
     if (port < FIRST_PORT || port > LAST_PORT) {
       throw new InvalidInput(
-          "port " + port + " is outside the migration port range 60000 to 60050");
+          Message.of(
+              "migration.invalid-port",
+              "port {port} is outside the migration port range 60000 to 60050",
+              port));
     }
   }
 

@@ -9,6 +9,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.StreamOptions;
 import org.quorate.guest.qemu.RunningHardware;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -80,7 +81,7 @@ public interface TargetNode {
    * @param running whether the guest's memory must be available immediately
    * @return empty also if that is unknown
    */
-  default List<String> obstacles(VmId vmid, boolean running) throws IOException {
+  default List<Message> obstacles(VmId vmid, boolean running) throws IOException {
     return List.of();
   }
 
@@ -89,7 +90,7 @@ public interface TargetNode {
    *
    * @return no list if the node cannot tell, as release 0.3.0 cannot
    */
-  default Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
+  default Optional<List<Message>> arrivalObstacles(VmId vmid, Arrival arrival) throws IOException {
     return Optional.empty();
   }
 

@@ -1,6 +1,7 @@
 package org.quorate.guest.migration.nodes;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
 
@@ -17,7 +18,9 @@ public record VolumeRequest(VolumeId volume, long bytes, StorageId storage) {
     String[] words = text.split(" ", -1);
     if (words.length != 3 || !words[1].matches("[0-9]{1,15}")) {
       throw new InvalidInput(
-          "invalid volume in a migration request: expected 'VOLUME BYTES STORAGE'");
+          Message.of(
+              "migration.invalid-volume-request",
+              "invalid volume in a migration request: expected 'VOLUME BYTES STORAGE'"));
     }
     return new VolumeRequest(
         VolumeId.parse(words[0]), Long.parseLong(words[1]), new StorageId(words[2]));

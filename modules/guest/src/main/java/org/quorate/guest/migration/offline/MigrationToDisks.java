@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.StartObstacle;
@@ -21,6 +22,7 @@ import org.quorate.guest.migration.departure.SourceNode;
 import org.quorate.guest.migration.nodes.FoundVolume;
 import org.quorate.guest.snapshot.LostSnapshots;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -74,15 +76,13 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
     }
     if (forHa) {
       throw new Refused(
-          ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', and HA does not"
-                  + " substitute a volume of the same name on another node. Mount its storage here, or"
-                  + " run 'ha-manager set vm:%s --state ignored' and migrate the VM to the node that has the disk")
-              .formatted(
-                  vmid,
-                  disks.getFirst().key(),
-                  disks.getFirst().volume().orElseThrow(),
-                  node.name(),
-                  vmid));
+          Message.of(
+              "migration.disk-absent-under-ha",
+              "cannot migrate VM {vmid}: disk {key} ('{volume}') is not on node '{node}', and HA does not substitute a volume of the same name on another node. Mount its storage here, or run 'ha-manager set vm:{vmid} --state ignored' and migrate the VM to the node that has the disk",
+              vmid,
+              disks.getFirst().key(),
+              disks.getFirst().volume().orElseThrow(),
+              node.name()));
     }
     requireOnTarget(vmid, disks, target);
     List<String> taken = new ArrayList<>();
@@ -137,14 +137,23 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
       VolumeId volume = disk.volume().orElseThrow();
       for (StartObstacle obstacle : obstacles) {
         if (obstacle.concerns(volume)) {
-          String there =
+          Message there =
               obstacle.kind() == StartObstacle.Kind.VOLUME
-                  ? "nor on node '" + target + "'"
-                  : "and on node '" + target + "' " + obstacle.text();
+                  ? norOn(target)
+                  : Message.of(
+                      "migration.disk-blocked-on-target",
+                      "and on node '{target}' {reason}",
+                      target,
+                      obstacle.text());
           throw new Refused(
-              ("cannot migrate VM %s: disk %s ('%s') is not on node '%s', %s. Migrate the VM to the"
-                      + " node that has the disk, or detach it with 'qm set %s --delete %s'")
-                  .formatted(vmid, disk.key(), volume, node.name(), there, vmid, disk.key()));
+              Message.of(
+                  "migration.disk-absent",
+                  "cannot migrate VM {vmid}: disk {key} ('{volume}') is not on node '{node}', {onTarget}. Migrate the VM to the node that has the disk, or detach it with 'qm set {vmid} --delete {key}'",
+                  vmid,
+                  disk.key(),
+                  volume,
+                  node.name(),
+                  there));
         }
       }
     }
@@ -152,26 +161,42 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
 
   private FoundVolume requireOriginal(VmId vmid, Drive disk, NodeName target) throws IOException {
     VolumeId volume = disk.volume().orElseThrow();
-    String subject =
-        "cannot migrate VM %s: disk %s ('%s') is not on node '%s', "
-            .formatted(vmid, disk.key(), volume, node.name());
-    String remedy =
-        ". Check that storage '%s' is mounted here, or migrate the VM to the node that has the disk"
-            .formatted(volume.storage());
+    Function<Message, Refused> refusal =
+        onTarget ->
+            new Refused(
+                Message.of(
+                    "migration.original-not-found",
+                    "cannot migrate VM {vmid}: disk {key} ('{volume}') is not on node '{node}', {onTarget}. Check that storage '{storage}' is mounted here, or migrate the VM to the node that has the disk",
+                    vmid,
+                    disk.key(),
+                    volume,
+                    node.name(),
+                    onTarget,
+                    volume.storage()));
     FoundVolume found =
         node.cluster()
             .target(target)
             .findVolume(vmid, volume)
-            .orElseThrow(() -> new Refused(subject + "nor on node '" + target + "'" + remedy));
-    String there = subject + "and the volume of that name on node '" + target + "' ";
+            .orElseThrow(() -> refusal.apply(norOn(target)));
     if (found.copy().isPresent()) {
-      throw new Refused(there + "is " + found.copy().get() + ", which may hold old data" + remedy);
+      throw refusal.apply(
+          Message.of(
+              "migration.target-has-copy",
+              "and the volume of that name on node '{target}' is {copy}, which may hold old data",
+              target,
+              found.copy().get()));
     }
     Optional<DiskSize> size = disk.properties().get("size").map(DiskSize::parse);
     // The size of firmware state is nominal.
     boolean nominal = DriveKeys.FIRMWARE.matcher(disk.key()).matches();
     if (size.isPresent() && !nominal && !hasSize(volume, found, size.get())) {
-      throw new Refused(there + "has size " + found.size() + " instead of " + size.get() + remedy);
+      throw refusal.apply(
+          Message.of(
+              "migration.target-size-differs",
+              "and the volume of that name on node '{target}' has size {size} instead of {expected}",
+              target,
+              found.size(),
+              size.get()));
     }
     return found;
   }
@@ -237,5 +262,9 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
       rest = rest.withoutSnapshot(name);
     }
     return rest;
+  }
+
+  private static Message norOn(NodeName target) {
+    return Message.of("migration.disk-absent-on-target", "nor on node '{target}'", target);
   }
 }

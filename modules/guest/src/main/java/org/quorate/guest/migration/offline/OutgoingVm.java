@@ -19,6 +19,7 @@ import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -49,7 +50,11 @@ final class OutgoingVm extends OutgoingGuest<VmConfig> {
   @Override
   protected void requireReleased() throws IOException {
     if (parts.processes().findUnlessEnded(vmid).isPresent()) {
-      throw new Refused("VM " + vmid + " is running: shut it down for an offline migration");
+      throw new Refused(
+          Message.of(
+              "migration.not-stopped",
+              "VM {vmid} is running: shut it down for an offline migration",
+              vmid));
     }
   }
 
@@ -87,7 +92,13 @@ final class OutgoingVm extends OutgoingGuest<VmConfig> {
         fallback()
             .map(network -> network.base().getHostAddress())
             .or(() -> node.cluster().address(there))
-            .orElseThrow(() -> new Refused("cannot determine the address of node '" + there + "'"));
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of(
+                            "migration.target-address-unknown",
+                            "cannot determine the address of node '{node}'",
+                            there)));
     int port = target.openDisks(migration, fallback().map(Cidr::toString));
     var peer = new Mirrors.Peer(address, port, there.value(), target.zeroedDisks(migration));
     for (String key : requests.keySet()) {

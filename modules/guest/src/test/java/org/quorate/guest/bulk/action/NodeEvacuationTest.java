@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.guest.MigrationVerdict;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -18,8 +19,10 @@ import org.quorate.model.VmId;
 
 class NodeEvacuationTest {
   private static final MigrationVerdict ALLOWS = MigrationVerdict.refusing(List.of());
-  private static final MigrationVerdict REFUSES = MigrationVerdict.refusing(List.of("no bridge"));
-  private static final MigrationVerdict UNCHECKED = MigrationVerdict.undecided("too old");
+  private static final MigrationVerdict REFUSES =
+      MigrationVerdict.refusing(List.of(Message.verbatim("no bridge")));
+  private static final MigrationVerdict UNCHECKED =
+      MigrationVerdict.undecided(Message.verbatim("too old"));
   private static final MigrationVerdict SILENT =
       MigrationVerdict.unanswered(new IOException("timed out"));
 

@@ -46,6 +46,7 @@ import org.quorate.guest.recovery.NextDaemon;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -223,6 +224,7 @@ class LiveMigrationTest extends TwoNodes {
     source.changes().set(VM, ConfigChange.set(Map.of("virtiofs0", "data")), Progress.SILENT);
     assertThat(
             source.migrationConditions().forecast(VM, source.config(VM), NODE2, false, TERMS).all())
+        .map(Message::text)
         .containsExactly("virtiofs0: mapping 'data' has no entry for node 'node2': add one");
   }
 

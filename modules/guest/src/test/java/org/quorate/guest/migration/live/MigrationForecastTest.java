@@ -17,6 +17,7 @@ import org.quorate.guest.TwoNodes;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.check.NodeMachines;
 import org.quorate.guest.migration.nodes.Arrival;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -27,7 +28,7 @@ class MigrationForecastTest extends TwoNodes {
   }
 
   private void isRefused(MigrationOptions options, String why) throws IOException {
-    assertThat(forecast(options).refusals()).anyMatch(reason -> reason.contains(why));
+    assertThat(forecast(options).refusals()).anyMatch(reason -> reason.text().contains(why));
     assertThatThrownBy(() -> source.migrationConditions().check(VM, NODE2, false, options))
         .isInstanceOf(Refused.class)
         .hasMessageContaining(why);
@@ -88,7 +89,7 @@ class MigrationForecastTest extends TwoNodes {
     way.set(
         new Disturbed(new Direct(destination), () -> {}, () -> {}) {
           @Override
-          public Optional<List<String>> arrivalObstacles(VmId vmid, Arrival arrival) {
+          public Optional<List<Message>> arrivalObstacles(VmId vmid, Arrival arrival) {
             asked.add(arrival);
             return Optional.of(List.of());
           }
@@ -101,8 +102,10 @@ class MigrationForecastTest extends TwoNodes {
     String base = source.config(VM).text();
     configure(base.replaceFirst("(?m)^memory: .*", "memory: 4000000"), "");
     var target = destination.migrationConditions().arrivals();
-    assertThat(target.obstacles(VM, asked.getFirst())).anyMatch(why -> why.contains("free memory"));
-    assertThat(target.obstacles(VM, asked.getLast())).noneMatch(why -> why.contains("free memory"));
+    assertThat(target.obstacles(VM, asked.getFirst()))
+        .anyMatch(why -> why.text().contains("free memory"));
+    assertThat(target.obstacles(VM, asked.getLast()))
+        .noneMatch(why -> why.text().contains("free memory"));
     configure(base, "");
   }
 
@@ -111,7 +114,7 @@ class MigrationForecastTest extends TwoNodes {
     way.set(
         new Disturbed(new Direct(destination), () -> {}, () -> {}) {
           @Override
-          public List<String> obstacles(VmId vmid, boolean running) throws IOException {
+          public List<Message> obstacles(VmId vmid, boolean running) throws IOException {
             throw new IOException("timed out");
           }
         });
@@ -129,8 +132,8 @@ class MigrationForecastTest extends TwoNodes {
     way.set(
         new Disturbed(new Direct(destination), () -> {}, () -> {}) {
           @Override
-          public List<String> obstacles(VmId vmid, boolean running) {
-            return List.of("net1: no bridge");
+          public List<Message> obstacles(VmId vmid, boolean running) {
+            return List.of(Message.verbatim("net1: no bridge"));
           }
         });
     String base = source.config(VM).text();

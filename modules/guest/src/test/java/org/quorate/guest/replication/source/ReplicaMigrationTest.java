@@ -380,7 +380,7 @@ class ReplicaMigrationTest extends ReplicaScenario {
     source.snapshots().take(VM, "before", "", progress);
     copy(source, NODE2);
     assertThat(source.migrationConditions().obstacles(VM, source.config(VM), NODE2).values())
-        .anyMatch(why -> why.contains("snapshots (before)"));
+        .anyMatch(why -> why.text().contains("snapshots (before)"));
 
     giveToNode2();
     destination.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT);

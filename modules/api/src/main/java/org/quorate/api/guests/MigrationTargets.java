@@ -1,0 +1,20 @@
+package org.quorate.api.guests;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
+
+/**
+ * The nodes to which a guest can migrate, by name.
+ *
+ * @param unknownNodes those that could not be checked; null if there are none
+ */
+public record MigrationTargets(
+    boolean running,
+    @JsonAlias("allowed_nodes") List<String> allowedNodes,
+    @JsonAlias("not_allowed_nodes") Map<String, MigrationReasons> notAllowedNodes,
+    @JsonAlias("unknown_nodes") @Nullable Map<String, MigrationReasons> unknownNodes) {
+  public record MigrationReasons(List<Message> reasons) {}
+}
