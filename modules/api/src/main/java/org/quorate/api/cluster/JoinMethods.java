@@ -28,6 +28,7 @@ import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
@@ -146,7 +147,9 @@ public final class JoinMethods implements MethodSet {
 
   private Object join(Call call) throws IOException {
     if (call.optional("password").isEmpty() && call.optional("token").isEmpty()) {
-      throw ApiException.parameter("password", "property is missing and it is not optional");
+      throw ApiException.parameter(
+          "password",
+          Message.of("parameter.required", "property is missing and it is not optional"));
     }
     SortedMap<Integer, LinkAddress> links = LinkOptions.parse(call.extra());
     LinkOptions.requireLocal(links);
@@ -170,7 +173,9 @@ public final class JoinMethods implements MethodSet {
       throws IOException, InterruptedException {
     if (call.integer("apiversion", 0) > JoinCheck.API_VERSION) {
       throw ApiException.failed(
-          "the new node uses a newer join API version: upgrade this cluster first");
+          Message.of(
+              "join.newer-version",
+              "the new node uses a newer join API version: upgrade this cluster first"));
     }
     SortedMap<Integer, LinkAddress> links = LinkOptions.parse(call.extra());
     if (links.isEmpty()) {

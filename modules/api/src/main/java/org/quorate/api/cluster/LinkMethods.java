@@ -15,6 +15,7 @@ import org.quorate.cluster.link.ClusterLinks;
 import org.quorate.cluster.link.LinkEnd;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.InterfaceAddress;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 
 /** Corosync's links between the nodes. */
@@ -103,7 +104,10 @@ public final class LinkMethods implements MethodSet {
   private static int link(Call call) {
     String text = call.path("link");
     if (!text.matches("[0-" + ConfNode.LINK_NUMBER_MAX + "]")) {
-      throw ApiException.parameter("link", "links are numbered 0 to " + ConfNode.LINK_NUMBER_MAX);
+      throw ApiException.parameter(
+          "link",
+          Message.of(
+              "link.invalid-number", "links are numbered 0 to {max}", ConfNode.LINK_NUMBER_MAX));
     }
     return Integer.parseInt(text);
   }

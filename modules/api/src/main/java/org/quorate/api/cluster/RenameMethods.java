@@ -19,6 +19,7 @@ import org.quorate.cluster.rename.HostNames;
 import org.quorate.cluster.rename.NodeReaddress;
 import org.quorate.cluster.rename.NodeRename;
 import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /** Changes a node's name and addresses. */
@@ -107,7 +108,10 @@ public record RenameMethods(
   private static LinkAddress ip(String text) {
     if (!LinkAddress.isUnicast(text)) {
       throw ApiException.parameter(
-          "address", "use a host's IP address without a prefix length, such as 192.0.2.11");
+          "address",
+          Message.of(
+              "readdress.invalid-address",
+              "use a host's IP address without a prefix length, such as 192.0.2.11"));
     }
     return new LinkAddress(text);
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
@@ -64,7 +65,10 @@ public record ApiSettings(
   private static int port(String text) {
     if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > 65535) {
       throw new InvalidInput(
-          "QUORATE_API_PORT is '" + Quoted.of(text) + "': use a port from 1 to 65535");
+          Message.of(
+              "daemon.invalid-port",
+              "QUORATE_API_PORT is '{value}': use a port from 1 to 65535",
+              Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

@@ -32,6 +32,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.stream.StreamTls;
 import org.quorate.host.network.HostAddresses;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -143,7 +144,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
 
   private NodeTls identity() {
     return Optional.ofNullable(tls)
-        .orElseThrow(() -> new Refused("this node has no certificate yet"));
+        .orElseThrow(
+            () ->
+                new Refused(Message.of("certificate.not-yet", "this node has no certificate yet")));
   }
 
   /** The CAs that this node trusts and its own issuer; empty while it has no certificate. */
@@ -156,8 +159,9 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
     HttpsNodes nodes = others;
     if (nodes == null) {
       throw ApiException.failed(
-          "this node has no certificate yet: quorate-clusterfs is starting or stopped, see"
-              + " 'systemctl status quorate-clusterfs'");
+          Message.of(
+              "certificate.awaits-clusterfs",
+              "this node has no certificate yet: quorate-clusterfs is starting or stopped, see 'systemctl status quorate-clusterfs'"));
     }
     return nodes.ask(node, request);
   }
@@ -171,7 +175,8 @@ final class HttpsEndpoint implements NodeForwarder, AutoCloseable {
   @Nullable Object askAt(String host, NodeName node, Request request) {
     NodeTls identity = tls;
     if (identity == null) {
-      throw ApiException.failed("this node has no certificate yet");
+      throw ApiException.failed(
+          Message.of("certificate.not-yet", "this node has no certificate yet"));
     }
     HttpsNodes there =
         new HttpsNodes(

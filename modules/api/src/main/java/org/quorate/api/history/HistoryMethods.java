@@ -22,6 +22,7 @@ import org.quorate.cluster.history.FileRestore;
 import org.quorate.cluster.history.TreePath;
 import org.quorate.cluster.restore.ConfigRestore;
 import org.quorate.clusterfs.client.ClusterFsClient;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
@@ -97,13 +98,17 @@ public final class HistoryMethods implements MethodSet {
     String path = TreePath.of(call.string("path"), me);
     if (!ClusterFileView.mayAudit(call, path)) {
       throw ApiException.denied(
-          ("the history of '%s' is only available to root@pam and to users who may read the"
-                  + " object that the file configures")
-              .formatted(Quoted.of(path)));
+          Message.of(
+              "history.denied",
+              "the history of '{path}' is only available to root@pam and to users who may read the object that the file configures",
+              Quoted.of(path)));
     }
     if (call.flag("diff", false) && ClusterFileView.content(call, path).isEmpty()) {
       throw ApiException.denied(
-          "only root@pam may see diffs of '%s'; omit 'diff'".formatted(Quoted.of(path)));
+          Message.of(
+              "history.diff-denied",
+              "only root@pam may see diffs of '{path}'; omit 'diff'",
+              Quoted.of(path)));
     }
   }
 

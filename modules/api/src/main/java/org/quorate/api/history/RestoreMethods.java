@@ -21,6 +21,7 @@ import org.quorate.cluster.restore.ConfigRestore;
 import org.quorate.cluster.restore.RestoreSelection;
 import org.quorate.cluster.restore.RestoredFile;
 import org.quorate.cluster.restore.SavedFiles;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -145,7 +146,10 @@ public record RestoreMethods(ConfigCopies copies, ConfigRestore restore, Cluster
   private static Path file(Call call) {
     String file = call.string("file");
     if (!file.matches("/\\P{Cntrl}*")) {
-      throw Refused.parameter("file", "'" + Quoted.of(file) + "' is not an absolute path");
+      throw Refused.parameter(
+          "file",
+          Message.of(
+              "config-restore.relative-path", "'{file}' is not an absolute path", Quoted.of(file)));
     }
     return Path.of(file);
   }

@@ -14,6 +14,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.OptionView;
 import org.quorate.cluster.options.OptionStore;
+import org.quorate.model.Message;
 import org.quorate.model.json.OptionValue;
 import tools.jackson.core.type.TypeReference;
 
@@ -202,7 +203,8 @@ public final class OptionMethods implements MethodSet {
     String only = call.optional("property").orElse("all");
     if (!only.equals("all")) {
       if (!node.has(only)) {
-        throw ApiException.parameter("property", "unknown option '" + only + "'");
+        throw ApiException.parameter(
+            "property", Message.of("cluster.option.unknown", "unknown option '{name}'", only));
       }
       all.keySet().retainAll(List.of(only, "digest"));
     }

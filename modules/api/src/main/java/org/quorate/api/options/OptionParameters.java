@@ -16,6 +16,7 @@ import org.quorate.api.disclosure.OptionView;
 import org.quorate.cluster.options.OptionFile;
 import org.quorate.cluster.options.OptionStore;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.json.OptionValue;
@@ -122,11 +123,16 @@ final class OptionParameters {
     Set<String> gone = new TreeSet<>(call.list(DELETE));
     for (String name : gone) {
       if (!has(name)) {
-        throw ApiException.parameter(DELETE, "unknown option '" + name + "'");
+        throw ApiException.parameter(
+            DELETE, Message.of("cluster.option.unknown", "unknown option '{name}'", name));
       }
       if (set.containsKey(name)) {
         throw ApiException.parameter(
-            DELETE, "cannot set and delete '" + name + "' at the same time");
+            DELETE,
+            Message.of(
+                "cluster.option.set-and-deleted",
+                "cannot set and delete '{name}' at the same time",
+                name));
       }
     }
     store.update(path, set, gone, call.optional(DIGEST), view::toStore);
@@ -137,7 +143,10 @@ final class OptionParameters {
     boolean lines = name.equals(OptionFile.DESCRIPTION);
     if (!lines && (value.isBlank() || value.chars().anyMatch(Character::isISOControl))) {
       throw ApiException.parameter(
-          name, "the value must be one line of text; use 'delete' to remove an option");
+          name,
+          Message.of(
+              "cluster.option.not-one-line",
+              "the value must be one line of text; use 'delete' to remove an option"));
     }
     Option option = known.get(name);
     if (option == null || option.parts().isEmpty()) {
@@ -153,7 +162,12 @@ final class OptionParameters {
     others.removeAll(option.parts());
     if (!others.isEmpty()) {
       throw ApiException.parameter(
-          name, "'" + others.iterator().next() + "' is unknown: use " + option.parts());
+          name,
+          Message.of(
+              "cluster.option.unknown-part",
+              "'{part}' is unknown: use [{parts}]",
+              others.iterator().next(),
+              option.parts()));
     }
   }
 }

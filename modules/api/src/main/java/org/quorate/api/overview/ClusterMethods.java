@@ -33,6 +33,7 @@ import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.config.NextId;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
 import org.quorate.operations.tasks.TaskSummary;
@@ -198,7 +199,8 @@ public final class ClusterMethods implements MethodSet {
     if (call.optional("vmid").isPresent()) {
       VmId wanted = call.vmid();
       if (taken.contains(wanted)) {
-        throw ApiException.parameter("vmid", "VM " + wanted + " already exists");
+        throw ApiException.parameter(
+            "vmid", Message.of("cluster.vmid-taken", "VM {vmid} already exists", wanted));
       }
       return wanted.toString();
     }

@@ -229,7 +229,8 @@ public final class TaskMethods implements MethodSet {
     try {
       return Upid.parse(call.path("upid"));
     } catch (InvalidInput malformed) {
-      throw ApiException.parameter("upid", "unable to parse worker upid");
+      throw ApiException.parameter(
+          "upid", Message.of("task.invalid-upid", "unable to parse worker upid"));
     }
   }
 }

@@ -20,6 +20,7 @@ import org.quorate.cluster.join.JoinInformation;
 import org.quorate.cluster.membership.PeerCertificate;
 import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -94,11 +95,11 @@ final class AddCommand {
     Fingerprint shown = PeerCertificate.fingerprintOf(host);
     if (!session.tty()) {
       throw ApiException.failed(
-          "cannot confirm the certificate fingerprint of "
-              + host
-              + " ("
-              + shown
-              + ") without a terminal: pass it with --fingerprint. Nothing was changed");
+          Message.of(
+              "join.fingerprint-unconfirmed",
+              "cannot confirm the certificate fingerprint of {host} ({fingerprint}) without a terminal: pass it with --fingerprint. Nothing was changed",
+              host,
+              shown));
     }
     session
         .err()
@@ -111,7 +112,7 @@ final class AddCommand {
     session.err().flush();
     String answer = line(session);
     if (!Set.of("yes", "y").contains(answer)) {
-      throw ApiException.failed("not confirmed; nothing was changed");
+      throw ApiException.failed(Message.of("join.declined", "not confirmed; nothing was changed"));
     }
     return shown;
   }

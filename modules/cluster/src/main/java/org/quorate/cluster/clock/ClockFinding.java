@@ -62,7 +62,8 @@ public record ClockFinding(NodeName node, ClockOffset.Level level, Message probl
     return problem + ": " + REMEDY;
   }
 
-  private static Message offset(ClockOffset offset) {
+  /** For example {@code 12.3 s ahead of}. */
+  public static Message offset(ClockOffset offset) {
     Message seconds = Message.decimal(Math.abs(offset.aheadMs()) / 1000.0, 1);
     return offset.aheadMs() < 0
         ? Message.of("health.clocks.behind", "{seconds} s behind", seconds)

@@ -17,6 +17,7 @@ import java.util.Set;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.CorosyncText;
 import org.quorate.corosync.validation.ConfValidator;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
@@ -119,10 +120,11 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database, ConfVal
     Optional<String> error = validator.error(CorosyncText.of(conf.bytes()));
     if (error.isPresent()) {
       throw new Refused(
-          "cannot change corosync.conf, because Corosync could not start with the result: "
-              + error.get()
-              + ". Correct the command or "
-              + sharedConf());
+          Message.of(
+              "corosync.would-not-start",
+              "cannot change corosync.conf, because Corosync could not start with the result: {error}. Correct the command or {file}",
+              error.get(),
+              sharedConf()));
     }
     DurableFile.writeReplicated(sharedConf(), conf.bytes());
   }

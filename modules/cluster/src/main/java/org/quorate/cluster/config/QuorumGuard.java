@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.corosync.conf.ConfNode;
@@ -13,6 +12,7 @@ import org.quorate.corosync.conf.QuorumRules;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.tree.Tree;
@@ -73,28 +73,36 @@ public final class QuorumGuard {
     QuorumRules.Count count = votes.count(online, counted);
     if (count.isQuorate()) {
       throw new Refused(
-          ("cannot change corosync.conf: quorum would depend on %s, where quorate-clusterfs or its"
-                  + " disk does not respond. Run 'quorate doctor', and repair that first")
-              .formatted(names(online.stream().filter(node -> !storing.contains(node)).toList())));
+          Message.of(
+              "cluster.votes.unresponsive",
+              "cannot change corosync.conf: quorum would depend on {nodes}, where quorate-clusterfs or its disk does not respond. Run 'quorate doctor', and repair that first",
+              online.stream().filter(node -> !storing.contains(node)).toList()));
     }
-    String loss =
-        "the nodes that are online (%s) would have %d of the %d votes needed for quorum"
-            .formatted(names(online), count.votes(), count.quorum());
+    Message loss =
+        Message.of(
+            "cluster.votes.too-few",
+            "the nodes that are online ({nodes}) would have {votes} of the {quorum} votes needed for quorum",
+            online,
+            count.votes(),
+            count.quorum());
     List<NodeName> offline =
         before.nodes().stream().map(ConfNode::name).filter(n -> !online.contains(n)).toList();
     boolean overridden = !Votes.parse(before.text()).count(online, voting).isQuorate();
     if (!offline.isEmpty() && !overridden) {
       throw new Refused(
-          ("cannot change the cluster's votes: %s. Bring %s back online first; remove a"
-                  + " permanently failed node with 'pvecm delnode %s'")
-              .formatted(loss, names(offline), offline.getFirst()));
+          Message.of(
+              "cluster.votes.offline",
+              "cannot change the cluster's votes: {loss}. Bring {offline} back online first; remove a permanently failed node with 'pvecm delnode {node}'",
+              loss,
+              offline,
+              offline.getFirst()));
     }
     if (hasHaGuests(online)) {
       throw new Refused(
-          "cannot change the cluster's votes: "
-              + loss
-              + ". Without quorum, their HA guests would be stopped. Run 'ha-manager crm-command"
-              + " disarm-ha freeze' first");
+          Message.of(
+              "cluster.votes.ha-armed",
+              "cannot change the cluster's votes: {loss}. Without quorum, their HA guests would be stopped. Run 'ha-manager crm-command disarm-ha freeze' first",
+              loss));
     }
     return Optional.of(
         overridden
@@ -109,9 +117,5 @@ public final class QuorumGuard {
       ManagerStatus status = new HaFiles(tree).managerStatus();
       return !status.isDisarmed() && online.stream().anyMatch(node -> status.active(node) > 0);
     }
-  }
-
-  private static String names(List<NodeName> nodes) {
-    return nodes.stream().map(NodeName::value).collect(Collectors.joining(", "));
   }
 }

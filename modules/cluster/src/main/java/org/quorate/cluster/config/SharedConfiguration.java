@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,11 @@ public final class SharedConfiguration implements CorosyncConfiguration {
     return files
         .conf()
         .orElseThrow(
-            () -> new Refused("this node is not in a cluster: create one with 'pvecm create'"));
+            () ->
+                new Refused(
+                    Message.of(
+                        "cluster.not-created",
+                        "this node is not in a cluster: create one with 'pvecm create'")));
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class ClusterFsStatus {
           clusterFs.discarded().stream().map(ClusterFsStatus::row).toList(),
           clusterFs.space().map(ClusterFsStatus::spaceRow));
     } catch (IOException failed) {
-      throw new Refused(ErrorText.describe(failed));
+      throw new Refused(ErrorText.message(failed));
     }
   }
 

@@ -42,7 +42,7 @@ public final class FileHistory {
       }
       return rows;
     } catch (IOException failed) {
-      throw new Refused(ErrorText.describe(failed));
+      throw new Refused(ErrorText.message(failed));
     }
   }
 
@@ -87,7 +87,7 @@ public final class FileHistory {
       }
       return rows;
     } catch (IOException failed) {
-      throw new Refused(ErrorText.describe(failed));
+      throw new Refused(ErrorText.message(failed));
     }
   }
 

@@ -14,6 +14,7 @@ import org.quorate.cluster.restore.SavedFiles;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.HistoryContent;
 import org.quorate.clusterfs.client.HistoryEntry;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -48,10 +49,11 @@ public final class FileRestore {
               .orElseThrow(
                   () ->
                       new Refused(
-                          path
-                              + " did not exist after change "
-                              + number
-                              + ": restore an earlier change, or remove the file with rm"));
+                          Message.of(
+                              "history.did-not-exist",
+                              "{path} did not exist after change {number}: restore an earlier change, or remove the file with rm",
+                              path,
+                              number)));
       String state = path + " as it was after change " + number + " (" + told(then.entry()) + ")";
       List<HistoryEntry> before = clusterFs.history(path, 1);
       RestoreSelection selection =
@@ -66,7 +68,12 @@ public final class FileRestore {
         return "Nothing to do: " + state + " is identical to the current file.";
       }
       if (Set.of(RestoredFile.SKIP, RestoredFile.KEEP).contains(result.action())) {
-        throw new Refused("cannot restore " + path + ": " + String.join("; ", result.notes()));
+        throw new Refused(
+            Message.of(
+                "history.not-restored",
+                "cannot restore {path}: {notes}",
+                path,
+                String.join("; ", result.notes())));
       }
       clusterFs.log(SYSLOG_NOTICE, user, "quorate", "restored " + state);
       StringBuilder answer = new StringBuilder("Restored " + state + ".");
@@ -80,7 +87,7 @@ public final class FileRestore {
       result.notes().forEach(note -> answer.append("\nNote: ").append(note));
       return answer.toString();
     } catch (IOException failed) {
-      throw new Refused(ErrorText.describe(failed));
+      throw new Refused(ErrorText.message(failed));
     }
   }
 

@@ -1,6 +1,7 @@
 package org.quorate.cluster.history;
 
 import java.util.Set;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -29,7 +30,11 @@ public final class TreePath {
     for (String name : path.split("/", -1)) {
       if (name.isEmpty() || name.equals(".") || name.equals("..")) {
         throw Refused.parameter(
-            "path", "'" + Quoted.of(typed) + "' is not a file in /etc/pve, such as storage.cfg");
+            "path",
+            Message.of(
+                "history.invalid-path",
+                "'{path}' is not a file in /etc/pve, such as storage.cfg",
+                Quoted.of(typed)));
       }
     }
     String first = path.split("/", 2)[0];

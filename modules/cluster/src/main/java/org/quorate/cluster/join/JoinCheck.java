@@ -9,8 +9,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorate.cluster.clock.ClockFinding;
 import org.quorate.cluster.clock.ClockOffset;
 import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -63,7 +65,11 @@ public record JoinCheck(
    *
    * @param refuses whether it prevents the join
    */
-  public record Finding(boolean refuses, String sentence) {}
+  public record Finding(boolean refuses, Message message) {
+    public String sentence() {
+      return message.text();
+    }
+  }
 
   /** All findings at once, so that the administrator can fix them in one pass. */
   public List<Finding> findings() {
@@ -77,9 +83,10 @@ public record JoinCheck(
     if (!twice.isEmpty()) {
       refuse(
           found,
-          "the guests "
-              + text(twice)
-              + " exist both on this node and in the cluster: change their VMIDs on this node, or remove them");
+          Message.of(
+              "join.vmids-taken",
+              "the guests {vmids} exist both on this node and in the cluster: change their VMIDs on this node, or remove them",
+              twice));
     }
     return found;
   }
@@ -88,12 +95,14 @@ public record JoinCheck(
     if (cluster.apiVersion() != API_VERSION) {
       refuse(
           found,
-          "the cluster uses join API version "
-              + cluster.apiVersion()
-              + " and this node uses version "
-              + API_VERSION
-              + ": upgrade "
-              + (cluster.apiVersion() > API_VERSION ? "this node" : "the cluster"));
+          Message.of(
+              "join.versions-differ",
+              "the cluster uses join API version {cluster} and this node uses version {own}: upgrade {older}",
+              cluster.apiVersion(),
+              API_VERSION,
+              cluster.apiVersion() > API_VERSION
+                  ? Message.of("join.this-node", "this node")
+                  : Message.of("join.the-cluster", "the cluster")));
     }
   }
 
@@ -103,10 +112,10 @@ public record JoinCheck(
         if (!newcomer.replaces()) {
           refuse(
               found,
-              "node '"
-                  + newcomer.name()
-                  + "' already exists in the cluster: rename this host or, if that node has failed"
-                  + " permanently, replace it with --force");
+              Message.of(
+                  "join.name-taken",
+                  "node '{node}' already exists in the cluster: rename this host or, if that node has failed permanently, replace it with --force",
+                  newcomer.name()));
         }
         continue;
       }
@@ -117,21 +126,21 @@ public record JoinCheck(
           .isPresent()) {
         refuse(
             found,
-            "node ID "
-                + member.nodeId()
-                + " is already used by "
-                + member.name()
-                + ": omit --nodeid");
+            Message.of(
+                "join.node-id-taken",
+                "node ID {nodeId} is already used by {node}: omit --nodeid",
+                member.nodeId(),
+                member.name()));
       }
       for (LinkAddress address : newcomer.links().values()) {
         if (member.links().containsValue(address.value())) {
           refuse(
               found,
-              "address "
-                  + address
-                  + " is already used by "
-                  + member.name()
-                  + ": specify an address of this host");
+              Message.of(
+                  "join.address-taken",
+                  "address {address} is already used by {node}: specify an address of this host",
+                  address,
+                  member.name()));
         }
       }
     }
@@ -142,9 +151,10 @@ public record JoinCheck(
     if (!theirs.keySet().equals(newcomer.links().keySet())) {
       refuse(
           found,
-          "the cluster uses the Corosync links "
-              + text(theirs.keySet())
-              + ": specify an address of this host for each of these links, and for no other link");
+          Message.of(
+              "join.links-differ",
+              "the cluster uses the Corosync links {links}: specify an address of this host for each of these links, and for no other link",
+              theirs.keySet()));
       return;
     }
     newcomer
@@ -157,16 +167,19 @@ public record JoinCheck(
                 found.add(
                     new Finding(
                         all,
-                        (all ? "no node" : "not every node")
-                            + " responds to "
-                            + own
-                            + " on link "
-                            + link
-                            + " (no response from "
-                            + String.join(", ", new TreeSet<>(away))
-                            + (all
-                                ? "): check the cable, the addresses and the firewall"
-                                : "): check whether those nodes are online")));
+                        all
+                            ? Message.of(
+                                "join.link-silent",
+                                "no node responds to {address} on link {link} (no response from {silent}): check the cable, the addresses and the firewall",
+                                own,
+                                link,
+                                new TreeSet<>(away))
+                            : Message.of(
+                                "join.link-partly-silent",
+                                "not every node responds to {address} on link {link} (no response from {silent}): check whether those nodes are online",
+                                own,
+                                link,
+                                new TreeSet<>(away))));
               }
             });
   }
@@ -184,17 +197,14 @@ public record JoinCheck(
       found.add(
           new Finding(
               clock.level() == ClockOffset.Level.ERROR,
-              "the cluster's clock is "
-                  + clock.than("this node's")
-                  + ": enable NTP on both ('timedatectl set-ntp true')"));
+              Message.of(
+                  "join.clock",
+                  "the cluster's clock is {offset} this node's: enable NTP on both ('timedatectl set-ntp true')",
+                  ClockFinding.offset(clock))));
     }
   }
 
-  private static void refuse(List<Finding> found, String sentence) {
+  private static void refuse(List<Finding> found, Message sentence) {
     found.add(new Finding(true, sentence));
-  }
-
-  private static String text(Set<Integer> numbers) {
-    return String.join(", ", numbers.stream().map(String::valueOf).toList());
   }
 }

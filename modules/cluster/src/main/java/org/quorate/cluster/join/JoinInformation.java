@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -54,14 +55,19 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Sec
               Base64.getDecoder()
                   .decode(text.replaceAll("\\s", "").replace('-', '+').replace('_', '/')));
     } catch (IllegalArgumentException | JacksonException cut) {
-      throw new InvalidInput("the join information is corrupt or incomplete: copy all of it");
+      throw new InvalidInput(
+          Message.of(
+              "join.information-corrupt",
+              "the join information is corrupt or incomplete: copy all of it"));
     }
     JsonNode member = preferred(block);
     String host = block.path("ipAddress").asString(member.path("pve_addr").asString(""));
     String fingerprint = block.path("fingerprint").asString(member.path("pve_fp").asString(""));
     if (host.isEmpty() || fingerprint.isEmpty()) {
       throw new InvalidInput(
-          "the join information lacks a member's address or fingerprint: copy it again");
+          Message.of(
+              "join.information-incomplete",
+              "the join information lacks a member's address or fingerprint: copy it again"));
     }
     return new JoinInformation(
         host,
@@ -102,7 +108,9 @@ public record JoinInformation(String host, Fingerprint fingerprint, Optional<Sec
     Object fingerprint = member.get("pve_fp");
     if (address == null || fingerprint == null) {
       throw new InvalidInput(
-          "this node has no address or certificate yet: wait until 'pvecm status' shows it");
+          Message.of(
+              "join.member-not-ready",
+              "this node has no address or certificate yet: wait until 'pvecm status' shows it"));
     }
     Map<String, Object> links = new LinkedHashMap<>();
     List<Object> rings = new ArrayList<>();

@@ -17,6 +17,7 @@ import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -127,7 +128,7 @@ public final class ClusterLinks {
       try {
         return local.report();
       } catch (IOException away) {
-        throw new Refused(self + ": " + ErrorText.describe(away));
+        throw new Refused(Message.verbatim(self.value()).then(": ", ErrorText.message(away)));
       }
     }
     Object answer = others.ask(node);
@@ -160,7 +161,7 @@ public final class ClusterLinks {
       return new LinkReport(
           HostNetwork.OF_THIS_HOST.addresses(), cmap.configVersion(), links, latencies);
     } catch (CorosyncUnavailable down) {
-      throw new Refused(ErrorText.describe(down));
+      throw new Refused(ErrorText.message(down));
     }
   }
 }

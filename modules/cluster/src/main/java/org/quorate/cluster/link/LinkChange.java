@@ -13,6 +13,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -52,7 +53,9 @@ public final class LinkChange {
   public void add(int link, InterfaceAddress network, Progress log)
       throws IOException, InterruptedException {
     if (links().contains(link)) {
-      throw new Refused("link " + link + " already exists: change it, or use another number");
+      throw new Refused(
+          Message.of(
+              "link.exists", "link {link} already exists: change it, or use another number", link));
     }
     SortedMap<NodeName, LinkAddress> addresses = addresses(network, reports());
     requireFree(addresses);
@@ -202,7 +205,11 @@ public final class LinkChange {
       try {
         reports.put(node.name(), nodes.report(node.name()));
       } catch (IOException | Refused away) {
-        throw new Refused("all nodes must be online to change links: " + ErrorText.describe(away));
+        throw new Refused(
+            Message.of(
+                "link.node-offline",
+                "all nodes must be online to change links: {cause}",
+                ErrorText.message(away)));
       }
     }
     return reports;
@@ -222,12 +229,14 @@ public final class LinkChange {
                   .toList();
           if (fitting.size() != 1) {
             throw new Refused(
-                node
-                    + " has "
-                    + (fitting.isEmpty() ? "no address" : "several addresses")
-                    + " in "
-                    + network
-                    + ": configure exactly one address per node in that network");
+                Message.of(
+                    "link.not-one-address",
+                    "{node} has {addresses} in {network}: configure exactly one address per node in that network",
+                    node,
+                    fitting.isEmpty()
+                        ? Message.of("link.has-no-address", "no address")
+                        : Message.of("link.has-several-addresses", "several addresses"),
+                    network));
           }
           addresses.put(node, new LinkAddress(fitting.getFirst()));
         });
@@ -239,12 +248,12 @@ public final class LinkChange {
       for (Map.Entry<Integer, LinkAddress> link : node.links().entrySet()) {
         if (addresses.containsValue(link.getValue())) {
           throw new Refused(
-              "link "
-                  + link.getKey()
-                  + " already uses address "
-                  + link.getValue()
-                  + " of "
-                  + node.name());
+              Message.of(
+                  "link.address-used",
+                  "link {link} already uses address {address} of {node}",
+                  link.getKey(),
+                  link.getValue(),
+                  node.name()));
         }
       }
     }
@@ -257,9 +266,10 @@ public final class LinkChange {
             .anyMatch(other -> reports.values().stream().allMatch(r -> r.isConnected(other)));
     if (!carried) {
       throw new Refused(
-          "no other link connects all nodes: removing link "
-              + link
-              + " would partition the cluster. Add another link first, with 'pvecm link add'");
+          Message.of(
+              "link.would-partition",
+              "no other link connects all nodes: removing link {link} would partition the cluster. Add another link first, with 'pvecm link add'",
+              link));
     }
   }
 
@@ -276,7 +286,12 @@ public final class LinkChange {
     for (ConfNode node : conf.nodes()) {
       LinkAddress address = node.links().get(link);
       if (address == null) {
-        throw new Refused("link " + link + " does not exist: the cluster's links are " + links());
+        throw new Refused(
+            Message.of(
+                "link.missing",
+                "link {link} does not exist: the cluster's links are {links}",
+                link,
+                links()));
       }
       addresses.put(node.name(), address);
     }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 
 /** The parameters {@code link0} … {@code link7}: {@code 10.0.1.1} or {@code address=10.0.1.1}. */
@@ -27,13 +28,11 @@ public final class LinkOptions {
                   .orElseThrow(
                       () ->
                           new InvalidInput(
-                              "--"
-                                  + name
-                                  + " '"
-                                  + text
-                                  + "' has no address: use, for example, --"
-                                  + name
-                                  + " 10.0.1.1"));
+                              Message.of(
+                                  "link.address-missing",
+                                  "--{name} '{value}' has no address: use, for example, --{name} 10.0.1.1",
+                                  name,
+                                  text)));
           links.put(Integer.parseInt(name.substring("link".length())), new LinkAddress(address));
         });
     return links;
@@ -47,11 +46,11 @@ public final class LinkOptions {
         (number, address) -> {
           if (!isLocal(address)) {
             throw new InvalidInput(
-                "--link"
-                    + number
-                    + " "
-                    + address.value()
-                    + " is not an address of this host: see 'ip address'");
+                Message.of(
+                    "link.address-not-local",
+                    "--link{number} {address} is not an address of this host: see 'ip address'",
+                    number,
+                    address.value()));
           }
         });
   }

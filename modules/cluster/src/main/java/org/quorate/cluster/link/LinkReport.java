@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.corosync.conf.InterfaceAddress;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -85,10 +86,18 @@ public record LinkReport(
         }
         return new LinkReport(own, Long.parseUnsignedLong(version), connected, latencies);
       } catch (IllegalArgumentException garbled) {
-        throw new Refused(node + " sent an invalid link status: " + ErrorText.describe(garbled));
+        throw new Refused(
+            Message.of(
+                "link.status-invalid",
+                "{node} sent an invalid link status: {cause}",
+                node,
+                ErrorText.message(garbled)));
       }
     }
     throw new Refused(
-        node + " does not report its link status: it may run Quorate 0.1.0 or Proxmox VE");
+        Message.of(
+            "link.status-missing",
+            "{node} does not report its link status: it may run Quorate 0.1.0 or Proxmox VE",
+            node));
   }
 }

@@ -29,6 +29,7 @@ import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -114,7 +115,10 @@ public final class Admission {
         .conf()
         .orElseThrow(
             () ->
-                new Refused("this node is not in a cluster: create one with 'pvecm create NAME'"));
+                new Refused(
+                    Message.of(
+                        "join.no-cluster",
+                        "this node is not in a cluster: create one with 'pvecm create NAME'")));
   }
 
   /**
@@ -144,7 +148,9 @@ public final class Admission {
     var unused = requireCluster();
     if (!state.now().quorate()) {
       throw new Refused(
-          "the cluster is not quorate: no node can be added until quorum is restored");
+          Message.of(
+              "join.no-quorum",
+              "the cluster is not quorate: no node can be added until quorum is restored"));
     }
     try (ClusterLock lock = ClusterLock.take(files.etcPve(), QuorumGuard.LOCK)) {
       List<String> notes = new ArrayList<>();
@@ -193,9 +199,10 @@ public final class Admission {
   private void requireGone(NodeName name) throws IOException {
     if (state.now().node(name).filter(ClusterNode::member).isPresent()) {
       throw new Refused(
-          "node "
-              + name
-              + " is still online: shut it down first, and never start it again in this network");
+          Message.of(
+              "cluster.removal.online",
+              "node {node} is still online: shut it down first, and never start it again in this network",
+              name));
     }
   }
 
@@ -248,7 +255,9 @@ public final class Admission {
   private void requireQuorum() throws IOException {
     if (!state.now().quorate()) {
       throw new Refused(
-          "the cluster is not quorate: no node can be removed until quorum is restored");
+          Message.of(
+              "cluster.removal.no-quorum",
+              "the cluster is not quorate: no node can be removed until quorum is restored"));
     }
   }
 

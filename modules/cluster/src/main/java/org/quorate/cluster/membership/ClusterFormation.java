@@ -16,6 +16,7 @@ import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.IsolationReason;
 import org.quorate.host.system.Services;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -87,7 +88,10 @@ public final class ClusterFormation {
     Optional<CorosyncConf> present = files.conf();
     if (present.isPresent() && progress.work(FormationState.Kind.CREATE).isEmpty()) {
       throw new Refused(
-          "this node is already a member of cluster '" + present.get().clusterName() + "'");
+          Message.of(
+              "cluster.already-member",
+              "this node is already a member of cluster '{cluster}'",
+              present.get().clusterName()));
     }
   }
 

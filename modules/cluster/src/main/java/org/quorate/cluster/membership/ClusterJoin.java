@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.quorate.cluster.config.ClusterFiles;
 import org.quorate.cluster.join.JoinCheck;
 import org.quorate.cluster.join.OneTimeSecret;
@@ -19,6 +18,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.status.IsolationReason;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -64,9 +64,10 @@ public final class ClusterJoin {
         && !isolation.isRemoved()
         && formation.work(FormationState.Kind.JOIN).isEmpty()) {
       throw new Refused(
-          "this node is already a member of cluster '"
-              + present.get().clusterName()
-              + "': see 'pvecm status'");
+          Message.of(
+              "join.already-member",
+              "this node is already a member of cluster '{cluster}': see 'pvecm status'",
+              present.get().clusterName()));
     }
   }
 
@@ -183,13 +184,15 @@ public final class ClusterJoin {
     findings.stream()
         .filter(finding -> !finding.refuses())
         .forEach(finding -> log.warn(finding.sentence()));
-    String refusal =
-        findings.stream()
-            .filter(JoinCheck.Finding::refuses)
-            .map(JoinCheck.Finding::sentence)
-            .collect(Collectors.joining("; "));
+    Message refusal =
+        Message.joined(
+            "; ",
+            findings.stream()
+                .filter(JoinCheck.Finding::refuses)
+                .map(JoinCheck.Finding::message)
+                .toList());
     if (!refusal.isEmpty()) {
-      throw new Refused(refusal + ". Nothing was changed");
+      throw new Refused(Message.of("join.refused", "{reasons}. Nothing was changed", refusal));
     }
   }
 

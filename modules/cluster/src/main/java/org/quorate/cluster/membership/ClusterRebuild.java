@@ -21,6 +21,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.Votes;
 import org.quorate.host.system.Services;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -55,7 +56,9 @@ public record ClusterRebuild(
       CorosyncConf next = without(conf, lost);
       if (!Votes.parse(next.text()).count(remaining, false).isQuorate()) {
         throw new Refused(
-            "cannot rebuild the cluster: the remaining nodes would have no quorum. Check quorum_votes and expected_votes in corosync.conf");
+            Message.of(
+                "cluster.rebuild.no-quorum",
+                "cannot rebuild the cluster: the remaining nodes would have no quorum. Check quorum_votes and expected_votes in corosync.conf"));
       }
       if (!state.isMember()) {
         regainQuorum(conf, next, remaining, log);
@@ -79,7 +82,9 @@ public record ClusterRebuild(
         .orElseThrow(
             () ->
                 new Refused(
-                    "this node is not in a cluster: run 'pvecm create', then 'quorate config restore'"));
+                    Message.of(
+                        "cluster.rebuild.standalone",
+                        "this node is not in a cluster: run 'pvecm create', then 'quorate config restore'")));
   }
 
   private static CorosyncConf without(CorosyncConf conf, Set<NodeName> lost) {
@@ -98,8 +103,10 @@ public record ClusterRebuild(
     Set<NodeName> names = absent.stream().map(ConfNode::name).collect(Collectors.toSet());
     if (!names.equals(lost)) {
       throw new Refused(
-          "cannot rebuild the cluster: if a missing node still runs, its guests may run twice. Make sure that exactly these nodes are off and stay off, and confirm that with --powered-off "
-              + names(names));
+          Message.of(
+              "cluster.rebuild.unconfirmed",
+              "cannot rebuild the cluster: if a missing node still runs, its guests may run twice. Make sure that exactly these nodes are off and stay off, and confirm that with --powered-off {nodes}",
+              names(names)));
     }
     SortedMap<Integer, List<String>> addresses = new TreeMap<>();
     absent.forEach(
@@ -111,12 +118,19 @@ public record ClusterRebuild(
                             .computeIfAbsent(link, _ -> new ArrayList<>())
                             .add(address.value())));
     ConfNode own =
-        conf.node(self).orElseThrow(() -> new Refused("this node was removed from the cluster"));
+        conf.node(self)
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of(
+                            "cluster.rebuild.removed", "this node was removed from the cluster")));
     for (LinkProbe probe : LinkProbe.all(network, own.links(), addresses)) {
       if (probe.answers()) {
         throw new Refused(
-            "cannot rebuild the cluster: %s, the address of a missing node, still responds. Repair its Corosync, or power it off"
-                .formatted(probe.address()));
+            Message.of(
+                "cluster.rebuild.responds",
+                "cannot rebuild the cluster: {address}, the address of a missing node, still responds. Repair its Corosync, or power it off",
+                probe.address()));
       }
     }
   }
@@ -126,8 +140,10 @@ public record ClusterRebuild(
       throws IOException, InterruptedException {
     if (remaining.size() > 1) {
       throw new Refused(
-          "cannot rebuild the cluster: several nodes remain, so run 'pvecm expected %d' first"
-              .formatted(Votes.parse(conf.text()).count(remaining, false).votes()));
+          Message.of(
+              "cluster.rebuild.several-nodes",
+              "cannot rebuild the cluster: several nodes remain, so run 'pvecm expected {votes}' first",
+              Votes.parse(conf.text()).count(remaining, false).votes()));
     }
     if (!Arrays.equals(files.local().orElse(null), next.bytes())) {
       log.line(

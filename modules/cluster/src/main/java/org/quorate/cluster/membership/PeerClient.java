@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.clock.ClockOffset;
 import org.quorate.cluster.pki.Fingerprint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -80,7 +81,11 @@ final class PeerClient {
    */
   PeerClient(String host, int port, @Nullable Fingerprint fingerprint) {
     if (!host.matches("[A-Za-z0-9.:\\[\\]-]{1,255}")) {
-      throw new InvalidInput("'" + Quoted.of(host) + "' is not a valid host name or address");
+      throw new InvalidInput(
+          Message.of(
+              "join.invalid-host",
+              "'{host}' is not a valid host name or address",
+              Quoted.of(host)));
     }
     this.host = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     this.port = port;
@@ -112,7 +117,12 @@ final class PeerClient {
       data = ask("POST", "/access/ticket", form);
     } catch (ErrorReply refused) {
       if (refused.status == 401) {
-        throw new Refused("incorrect root password for " + host + "; nothing was changed", refused);
+        throw new Refused(
+            Message.of(
+                "join.wrong-password",
+                "incorrect root password for {host}; nothing was changed",
+                host),
+            refused);
       }
       throw refused;
     }

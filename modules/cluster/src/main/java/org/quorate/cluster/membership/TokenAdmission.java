@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.cluster.join.JoinInformation;
 import org.quorate.cluster.join.JoinTokens;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -59,9 +60,10 @@ public final class TokenAdmission {
     if (!known) {
       throw new Refused(
           Refused.Reason.UNAUTHENTICATED,
-          "the join token is unknown, already used or older than "
-              + JoinTokens.LIFE.toHours()
-              + " hours: create a new one with 'pvecm join-token'");
+          Message.of(
+              "join.invalid-token",
+              "the join token is unknown, already used or older than {hours} hours: create a new one with 'pvecm join-token'",
+              JoinTokens.LIFE.toHours()));
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -135,7 +136,11 @@ final class CertificateAuthorityFiles {
   void retire() throws IOException {
     List<X509Certificate> all = new ArrayList<>(all());
     X509Certificate old =
-        old(all).orElseThrow(() -> new InvalidInput("no CA renewal is in progress"));
+        old(all)
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        Message.of("certificate.no-renewal", "no CA renewal is in progress")));
     all.remove(old);
     write(all);
     Files.deleteIfExists(former());

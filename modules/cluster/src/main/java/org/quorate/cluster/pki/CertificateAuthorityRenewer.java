@@ -22,6 +22,7 @@ import org.quorate.cluster.remote.NodeQuery;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -218,7 +219,11 @@ public final class CertificateAuthorityRenewer {
   /** The CAs that this node trusts, for the node that renews. */
   public Map<String, Object> report() {
     TrustReport report =
-        own.get().orElseThrow(() -> new Refused("this node has no certificate yet"));
+        own.get()
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of("certificate.not-yet", "this node has no certificate yet")));
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("trusted", report.trusted().stream().map(Fingerprint::value).sorted().toList());
     answer.put("issuer", report.issuer().value());

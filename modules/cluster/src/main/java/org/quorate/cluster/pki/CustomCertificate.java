@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 import org.slf4j.Logger;
@@ -66,18 +67,23 @@ record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
    * @param where the certificate's file, for the message
    * @throws InvalidInput when one is damaged, or they do not belong together
    */
-  static CustomCertificate of(String key, String certificates, String where) {
+  static CustomCertificate of(String key, String certificates, Object where) {
     CustomCertificate own =
         new CustomCertificate(
-            Pem.privateKey(key, "the key of " + where), Pem.certificates(certificates, where));
+            Pem.privateKey(key, Message.of("certificate.key-of", "the key of {where}", where)),
+            Pem.certificates(certificates, where));
     own.requireTogether(where);
     return own;
   }
 
   /** The two files may briefly mismatch while they are being replaced. */
-  private void requireTogether(String where) {
+  private void requireTogether(Object where) {
     if (!KeyPairs.fit(key, chain.getFirst().getPublicKey())) {
-      throw new InvalidInput("the key of " + where + " does not match the certificate");
+      throw new InvalidInput(
+          Message.of(
+              "certificate.key-mismatch",
+              "the key of {where} does not match the certificate",
+              where));
     }
   }
 }

@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 
@@ -17,9 +18,10 @@ public record Fingerprint(String value) {
   public Fingerprint {
     if (!value.matches("[0-9A-F]{2}(:[0-9A-F]{2}){31}")) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(value)
-              + "' is not a fingerprint: use 32 pairs of hexadecimal digits, AA:BB:…");
+          Message.of(
+              "certificate.invalid-fingerprint",
+              "'{value}' is not a fingerprint: use 32 pairs of hexadecimal digits, AA:BB:…",
+              Quoted.of(value)));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -51,11 +52,17 @@ public final class NodeCertificates {
       throws IOException {
     if (!replace && Files.exists(customCertificate())) {
       throw Refused.parameter(
-          "force", "the node already has a custom certificate: set 'force' to replace it");
+          "force",
+          Message.of(
+              "certificate.custom-exists",
+              "the node already has a custom certificate: set 'force' to replace it"));
     }
     if (key.isEmpty() && !Files.exists(ownKey())) {
       throw Refused.parameter(
-          "key", "the node has no custom key yet: specify the certificate's private key");
+          "key",
+          Message.of(
+              "certificate.key-required",
+              "the node has no custom key yet: specify the certificate's private key"));
     }
     String keyText = key.isPresent() ? key.get() : ReadLimit.DEFAULT.readString(ownKey());
     CustomCertificate own = checked(keyText, certificates);
@@ -71,18 +78,21 @@ public final class NodeCertificates {
   }
 
   private static CustomCertificate checked(String key, String certificates) {
+    Message input = Message.of("certificate.input", "the PEM input");
     try {
-      Pem.certificates(certificates, "the PEM input");
+      Pem.certificates(certificates, input);
     } catch (InvalidInput unusable) {
-      throw Refused.parameter("certificates", ErrorText.describe(unusable));
+      throw Refused.parameter("certificates", ErrorText.message(unusable));
     }
     try {
-      return CustomCertificate.of(key, certificates, "the PEM input");
+      return CustomCertificate.of(key, certificates, input);
     } catch (InvalidInput unusable) {
       throw Refused.parameter(
           "key",
-          ErrorText.describe(unusable)
-              + ": specify the certificate's private key, without a passphrase");
+          Message.of(
+              "certificate.key-unusable",
+              "{cause}: specify the certificate's private key, without a passphrase",
+              ErrorText.message(unusable)));
     }
   }
 

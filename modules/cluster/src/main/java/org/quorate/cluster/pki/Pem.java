@@ -19,6 +19,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 
 /** Keys and certificates as PEM text, in the forms OpenSSL writes (PKCS#1 and PKCS#8 keys). */
@@ -39,10 +40,10 @@ public final class Pem {
   /**
    * The first private key in the text.
    *
-   * @param where the file, for the message
+   * @param where the file, or a {@link Message} that names the source
    * @throws InvalidInput when there is none
    */
-  public static PrivateKey privateKey(String text, String where) {
+  public static PrivateKey privateKey(String text, Object where) {
     for (Object object : objects(text, where)) {
       try {
         if (object instanceof PEMKeyPair pair) {
@@ -55,11 +56,12 @@ public final class Pem {
         throw unreadable(where, malformed);
       }
     }
-    throw new InvalidInput(where + " contains no private key");
+    throw new InvalidInput(
+        Message.of("certificate.no-private-key", "{where} contains no private key", where));
   }
 
   /** The first public key in the text. */
-  public static PublicKey publicKey(String text, String where) {
+  public static PublicKey publicKey(String text, Object where) {
     for (Object object : objects(text, where)) {
       try {
         if (object instanceof SubjectPublicKeyInfo info) {
@@ -69,11 +71,12 @@ public final class Pem {
         throw unreadable(where, malformed);
       }
     }
-    throw new InvalidInput(where + " contains no public key");
+    throw new InvalidInput(
+        Message.of("certificate.no-public-key", "{where} contains no public key", where));
   }
 
   /** The first certificate in the text. */
-  public static X509Certificate certificate(String text, String where) {
+  public static X509Certificate certificate(String text, Object where) {
     return certificates(text, where).getFirst();
   }
 
@@ -82,7 +85,7 @@ public final class Pem {
    *
    * @throws InvalidInput when there is none
    */
-  public static List<X509Certificate> certificates(String text, String where) {
+  public static List<X509Certificate> certificates(String text, Object where) {
     List<X509Certificate> out = new ArrayList<>();
     for (Object object : objects(text, where)) {
       try {
@@ -94,12 +97,13 @@ public final class Pem {
       }
     }
     if (out.isEmpty()) {
-      throw new InvalidInput(where + " contains no certificate");
+      throw new InvalidInput(
+          Message.of("certificate.none", "{where} contains no certificate", where));
     }
     return out;
   }
 
-  private static List<Object> objects(String text, String where) {
+  private static List<Object> objects(String text, Object where) {
     List<Object> out = new ArrayList<>();
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
@@ -112,8 +116,14 @@ public final class Pem {
     return out;
   }
 
-  private static InvalidInput unreadable(String where, Exception cause) {
-    InvalidInput refusal = new InvalidInput(where + " is corrupt: " + ErrorText.describe(cause));
+  private static InvalidInput unreadable(Object where, Exception cause) {
+    InvalidInput refusal =
+        new InvalidInput(
+            Message.of(
+                "certificate.corrupt",
+                "{where} is corrupt: {cause}",
+                where,
+                ErrorText.message(cause)));
     refusal.initCause(cause);
     return refusal;
   }

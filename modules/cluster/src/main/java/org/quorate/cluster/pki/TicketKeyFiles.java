@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
@@ -59,10 +60,10 @@ public final class TicketKeyFiles implements Supplier<TicketKeys> {
         return last.keys();
       }
       throw new Refused(
-          "cannot read the keys in /etc/pve ("
-              + ErrorText.describe(unreadable)
-              + "): quorate-clusterfs is starting or stopped; try again or see 'systemctl status"
-              + " quorate-clusterfs'");
+          Message.of(
+              "clusterfs.keys-unreadable",
+              "cannot read the keys in /etc/pve ({cause}): quorate-clusterfs is starting or stopped; try again or see 'systemctl status quorate-clusterfs'",
+              ErrorText.message(unreadable)));
     }
   }
 

@@ -14,6 +14,7 @@ import org.quorate.cluster.config.ReloadRetry;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -93,21 +94,24 @@ public final class QDeviceSetup {
     int nodes = conf.nodes().size();
     if (conf.witness().isPresent()) {
       throw new Refused(
-          "the cluster already has the QDevice "
-              + conf.witness().get()
-              + ": remove it first with 'pvecm qdevice remove'");
+          Message.of(
+              "qdevice.exists",
+              "the cluster already has the QDevice {address}: remove it first with 'pvecm qdevice remove'",
+              conf.witness().get()));
     }
     if (nodes % 2 == 1 && !request.force()) {
       throw new Refused(
-          "the cluster has "
-              + nodes
-              + " nodes: with an odd number, a QDevice reduces availability because it becomes a"
-              + " single point of failure; use --force to set it up anyway");
+          Message.of(
+              "qdevice.odd-nodes",
+              "the cluster has {nodes} nodes: with an odd number, a QDevice reduces availability because it becomes a single point of failure; use --force to set it up anyway",
+              nodes));
     }
     String cluster = conf.clusterName();
     if (request.certificate().isPresent()) {
       if (request.authority().isEmpty()) {
-        throw Refused.parameter("authority", "required together with the certificate");
+        throw Refused.parameter(
+            "authority",
+            Message.of("qdevice.authority-required", "required together with the certificate"));
       }
       byte[] authority = QnetdHost.decoded(request.authority().orElseThrow());
       byte[] bundle = keys.complete(QnetdHost.decoded(request.certificate().orElseThrow()));
@@ -133,9 +137,18 @@ public final class QDeviceSetup {
           .filter(network::isInSameNetwork)
           .findFirst()
           .orElseThrow(
-              () -> new InvalidInput("this host has no address in " + network + ": see 'ip a'"));
+              () ->
+                  new InvalidInput(
+                      Message.of(
+                          "qdevice.no-local-address",
+                          "this host has no address in {network}: see 'ip a'",
+                          network)));
     } catch (SocketException unknown) {
-      throw new Refused("cannot list this host's addresses: " + ErrorText.describe(unknown));
+      throw new Refused(
+          Message.of(
+              "qdevice.addresses-unreadable",
+              "cannot list this host's addresses: {cause}",
+              ErrorText.message(unknown)));
     }
   }
 
@@ -168,7 +181,7 @@ public final class QDeviceSetup {
     if (configuration.read().witness().isPresent()) {
       configuration.change(CorosyncConf::withoutWitness);
     } else if (resting.address().isEmpty()) {
-      throw new Refused("the cluster has no QDevice");
+      throw new Refused(Message.of("qdevice.none", "the cluster has no QDevice"));
     }
     var unused =
         ReloadRetry.run(
@@ -189,8 +202,9 @@ public final class QDeviceSetup {
     Program.Result result = asked();
     if (result.exitCode() != 0) {
       throw new Refused(
-          "corosync-qdevice is not running on this node: set up a QDevice with 'pvecm qdevice"
-              + " setup ADDRESS' if the cluster has none, or see 'systemctl status corosync-qdevice'");
+          Message.of(
+              "qdevice.not-running",
+              "corosync-qdevice is not running on this node: set up a QDevice with 'pvecm qdevice setup ADDRESS' if the cluster has none, or see 'systemctl status corosync-qdevice'"));
     }
     Map<String, String> status = new LinkedHashMap<>();
     result

@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.Program;
 
@@ -24,7 +25,11 @@ public record QnetdHost(String address, Optional<String> from) {
 
   public QnetdHost {
     if (!address.matches("[A-Za-z0-9][A-Za-z0-9.:-]{0,253}")) {
-      throw new InvalidInput("'" + Quoted.of(address) + "' is not a valid host address");
+      throw new InvalidInput(
+          Message.of(
+              "qdevice.invalid-address",
+              "'{address}' is not a valid host address",
+              Quoted.of(address)));
     }
   }
 
@@ -37,7 +42,10 @@ public record QnetdHost(String address, Optional<String> from) {
   static String sign(byte[] request, String cluster) {
     if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")) {
       throw new InvalidInput(
-          "the cluster name '" + Quoted.of(cluster) + "' is not valid in a QDevice certificate");
+          Message.of(
+              "qdevice.invalid-cluster-name",
+              "the cluster name '{cluster}' is not valid in a QDevice certificate",
+              Quoted.of(cluster)));
     }
     return "f=$(mktemp) && echo "
         + Base64.getEncoder().encodeToString(request)
@@ -75,15 +83,17 @@ public record QnetdHost(String address, Optional<String> from) {
     String text = printed.replaceAll("\\s", "");
     if (text.isEmpty() || text.length() > MAX_BYTES) {
       throw new InvalidInput(
-          "the pasted text is not the output of the command on the QDevice host: copy its"
-              + " entire last line");
+          Message.of(
+              "qdevice.invalid-output",
+              "the pasted text is not the output of the command on the QDevice host: copy its entire last line"));
     }
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException cut) {
       throw new InvalidInput(
-          "the pasted text is not the output of the command on the QDevice host: copy its"
-              + " entire last line");
+          Message.of(
+              "qdevice.invalid-output",
+              "the pasted text is not the output of the command on the QDevice host: copy its entire last line"));
     }
   }
 }

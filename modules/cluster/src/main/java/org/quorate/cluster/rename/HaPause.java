@@ -8,6 +8,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.config.RearmTimer;
 import org.quorate.ha.status.Disarm;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.config.Flag;
@@ -20,12 +21,14 @@ record HaPause(HaFiles files, FileLock lock, ClusterState state) {
   /** The detail of an operation that says whether HA is to be armed at its end. */
   private static final String REARM = "rearm";
 
-  Optional<String> obstacle() throws IOException {
+  Optional<Message> obstacle() throws IOException {
     Disarm disarm = files.managerStatus().disarm();
     return disarm != null
             && (disarm.mode() != Disarm.Mode.FREEZE || RearmTimer.due(files).isPresent())
         ? Optional.of(
-            "HA is disarmed in mode ignore or for a limited time: run 'ha-manager crm-command arm-ha' first")
+            Message.of(
+                "node-change.ha-disarmed",
+                "HA is disarmed in mode ignore or for a limited time: run 'ha-manager crm-command arm-ha' first"))
         : Optional.empty();
   }
 

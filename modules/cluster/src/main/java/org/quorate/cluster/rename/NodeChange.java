@@ -14,6 +14,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.host.system.Services;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -63,42 +64,67 @@ public record NodeChange(
   }
 
   /** What prevents any change, each with its remedy. */
-  List<String> obstacles(ClusterInfo info) throws IOException {
-    List<String> found = new ArrayList<>();
+  List<Message> obstacles(ClusterInfo info) throws IOException {
+    List<Message> found = new ArrayList<>();
     if (!info.quorate() || !info.synced()) {
       throw new Refused(
-          "this node has no quorum: see 'pvecm status'. If its previous addresses are gone, add them again until the change is complete");
+          Message.of(
+              "node-change.no-quorum",
+              "this node has no quorum: see 'pvecm status'. If its previous addresses are gone, add them again until the change is complete"));
     }
     for (NodeName other : others(info)) {
       if (!info.storing().contains(other)) {
         found.add(
-            "node " + other + " is offline: bring it back, or remove it with 'pvecm delnode'");
+            Message.of(
+                "node-change.node-offline",
+                "node {node} is offline: bring it back, or remove it with 'pvecm delnode'",
+                other));
         continue;
       }
       try {
         daemon.announceName(other, self, self);
       } catch (IOException failed) {
         found.add(
-            "node %s cannot take part (%s): check its quorate-api, and upgrade it if it runs 0.3.0 or earlier"
-                .formatted(other, ErrorText.describe(failed)));
+            Message.of(
+                "node-change.node-unable",
+                "node {node} cannot take part ({cause}): check its quorate-api, and upgrade it if it runs 0.3.0 or earlier",
+                other,
+                ErrorText.message(failed)));
       }
     }
-    daemon.otherTasks().forEach(task -> found.add(task + " is running: wait until it has ended"));
+    daemon
+        .otherTasks()
+        .forEach(
+            task ->
+                found.add(
+                    Message.of(
+                        "node-change.task-running",
+                        "{task} is running: wait until it has ended",
+                        task)));
     journal
         .pending()
         .forEach(
             one ->
                 found.add(
-                    "operation "
-                        + one.operation().id()
-                        + " is unfinished: see 'quorate operations'"));
+                    Message.of(
+                        "node-change.operation-unfinished",
+                        "operation {id} is unfinished: see 'quorate operations'",
+                        one.operation().id())));
     ha().obstacle().ifPresent(found::add);
     return found;
   }
 
-  static void refuse(String action, List<String> obstacles) {
+  static void refuse(Message action, List<Message> obstacles) {
     if (!obstacles.isEmpty()) {
-      throw new Refused("cannot " + action + ": " + String.join(". Also, ", obstacles));
+      List<Message> all = new ArrayList<>(obstacles);
+      all.subList(1, all.size())
+          .replaceAll(next -> Message.of("node-change.also", "Also, {obstacle}", next));
+      throw new Refused(
+          Message.of(
+              "node-change.refused",
+              "cannot {action}: {obstacles}",
+              action,
+              Message.joined(". ", all)));
     }
   }
 
@@ -122,8 +148,11 @@ public record NodeChange(
           for (ClusterNode node : info.nodes()) {
             if (node.nodeid() != info.nodeid() && isClaimedBy(node.nodeid())) {
               throw new Refused(
-                  "the name or an address of node %s is being changed: wait for that, see 'quorate operations' there. If it lists no such operation, remove /etc/pve/%s"
-                      .formatted(node.name(), CLAIM));
+                  Message.of(
+                      "node-change.in-progress",
+                      "the name or an address of node {node} is being changed: wait for that, see 'quorate operations' there. If it lists no such operation, remove /etc/pve/{file}",
+                      node.name(),
+                      CLAIM));
             }
           }
           tree.directories("priv");

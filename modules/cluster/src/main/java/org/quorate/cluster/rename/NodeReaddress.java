@@ -19,6 +19,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.host.system.Services;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 import org.quorate.operations.journal.Operation;
@@ -61,7 +62,10 @@ public final class NodeReaddress {
       Optional<LinkAddress> management, SortedMap<Integer, LinkAddress> wanted, Progress log)
       throws IOException, InterruptedException {
     if (management.isEmpty() && wanted.isEmpty()) {
-      throw new InvalidInput("no new address: give --address, or one of --link0 to --link7");
+      throw new InvalidInput(
+          Message.of(
+              "readdress.no-address",
+              "no new address: give --address, or one of --link0 to --link7"));
     }
     node.awaitRecovery(KIND, log);
     ClusterInfo info = node.state().now();
@@ -77,13 +81,15 @@ public final class NodeReaddress {
             replaced.add(old.value());
           }
         });
-    List<String> obstacles = node.obstacles(info);
+    List<Message> obstacles = node.obstacles(info);
     checkMonitors(replaced, obstacles);
     checkLinks(info, wanted, obstacles);
     if (management.isPresent()) {
       checkManagement(info, management.get(), obstacles);
     }
-    NodeChange.refuse("change the addresses of node " + node.self(), obstacles);
+    NodeChange.refuse(
+        Message.of("readdress.action", "change the addresses of node {node}", node.self()),
+        obstacles);
     Operation planned = KIND.of(NodeChange.SUBJECT);
     try (RunningOperation running = node.journal().begin(planned)) {
       node.claim();
@@ -152,31 +158,38 @@ public final class NodeReaddress {
         .findFirst();
   }
 
-  private void checkMonitors(Set<String> replaced, List<String> found) throws IOException {
+  private void checkMonitors(Set<String> replaced, List<Message> found) throws IOException {
     String monitors =
         CephConfig.parse(node.tree().read("ceph.conf").orElse("")).global("mon_host").orElse("");
     for (String monitor : monitors.replaceAll("v[12]:", "").split("[\\s,;\\[\\]/]+", -1)) {
       String address = monitor.contains(".") ? monitor.replaceFirst(":.*", "") : monitor;
       if (replaced.stream().anyMatch(old -> same(old, address))) {
         found.add(
-            "a Ceph monitor is bound to "
-                + address
-                + ": destroy it with 'pveceph mon destroy', and create it again afterwards");
+            Message.of(
+                "readdress.ceph-monitor",
+                "a Ceph monitor is bound to {address}: destroy it with 'pveceph mon destroy', and create it again afterwards",
+                address));
         return;
       }
     }
   }
 
   private void checkLinks(
-      ClusterInfo info, SortedMap<Integer, LinkAddress> wanted, List<String> found)
+      ClusterInfo info, SortedMap<Integer, LinkAddress> wanted, List<Message> found)
       throws IOException {
     SortedMap<Integer, LinkAddress> own = ownLinks(info);
     for (Map.Entry<Integer, LinkAddress> link : wanted.entrySet()) {
       if (!own.containsKey(link.getKey())) {
-        found.add("it has no link " + link.getKey() + ": see 'pvecm link list'");
+        found.add(
+            Message.of(
+                "readdress.no-link",
+                "it has no link {link}: see 'pvecm link list'",
+                link.getKey()));
       } else if (!node.configuration().read().transport().equals("knet") || spare(own).isEmpty()) {
         found.add(
-            "a link can only move with the transport knet and one unused link number: change corosync.conf first");
+            Message.of(
+                "readdress.no-spare-link",
+                "a link can only move with the transport knet and one unused link number: change corosync.conf first"));
       } else {
         check(
             link.getValue(),
@@ -189,14 +202,15 @@ public final class NodeReaddress {
     }
   }
 
-  private void checkManagement(ClusterInfo info, LinkAddress address, List<String> found)
+  private void checkManagement(ClusterInfo info, LinkAddress address, List<Message> found)
       throws IOException {
     String listening = node.daemon().listenAddress();
     if (LinkAddress.isUnicast(listening) && !same(listening, address.value())) {
       found.add(
-          "quorate-api listens only on "
-              + listening
-              + ": remove QUORATE_API_ADDRESS from /etc/default/quorate-api, and restart it");
+          Message.of(
+              "readdress.api-bound",
+              "quorate-api listens only on {address}: remove QUORATE_API_ADDRESS from /etc/default/quorate-api, and restart it",
+              listening));
     }
     check(
         address,
@@ -210,17 +224,30 @@ public final class NodeReaddress {
   /**
    * @param peers the other nodes' addresses for the same purpose
    */
-  private void check(LinkAddress address, List<String> peers, List<String> found)
+  private void check(LinkAddress address, List<String> peers, List<Message> found)
       throws IOException {
     if (network.addresses().stream().noneMatch(own -> same(own.text(), address.value()))) {
-      found.add(address + " is not an IP address of this host: add it beside the old one first");
+      found.add(
+          Message.of(
+              "readdress.not-local",
+              "{address} is not an IP address of this host: add it beside the old one first",
+              address));
       return;
     }
     for (String peer : peers) {
       if (same(peer, address.value())) {
-        found.add("another node uses " + address + ": choose another address");
+        found.add(
+            Message.of(
+                "readdress.address-used",
+                "another node uses {address}: choose another address",
+                address));
       } else if (!network.reaches(address, peer)) {
-        found.add(peer + " is unreachable from " + address + ": check routes and firewalls");
+        found.add(
+            Message.of(
+                "readdress.unreachable",
+                "{peer} is unreachable from {address}: check routes and firewalls",
+                peer,
+                address));
       }
     }
   }

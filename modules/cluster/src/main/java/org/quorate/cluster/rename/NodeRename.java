@@ -12,6 +12,7 @@ import org.quorate.corosync.conf.ConfNode;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.host.system.Services;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.operations.journal.Operation;
@@ -65,7 +66,7 @@ public final class NodeRename {
     }
     ClusterInfo info = node.state().now();
     RenamedFiles renamed = new RenamedFiles(node.tree(), node.lock(), from, to);
-    String action = "rename node " + from + " to " + to;
+    Message action = Message.of("rename.action", "rename node {from} to {to}", from, to);
     NodeChange.refuse(action, obstacles(info, renamed));
     node.warnOfMentions(from.value(), renamed::references, log);
     Operation planned =
@@ -100,7 +101,7 @@ public final class NodeRename {
     }
   }
 
-  private List<String> obstacles(ClusterInfo info, RenamedFiles renamed) throws IOException {
+  private List<Message> obstacles(ClusterInfo info, RenamedFiles renamed) throws IOException {
     NodeName to = renamed.to();
     if (to.value().matches("(?i)localhost|[0-9]+")
         || info.nodes().stream()
@@ -108,9 +109,12 @@ public final class NodeRename {
                 one ->
                     one.nodeid() != info.nodeid()
                         && one.name().value().equalsIgnoreCase(to.value()))) {
-      return List.of("that name is reserved, or in use by another node: choose another");
+      return List.of(
+          Message.of(
+              "rename.name-taken",
+              "that name is reserved, or in use by another node: choose another"));
     }
-    List<String> found = node.obstacles(info);
+    List<Message> found = node.obstacles(info);
     found.addAll(runningGuests());
     found.addAll(renamed.obstacles());
     List<String> own = node.host().addresses(node.self());
@@ -119,12 +123,18 @@ public final class NodeRename {
         .forEach(
             address ->
                 found.add(
-                    "/etc/hosts gives %s the address %s: remove that line".formatted(to, address)));
+                    Message.of(
+                        "rename.hosts-entry",
+                        "/etc/hosts gives {name} the address {address}: remove that line",
+                        to,
+                        address)));
     List<String> ceph = node.host().cephDaemons();
     if (!ceph.isEmpty()) {
       found.add(
-          "its Ceph daemons (%s in /var/lib/ceph) are bound to its name: destroy them with 'pveceph', and create them again afterwards"
-              .formatted(String.join(", ", ceph)));
+          Message.of(
+              "rename.ceph-daemons",
+              "its Ceph daemons ({daemons} in /var/lib/ceph) are bound to its name: destroy them with 'pveceph', and create them again afterwards",
+              ceph));
     }
     if (info.clustered()) {
       SortedMap<Integer, LinkAddress> links =
@@ -135,29 +145,34 @@ public final class NodeRename {
               .orElseGet(TreeMap::new);
       if (!links.containsKey(0)) {
         found.add(
-            "Corosync needs the node's 'name' and link 0 in corosync.conf to recognize it meanwhile: see 'pvecm link add'");
+            Message.of(
+                "rename.no-link0",
+                "Corosync needs the node's 'name' and link 0 in corosync.conf to recognize it meanwhile: see 'pvecm link add'"));
       }
       links.forEach(
           (link, address) -> {
             if (!address.isIp()
                 && address.value().split("\\.", 2)[0].equalsIgnoreCase(node.self().value())) {
               found.add(
-                  "link %d uses its host name: run 'pvecm readdress --link%d IP' first"
-                      .formatted(link, link));
+                  Message.of(
+                      "rename.link-by-name",
+                      "link {link} uses its host name: run 'pvecm readdress --link{link} IP' first",
+                      link));
             }
           });
     }
     return found;
   }
 
-  private List<String> runningGuests() throws IOException {
+  private List<Message> runningGuests() throws IOException {
     List<String> guests = node.daemon().runningGuests();
     return guests.isEmpty()
         ? List.of()
         : List.of(
-            "guests run on it ("
-                + String.join(", ", guests)
-                + "): migrate them with 'pvenode migrateall', or shut them down");
+            Message.of(
+                "rename.guests-running",
+                "guests run on it ({guests}): migrate them with 'pvenode migrateall', or shut them down",
+                guests));
   }
 
   Recovery.Outcome recover(Operation operation, Progress log)

@@ -13,6 +13,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.LedgerFile;
 import org.quorate.ha.files.OperatorOff;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -33,11 +34,14 @@ record RenamedFiles(Tree tree, FileLock lock, NodeName from, NodeName to) {
           .thenComparing(name -> GuestType.directories().contains(name));
 
   /** What an earlier node of the new name has left, which would then apply to this one. */
-  List<String> obstacles() throws IOException {
-    List<String> found = new ArrayList<>();
+  List<Message> obstacles() throws IOException {
+    List<Message> found = new ArrayList<>();
     if (new HaFiles(tree).homes().containsValue(to)) {
       found.add(
-          "/etc/pve/nodes/" + to + " has guests: move their files to another node's directory");
+          Message.of(
+              "rename.directory-used",
+              "/etc/pve/nodes/{name} has guests: move their files to another node's directory",
+              to));
     }
     for (String file : ReferenceTable.sharedFiles()) {
       ReferenceTable.read(file, tree.read(file).orElse("")).references().stream()
@@ -45,8 +49,12 @@ record RenamedFiles(Tree tree, FileLock lock, NodeName from, NodeName to) {
           .forEach(
               place ->
                   found.add(
-                      "%s in %s already names %s: remove that"
-                          .formatted(place.holder(), file, to)));
+                      Message.of(
+                          "rename.name-referenced",
+                          "{holder} in {file} already names {name}: remove that",
+                          place.holder(),
+                          file,
+                          to)));
     }
     return found;
   }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.sqlite.SavedDatabase;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -64,7 +65,12 @@ public record ConfigCopies(
       return new SavedConfiguration(file.toString(), SavedDatabase.save(database, file), warning);
     } catch (IOException failed) {
       throw new Refused(
-          "cannot save the configuration to '" + file + "': " + ErrorText.describe(failed), failed);
+          Message.of(
+              "config-restore.not-saved",
+              "cannot save the configuration to '{file}': {cause}",
+              file,
+              ErrorText.message(failed)),
+          failed);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.quorate.cluster.config.ClusterState;
 import org.quorate.ha.files.DefaultsFile;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.replication.ReplicationJob;
@@ -26,7 +27,10 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
   public void check(SavedFiles copy, RestoreSelection selection) throws IOException {
     var unused = copy.select(selection.paths());
     if (selection.mode().force() && selection.paths().isEmpty()) {
-      throw Refused.parameter("force", "name the files or guests to which it applies");
+      throw Refused.parameter(
+          "force",
+          Message.of(
+              "config-restore.paths-required", "name the files or guests to which it applies"));
     }
     requireQuorum(selection);
   }
@@ -34,7 +38,9 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
   private void requireQuorum(RestoreSelection selection) throws IOException {
     if (!selection.mode().dryRun() && !state.info().quorate()) {
       throw new Refused(
-          "cannot restore without quorum: see 'pvecm status', then repeat the command. If the other nodes are lost, run 'quorate cluster rebuild' first");
+          Message.of(
+              "config-restore.no-quorum",
+              "cannot restore without quorum: see 'pvecm status', then repeat the command. If the other nodes are lost, run 'quorate cluster rebuild' first"));
     }
   }
 
@@ -87,7 +93,9 @@ public record ConfigRestore(Tree tree, FileLock lock, ClusterState.Source state,
                 skipped));
     if (skipped > 0) {
       throw new Refused(
-          "not everything was restored: see the reasons above, then repeat the command");
+          Message.of(
+              "config-restore.incomplete",
+              "not everything was restored: see the reasons above, then repeat the command"));
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.tree.Path;
+import org.quorate.model.Message;
 import org.quorate.model.restore.RestoreMode;
 
 /** What a file of {@code /etc/pve} is to a restore. The first matching kind applies. */
@@ -59,24 +60,32 @@ enum FileKind {
   }
 
   /** Why this file is not restored; empty if it is. */
-  static Optional<String> refusal(String path, RestoreMode mode) {
+  static Optional<Message> refusal(String path, RestoreMode mode) {
     return mode.undo() && !NEVER_UNDONE.matcher(path).matches()
         ? Optional.empty()
         : of(path).refusal(mode.force());
   }
 
   /** Why such a file is not restored; empty if it is. */
-  Optional<String> refusal(boolean forced) {
+  Optional<Message> refusal(boolean forced) {
     return switch (this) {
       case MEMBERSHIP ->
           Optional.of(
-              "an old version may list different nodes. View it with --diff, and apply the settings you need to corosync.conf with a higher config_version");
+              Message.of(
+                  "config-restore.membership",
+                  "an old version may list different nodes. View it with --diff, and apply the settings you need to corosync.conf with a higher config_version"));
       case KEY ->
           forced
               ? Optional.empty()
               : Optional.of(
-                  "an old key or certificate can lock out the members and admit removed nodes. Run 'pvecm updatecerts', or add --force");
-      case STATE -> Optional.of("it is run-time state, which is valid only when it is written");
+                  Message.of(
+                      "config-restore.old-key",
+                      "an old key or certificate can lock out the members and admit removed nodes. Run 'pvecm updatecerts', or add --force"));
+      case STATE ->
+          Optional.of(
+              Message.of(
+                  "config-restore.run-time-state",
+                  "it is run-time state, which is valid only when it is written"));
       case EXTERNAL, ACCESS, SETTINGS -> Optional.empty();
     };
   }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.restore.GuestTraces;
@@ -34,13 +35,19 @@ record GuestHome(
     GuestTraces there = traces.get(home);
     if (there == null && !selection.knowsLastNode()) {
       throw new Refused(
-          "node %s is not an online member: add it to the cluster first, or choose another node with --target"
-              .formatted(home));
+          Message.of(
+              "config-restore.not-a-member",
+              "node {node} is not an online member: add it to the cluster first, or choose another node with --target",
+              home));
     }
-    List<String> doubts = new ArrayList<>();
+    List<Message> doubts = new ArrayList<>();
     boolean guessed = replicated && !home.equals(saved) && selection.target().isEmpty();
     if (there != null && (there.replica() || guessed) && !there.running()) {
-      doubts.add("its volumes on " + home + " may be a replica, which lacks the last writes");
+      doubts.add(
+          Message.of(
+              "config-restore.maybe-replica",
+              "its volumes on {node} may be a replica, which lacks the last writes",
+              home));
     }
     String others =
         traces.values().stream()
@@ -48,14 +55,20 @@ record GuestHome(
             .distinct()
             .collect(Collectors.joining(", "));
     if (!others.isEmpty()) {
-      doubts.add("a disk may have moved, because the copy does not name " + others);
+      doubts.add(
+          Message.of(
+              "config-restore.disk-moved",
+              "a disk may have moved, because the copy does not name {volumes}",
+              others));
     }
     if (!doubts.isEmpty() && !selection.mode().force()) {
       throw new Refused(
-          String.join("; ", doubts)
-              + ". Look for a later version with 'quorate history', or add --force");
+          Message.of(
+              "config-restore.doubtful",
+              "{doubts}. Look for a later version with 'quorate history', or add --force",
+              Message.joined("; ", doubts)));
     }
-    notes.addAll(doubts);
+    doubts.forEach(doubt -> notes.add(doubt.text()));
     if (!home.equals(saved)) {
       notes.add("the copy has it on " + saved);
     }
@@ -65,7 +78,11 @@ record GuestHome(
   private Optional<NodeName> running() {
     List<NodeName> running = where(GuestTraces::running);
     if (running.size() > 1) {
-      throw new Refused("it has processes on " + names(running) + ": stop all but one");
+      throw new Refused(
+          Message.of(
+              "config-restore.runs-twice",
+              "it has processes on {nodes}: stop all but one",
+              names(running)));
     }
     return running.stream().findFirst();
   }
@@ -75,9 +92,10 @@ record GuestHome(
         where(one -> one.local() && one.problems().isEmpty() && !one.replica());
     if (holders.size() > 1) {
       throw new Refused(
-          "its local volumes are on "
-              + names(holders)
-              + ": choose the node with the newest data with --target");
+          Message.of(
+              "config-restore.volumes-on-several",
+              "its local volumes are on {nodes}: choose the node with the newest data with --target",
+              names(holders)));
     }
     return holders.isEmpty() ? saved : holders.getFirst();
   }

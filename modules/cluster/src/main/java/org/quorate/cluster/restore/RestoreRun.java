@@ -15,6 +15,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.difference.UnifiedDiff;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileText;
@@ -64,7 +65,9 @@ final class RestoreRun {
       before = present.content(now);
       boolean sameType = GuestFile.of(now).map(GuestFile::type).equals(guest.map(GuestFile::type));
       if (!sameType) {
-        throw new Refused("the VMID belongs to a guest of another type now");
+        throw new Refused(
+            Message.of(
+                "config-restore.other-type", "the VMID belongs to a guest of another type now"));
       }
       if (Arrays.equals(before.orElse(null), copy.content(path))) {
         return new RestoredFile(now, RestoredFile.KEEP, List.of(), "");
@@ -81,7 +84,11 @@ final class RestoreRun {
 
   private RestoredFile guest(GuestFile saved, Optional<byte[]> before) throws IOException {
     if (copy.guest(saved.vmid()).size() > 1 && !selection.paths().contains(saved.path())) {
-      throw new Refused("the copy has it on several nodes: name one file, such as " + saved.path());
+      throw new Refused(
+          Message.of(
+              "config-restore.saved-twice",
+              "the copy has it on several nodes: name one file, such as {path}",
+              saved.path()));
     }
     SavedGuest guest =
         new SavedGuest(saved.type(), saved.vmid(), FileText.of(copy.content(saved.path())).text());
@@ -93,7 +100,8 @@ final class RestoreRun {
             : new GuestHome(saved.node(), copy.isReplicated(saved.vmid()), traces(guest), selection)
                 .choose(notes);
     if (!online.contains(node) && !mode.undo()) {
-      throw new Refused("its node " + node + " is offline");
+      throw new Refused(
+          Message.of("config-restore.node-offline", "its node {node} is offline", node));
     }
     RestoredText restored =
         mode.dryRun() && present.awaitsStorage(guest.text())
@@ -133,7 +141,7 @@ final class RestoreRun {
 
   private void requireDirectory(String path) throws IOException {
     if (!cluster.tree().exists(path.substring(0, path.lastIndexOf('/')))) {
-      throw new Refused("its directory does not exist");
+      throw new Refused(Message.of("config-restore.no-directory", "its directory does not exist"));
     }
   }
 
@@ -143,8 +151,10 @@ final class RestoreRun {
     silent.removeAll(online);
     if (!selection.knowsLastNode() && !selection.poweredOff().containsAll(silent)) {
       throw new Refused(
-          "it may still run on a node that is offline or no longer a member. If it does not, add --powered-off "
-              + GuestHome.names(silent));
+          Message.of(
+              "config-restore.may-run",
+              "it may still run on a node that is offline or no longer a member. If it does not, add --powered-off {nodes}",
+              GuestHome.names(silent)));
     }
     SortedMap<NodeName, GuestTraces> traces = new TreeMap<>();
     for (NodeName node : online) {
@@ -163,7 +173,7 @@ final class RestoreRun {
   }
 
   private RestoredFile file(String path) throws IOException {
-    Optional<String> refusal = FileKind.refusal(path, mode);
+    Optional<Message> refusal = FileKind.refusal(path, mode);
     if (refusal.isPresent()) {
       throw new Refused(refusal.get());
     }
@@ -212,11 +222,17 @@ final class RestoreRun {
           String.join(
               ", ", new RuleMoves(present, members).causedBy(path, FileText.of(after).text()));
       if (!moved.isEmpty()) {
-        String risk = "HA might migrate " + moved + " to satisfy the rules";
+        Message risk =
+            Message.of(
+                "config-restore.ha-moves", "HA might migrate {guests} to satisfy the rules", moved);
         if (!mode.force() && !mode.undo()) {
-          throw new Refused(risk + ": migrate or stop them first, or add --force");
+          throw new Refused(
+              Message.of(
+                  "config-restore.risky",
+                  "{risk}: migrate or stop them first, or add --force",
+                  risk));
         }
-        notes.add(risk);
+        notes.add(risk.text());
       }
     }
     if (path.equals("ha/fence.cfg")) {

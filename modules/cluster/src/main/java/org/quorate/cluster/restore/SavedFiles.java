@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.sqlite.SavedDatabase;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -57,18 +58,28 @@ public final class SavedFiles {
         return new SavedFiles(SavedDatabase.files(database), true);
       }
       if (!Files.isDirectory(copy)) {
-        throw new Refused("'" + copy + "' is neither a file nor a directory on this node");
+        throw new Refused(
+            Message.of(
+                "config-restore.copy-missing",
+                "'{copy}' is neither a file nor a directory on this node",
+                copy));
       }
       if (Stream.of("nodes", "storage.cfg", "user.cfg", "datacenter.cfg", "ha")
           .noneMatch(name -> Files.exists(copy.resolve(name)))) {
         throw new Refused(
-            "'"
-                + copy
-                + "' is not a copy of /etc/pve: name a saved file, or the directory that contains 'nodes' or 'config.db'");
+            Message.of(
+                "config-restore.not-a-copy",
+                "'{copy}' is not a copy of /etc/pve: name a saved file, or the directory that contains 'nodes' or 'config.db'",
+                copy));
       }
       return new SavedFiles(walk(copy.toRealPath()), true);
     } catch (IOException | UncheckedIOException failed) {
-      throw new Refused("cannot read the copy: " + ErrorText.describe(failed), failed);
+      throw new Refused(
+          Message.of(
+              "config-restore.copy-unreadable",
+              "cannot read the copy: {cause}",
+              ErrorText.message(failed)),
+          failed);
     }
   }
 
@@ -135,9 +146,10 @@ public final class SavedFiles {
                   .orElseGet(() -> below(name + "/"));
       if (paths.isEmpty()) {
         throw new Refused(
-            "the copy has nothing to restore for '"
-                + Quoted.of(name)
-                + "': name a file or directory below /etc/pve, or a VMID");
+            Message.of(
+                "config-restore.no-match",
+                "the copy has nothing to restore for '{name}': name a file or directory below /etc/pve, or a VMID",
+                Quoted.of(name)));
       }
       selected.addAll(paths);
     }

@@ -1,6 +1,7 @@
 package org.quorate.cluster.restore;
 
 import java.util.List;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.OptionLine;
@@ -17,14 +18,19 @@ final class UncheckedGuest {
    */
   static String text(String saved, String present, boolean force) {
     if (isLocked(present)) {
-      throw new Refused("it is locked");
+      throw new Refused(Message.of("config-restore.locked", "it is locked"));
     }
     if (isLocked(saved) && !force) {
-      throw new Refused("it was saved during an operation: restore another change, or add --force");
+      throw new Refused(
+          Message.of(
+              "config-restore.saved-locked",
+              "it was saved during an operation: restore another change, or add --force"));
     }
     if (!force && !disks(present).isEmpty() && !disks(present).equals(disks(saved))) {
       throw new Refused(
-          "its disks or snapshots have changed, and its node cannot check them. --force restores the configuration anyway");
+          Message.of(
+              "config-restore.disks-changed",
+              "its disks or snapshots have changed, and its node cannot check them. --force restores the configuration anyway"));
     }
     return saved;
   }

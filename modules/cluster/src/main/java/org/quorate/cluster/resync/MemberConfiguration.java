@@ -17,6 +17,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.InvalidConf;
 import org.quorate.corosync.renewal.NodeReport;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
@@ -34,7 +35,12 @@ public final class MemberConfiguration {
   }
 
   public Map<String, Object> report() throws IOException {
-    byte[] conf = files.local().orElseThrow(() -> new Refused("this node is not in a cluster"));
+    byte[] conf =
+        files
+            .local()
+            .orElseThrow(
+                () ->
+                    new Refused(Message.of("cluster.standalone", "this node is not in a cluster")));
     ClusterInfo info = state.now();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("nodeid", Integer.toUnsignedString(info.nodeid()));

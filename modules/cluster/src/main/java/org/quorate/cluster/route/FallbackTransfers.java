@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.quorate.corosync.conf.InterfaceAddress;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -86,7 +87,10 @@ public final class FallbackTransfers {
       }
     }
     throw new Refused(
-        "node '%s' is reachable only over a Corosync link, which other migrations have used for %d minutes: try again when they have finished"
-            .formatted(node, QUEUE_MAX.toMinutes()));
+        Message.of(
+            "cluster.route.busy",
+            "node '{node}' is reachable only over a Corosync link, which other migrations have used for {minutes} minutes: try again when they have finished",
+            node,
+            QUEUE_MAX.toMinutes()));
   }
 }

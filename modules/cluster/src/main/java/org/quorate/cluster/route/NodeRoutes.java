@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.quorate.cluster.link.LinkInterface;
 import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.slf4j.Logger;
@@ -215,8 +216,13 @@ public final class NodeRoutes {
       ConnectProbe probe = ConnectProbe.start(host.get(), dataPort, true, timing.limit());
       if (!probe.answersBy(System.nanoTime() + timing.limit().toNanos())) {
         throw new Refused(
-            "node '%s' is unreachable at %s, port %d: %s. Check the migration network and the firewall"
-                .formatted(node, host.get(), dataPort, probe.failure()));
+            Message.of(
+                "cluster.route.unreachable",
+                "node '{node}' is unreachable at {host}, port {port}: {cause}. Check the migration network and the firewall",
+                node,
+                host.get(),
+                dataPort,
+                probe.failure()));
       }
     }
   }

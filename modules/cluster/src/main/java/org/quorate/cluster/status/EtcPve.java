@@ -1,6 +1,7 @@
 package org.quorate.cluster.status;
 
 import java.io.IOException;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 
@@ -11,10 +12,10 @@ public final class EtcPve {
   /** The mount is dead or absent, as while quorate-clusterfs restarts: a client may try again. */
   public static Refused unavailable(IOException cause) {
     return new Refused(
-        "cannot read /etc/pve ("
-            + ErrorText.describe(cause)
-            + "): quorate-clusterfs is starting or stopped; try again or see 'systemctl status"
-            + " quorate-clusterfs'",
+        Message.of(
+            "clusterfs.unreadable",
+            "cannot read /etc/pve ({cause}): quorate-clusterfs is starting or stopped; try again or see 'systemctl status quorate-clusterfs'",
+            ErrorText.message(cause)),
         cause);
   }
 }

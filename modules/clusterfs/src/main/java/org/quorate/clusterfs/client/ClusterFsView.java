@@ -84,6 +84,6 @@ public final class ClusterFsView implements ClusterView {
 
   private static Refused unavailable(IOException e) {
     // The client's message already names the remedy.
-    return new Refused(ErrorText.describe(e), e);
+    return new Refused(ErrorText.message(e), e);
   }
 }

@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -63,11 +64,11 @@ final class Connection implements AutoCloseable {
     byte[] bytes = Lines.bytes(line);
     if (bytes.length > Lines.MAX_LINE) {
       throw new InvalidInput(
-          "a request of "
-              + bytes.length
-              + " bytes to quorate-clusterfs exceeds the limit of "
-              + Lines.MAX_LINE
-              + " bytes");
+          Message.of(
+              "clusterfs.request-too-large",
+              "a request of {length} bytes to quorate-clusterfs exceeds the limit of {max} bytes",
+              bytes.length,
+              Lines.MAX_LINE));
     }
     ByteBuffer out = ByteBuffer.wrap(bytes);
     long deadline = System.nanoTime() + limit.toNanos();

@@ -14,6 +14,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.tree.Tree;
 import org.quorate.clusterfs.tree.TreeLoader;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.sqlite.SQLiteConfig;
@@ -70,7 +71,8 @@ public final class SavedDatabase {
         if (!size.next()
             || size.getLong(1) > View.Usage.ENTRIES_MAX + 1
             || size.getLong(2) > View.Usage.BYTES_MAX) {
-          throw new InvalidInput("it holds more than fits into /etc/pve");
+          throw new InvalidInput(
+              Message.of("config-restore.too-large", "it holds more than fits into /etc/pve"));
         }
       }
       TreeLoader loader = new TreeLoader();

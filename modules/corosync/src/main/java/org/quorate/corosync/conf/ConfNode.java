@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -26,19 +27,26 @@ public record ConfNode(
     links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
     requireLinks(links);
     if (nodeId == 0) {
-      throw new InvalidInput("The node id 0 of " + name + " is invalid: use 1 or more");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.node-id-zero", "The node id 0 of {node} is invalid: use 1 or more", name));
     }
     if (votes < 0) {
-      throw new InvalidInput("The node " + name + " cannot have " + votes + " votes");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.invalid-votes", "The node {node} cannot have {votes} votes", name, votes));
     }
   }
 
   static void requireLinks(SortedMap<Integer, LinkAddress> links) {
     if (links.isEmpty()) {
-      throw new InvalidInput("A node needs the address of at least one link: give link0");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.no-link", "A node needs the address of at least one link: give link0"));
     }
     if (links.firstKey() < 0 || links.lastKey() > LINK_NUMBER_MAX) {
-      throw new InvalidInput("Links are numbered 0 to " + LINK_NUMBER_MAX);
+      throw new InvalidInput(
+          Message.of("corosync.invalid-link", "Links are numbered 0 to {max}", LINK_NUMBER_MAX));
     }
   }
 
@@ -46,8 +54,12 @@ public record ConfNode(
   void requireKnetId() {
     if (Integer.compareUnsigned(nodeId, KNET_NODE_ID_MAX) > 0) {
       throw new InvalidInput(
-          "The node id %s of %s is too large: use 1 to %d"
-              .formatted(Integer.toUnsignedString(nodeId), name, KNET_NODE_ID_MAX));
+          Message.of(
+              "corosync.node-id-too-large",
+              "The node id {nodeId} of {node} is too large: use 1 to {max}",
+              Integer.toUnsignedString(nodeId),
+              name,
+              KNET_NODE_ID_MAX));
     }
   }
 
@@ -55,18 +67,27 @@ public record ConfNode(
   void requireDistinctFrom(List<ConfNode> nodes) {
     for (ConfNode other : nodes) {
       if (other.name().equals(name)) {
-        throw new InvalidInput("The node " + name + " is already in the cluster");
+        throw new InvalidInput(
+            Message.of("corosync.node-exists", "The node {node} is already in the cluster", name));
       }
       if (other.nodeId() == nodeId) {
         throw new InvalidInput(
-            "The nodes %s and %s cannot both have the node id %s"
-                .formatted(other.name(), name, Integer.toUnsignedString(nodeId)));
+            Message.of(
+                "corosync.node-id-used",
+                "The nodes {node} and {other} cannot both have the node id {nodeId}",
+                other.name(),
+                name,
+                Integer.toUnsignedString(nodeId)));
       }
       for (LinkAddress address : links.values()) {
         if (other.links().containsValue(address)) {
           throw new InvalidInput(
-              "The address %s of %s is already used by node %s"
-                  .formatted(address, name, other.name()));
+              Message.of(
+                  "corosync.address-used",
+                  "The address {address} of {node} is already used by node {other}",
+                  address,
+                  name,
+                  other.name()));
         }
       }
     }

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -70,7 +71,11 @@ final class ConfParser {
 
   private ConfItem.Section read(String[] lines) {
     if (lines.length > LINES_MAX) {
-      throw new InvalidInput("corosync.conf exceeds the limit of " + LINES_MAX + " lines");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.too-many-lines",
+              "corosync.conf exceeds the limit of {max} lines",
+              LINES_MAX));
     }
     open.push(new Open("", "", "", 0, new ArrayList<>()));
     for (int i = 0; i < lines.length; i++) {
@@ -78,9 +83,14 @@ final class ConfParser {
     }
     Open root = open.pop();
     if (!open.isEmpty()) {
-      throw new InvalidInput(
-          "corosync.conf line %d: the section '%s' is never closed: add a line with '}'"
-              .formatted(root.lineNumber(), Quoted.of(root.name())));
+      throw ListedNode.at(
+          root.lineNumber(),
+          new InvalidInput(
+              Message.of(
+                  "corosync.section-open",
+                  "the section '{name}' is never closed: add a line with '{brace}'",
+                  Quoted.of(root.name()),
+                  "}")));
     }
     return new ConfItem.Section("", 0, "", root.items(), "");
   }
@@ -98,20 +108,32 @@ final class ConfParser {
     } else if (content.equals("}")) {
       close(number, line);
     } else {
-      throw broken(number, line, "use 'name {', '}' or 'key: value'");
+      throw broken(
+          number,
+          line,
+          Message.of(
+              "corosync.syntax.line", "use 'name {open}', '{close}' or 'key: value'", "{", "}"));
     }
   }
 
   private void open(int number, String line, String before, String after) {
     if (!Whitespace.strip(after).isEmpty()) {
-      throw broken(number, line, "nothing may follow '{' on its line");
+      throw broken(
+          number,
+          line,
+          Message.of(
+              "corosync.syntax.after-brace", "nothing may follow '{brace}' on its line", "{"));
     }
     if (open.size() > DEPTH_MAX) {
-      throw broken(number, line, "sections are nested more than " + DEPTH_MAX + " deep");
+      throw broken(
+          number,
+          line,
+          Message.of(
+              "corosync.syntax.too-deep", "sections are nested more than {max} deep", DEPTH_MAX));
     }
     String name = Whitespace.stripName(before);
     if (name.isEmpty()) {
-      throw broken(number, line, "use 'name {'");
+      throw broken(number, line, Message.of("corosync.syntax.no-name", "use 'name {brace}'", "{"));
     }
     String path = open.element().path() + name + ".";
     open.push(new Open(line, name, path, number, new ArrayList<>()));
@@ -122,14 +144,17 @@ final class ConfParser {
     String value = Whitespace.strip(after);
     String key = open.element().path() + name;
     if (!KEY.matcher(key).matches()) {
-      throw broken(number, line, "'" + Quoted.of(key) + "' is not a valid Corosync key");
+      throw broken(
+          number,
+          line,
+          Message.of("corosync.syntax.key", "'{key}' is not a valid Corosync key", Quoted.of(key)));
     }
     add(new ConfItem.Key(line, number, name, value));
   }
 
   private void close(int number, String line) {
     if (open.size() == 1) {
-      throw broken(number, line, "no section is open here");
+      throw broken(number, line, Message.of("corosync.syntax.not-open", "no section is open here"));
     }
     Open done = open.pop();
     add(new ConfItem.Section(done.line(), done.lineNumber(), done.name(), done.items(), line));
@@ -139,9 +164,14 @@ final class ConfParser {
     open.element().items().add(item);
   }
 
-  private static InvalidInput broken(int number, String line, String why) {
-    return new InvalidInput(
-        "corosync.conf line %d: cannot parse '%s': %s"
-            .formatted(number, Quoted.of(Whitespace.strip(line)), why));
+  private static InvalidInput broken(int number, String line, Message why) {
+    return ListedNode.at(
+        number,
+        new InvalidInput(
+            Message.of(
+                "corosync.syntax",
+                "cannot parse '{text}': {reason}",
+                Quoted.of(Whitespace.strip(line)),
+                why)));
   }
 }

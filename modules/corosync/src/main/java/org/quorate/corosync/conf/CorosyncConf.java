@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
@@ -39,7 +40,9 @@ public final class CorosyncConf {
     this.totem = root.merged("totem");
     this.listed = root.merged("nodelist").sections("node").map(ListedNode::new).toList();
     if (root.sections("totem").findFirst().isEmpty()) {
-      throw new InvalidInput("corosync.conf has no section 'totem': Corosync needs one");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.no-totem", "corosync.conf has no section 'totem': Corosync needs one"));
     }
   }
 
@@ -53,7 +56,11 @@ public final class CorosyncConf {
   /** As {@link #parse(String)}, from the bytes of a file that a user may have edited. */
   public static CorosyncConf parse(byte[] file) {
     if (file.length > BYTES_MAX) {
-      throw new InvalidInput("corosync.conf is larger than the limit of " + BYTES_MAX + " bytes");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.too-large",
+              "corosync.conf is larger than the limit of {max} bytes",
+              BYTES_MAX));
     }
     CorosyncText.requireLines(file);
     return new CorosyncConf(FileText.of(file));
@@ -84,8 +91,10 @@ public final class CorosyncConf {
       throw ListedNode.at(
           version.map(ConfItem.Key::lineNumber).orElse(0),
           new InvalidInput(
-              "'config_version: %s' is not a number"
-                  .formatted(Quoted.of(version.map(ConfItem.Key::value).orElse("")))));
+              Message.of(
+                  "corosync.invalid-version",
+                  "'config_version: {value}' is not a number",
+                  Quoted.of(version.map(ConfItem.Key::value).orElse("")))));
     }
   }
 
@@ -226,8 +235,11 @@ public final class CorosyncConf {
     for (ConfNode other : nodes) {
       if (!other.links().keySet().equals(added.links().keySet())) {
         throw new InvalidInput(
-            "This cluster uses the links %s: give %s an address on each of them"
-                .formatted(other.links().keySet(), added.name()));
+            Message.of(
+                "corosync.links-differ",
+                "This cluster uses the links {links}: give {node} an address on each of them",
+                other.links().keySet(),
+                added.name()));
       }
     }
     return edited(
@@ -248,10 +260,19 @@ public final class CorosyncConf {
    */
   public CorosyncConf withoutNode(NodeName name) {
     if (listed.stream().noneMatch(node -> node.name().equals(name))) {
-      throw new InvalidInput("Node " + name + " is not in the cluster: its nodes are " + names());
+      throw new InvalidInput(
+          Message.of(
+              "corosync.node-missing",
+              "Node {node} is not in the cluster: its nodes are {nodes}",
+              name,
+              names()));
     }
     if (listed.size() == 1) {
-      throw new InvalidInput("Cannot remove node " + name + ": it is the last node of the cluster");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.last-node",
+              "Cannot remove node {node}: it is the last node of the cluster",
+              name));
     }
     return edited(
         "nodelist",
@@ -270,7 +291,12 @@ public final class CorosyncConf {
    */
   public CorosyncConf withVotes(NodeName name, int votes) {
     if (node(name).isEmpty()) {
-      throw new InvalidInput("Node " + name + " is not in the cluster: its nodes are " + names());
+      throw new InvalidInput(
+          Message.of(
+              "corosync.node-missing",
+              "Node {node} is not in the cluster: its nodes are {nodes}",
+              name,
+              names()));
     }
     return edited(
         "nodelist",
@@ -293,7 +319,11 @@ public final class CorosyncConf {
     for (ConfNode node : nodes()) {
       if (node.links().containsKey(link) || !addresses.containsKey(node.name())) {
         throw new InvalidInput(
-            "Link " + link + " needs an unused link number and an address for node " + node.name());
+            Message.of(
+                "corosync.link-incomplete",
+                "Link {link} needs an unused link number and an address for node {node}",
+                link,
+                node.name()));
       }
     }
     return edited(
@@ -343,7 +373,12 @@ public final class CorosyncConf {
   public CorosyncConf withNodeRenamed(NodeName from, NodeName to) {
     if (node(from).isEmpty() || node(to).isPresent()) {
       throw new InvalidInput(
-          "Cannot rename node %s to %s: the cluster's nodes are %s".formatted(from, to, names()));
+          Message.of(
+              "corosync.not-renamed",
+              "Cannot rename node {from} to {to}: the cluster's nodes are {nodes}",
+              from,
+              to,
+              names()));
     }
     return edited(
         "nodelist",
@@ -357,7 +392,9 @@ public final class CorosyncConf {
    */
   public CorosyncConf withoutLink(int link) {
     if (nodes().stream().anyMatch(node -> node.links().keySet().equals(Set.of(link)))) {
-      throw new InvalidInput("Link " + link + " is the last one and cannot be removed");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.last-link", "Link {link} is the last one and cannot be removed", link));
     }
     return edited(
         "totem",
@@ -380,7 +417,10 @@ public final class CorosyncConf {
   public CorosyncConf withTotem(String key, String value) {
     if (!key.matches("[a-z0-9_]{1,64}") || !value.matches("[A-Za-z0-9_.,:/ -]{1,200}")) {
       throw new InvalidInput(
-          "'" + Quoted.of(key + ": " + value) + "' is not a setting of the totem section");
+          Message.of(
+              "corosync.invalid-totem-setting",
+              "'{setting}' is not a setting of the totem section",
+              Quoted.of(key + ": " + value)));
     }
     return edited("totem", r -> r.setting("totem", key, value.strip()));
   }
@@ -403,7 +443,9 @@ public final class CorosyncConf {
   /** Re-parses the edited text, so that an edit cannot produce an unreadable file. */
   private CorosyncConf edited(String section, UnaryOperator<ConfItem.Section> edit) {
     if (root.sections(section).findFirst().isEmpty()) {
-      throw new InvalidInput("corosync.conf has no section '" + section + "' to edit");
+      throw new InvalidInput(
+          Message.of(
+              "corosync.no-section", "corosync.conf has no section '{section}' to edit", section));
     }
     String next = Long.toUnsignedString(configVersion() + 1);
     ConfItem.Section changed = edit.apply(root).setting("totem", "config_version", next);

@@ -2,6 +2,7 @@ package org.quorate.corosync.conf;
 
 import java.nio.charset.StandardCharsets;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileText;
 
 /**
@@ -48,8 +49,11 @@ public final class CorosyncText {
         bytes = 0;
       } else if (++bytes > LINE_BYTES_MAX) {
         throw new InvalidInput(
-            "corosync.conf line %d is longer than %d bytes: Corosync would refuse the file"
-                .formatted(line, LINE_BYTES_MAX));
+            Message.of(
+                "corosync.line-too-long",
+                "corosync.conf line {line} is longer than {max} bytes: Corosync would refuse the file",
+                line,
+                LINE_BYTES_MAX));
       }
     }
   }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -37,14 +38,15 @@ public record InterfaceAddress(String text, int prefix) {
                       .toList();
               if (fitting.size() != 1) {
                 throw new InvalidInput(
-                    "this host has "
-                        + (fitting.isEmpty()
-                            ? "no address"
-                            : "several addresses (" + String.join(", ", fitting) + ")")
-                        + " in the network of "
-                        + String.join(", ", there)
-                        + ": specify one with --link"
-                        + link);
+                    Message.of(
+                        "join.not-one-address",
+                        "this host has {addresses} in the network of {members}: specify one with --link{link}",
+                        fitting.isEmpty()
+                            ? Message.of("link.has-no-address", "no address")
+                            : Message.of(
+                                "link.has-addresses", "several addresses ({addresses})", fitting),
+                        there,
+                        link));
               }
               links.put(link, new LinkAddress(fitting.getFirst()));
             });
@@ -64,10 +66,13 @@ public record InterfaceAddress(String text, int prefix) {
     if (candidates.size() != 1) {
       throw new InvalidInput(
           candidates.isEmpty()
-              ? "this host has only a loopback address: configure a network address first"
-              : "this host has several addresses ("
-                  + String.join(", ", candidates)
-                  + "): select the one for cluster traffic with --link0");
+              ? Message.of(
+                  "link.only-loopback",
+                  "this host has only a loopback address: configure a network address first")
+              : Message.of(
+                  "link.address-ambiguous",
+                  "this host has several addresses ({candidates}): select the one for cluster traffic with --link0",
+                  candidates));
     }
     return new LinkAddress(candidates.getFirst());
   }
@@ -94,7 +99,10 @@ public record InterfaceAddress(String text, int prefix) {
 
   private static InvalidInput notOne(String text) {
     return new InvalidInput(
-        "'" + Quoted.of(text) + "' is not a valid network: use CIDR notation, such as 10.0.1.0/24");
+        Message.of(
+            "link.invalid-network",
+            "'{value}' is not a valid network: use CIDR notation, such as 10.0.1.0/24",
+            Quoted.of(text)));
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -24,7 +25,10 @@ public record LinkAddress(String value) {
   public LinkAddress {
     if (!isIp(value) && !isHostName(value)) {
       throw new InvalidInput(
-          "'" + Quoted.of(value) + "' is not a link address: use an IP address or a host name");
+          Message.of(
+              "link.invalid-address",
+              "'{value}' is not a link address: use an IP address or a host name",
+              Quoted.of(value)));
     }
   }
 

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
-import org.quorate.model.io.ErrorText;
 
 /** A {@code node} section as written in the file; each value is validated on access. */
 record ListedNode(ConfItem.Section section) {
@@ -65,7 +65,11 @@ record ListedNode(ConfItem.Section section) {
                 name(),
                 nodeId()
                     .orElseThrow(
-                        () -> new InvalidInput("The node has no id: add a line 'nodeid: NUMBER'")),
+                        () ->
+                            new InvalidInput(
+                                Message.of(
+                                    "corosync.node-id-missing",
+                                    "The node has no id: add a line 'nodeid: NUMBER'"))),
                 votes,
                 links()));
   }
@@ -77,8 +81,11 @@ record ListedNode(ConfItem.Section section) {
     throw at(
         key.lineNumber(),
         new InvalidInput(
-            "'%s' is not a number from 0 to %d"
-                .formatted(Quoted.of(key.name() + ": " + key.value()), max)));
+            Message.of(
+                "corosync.invalid-number",
+                "'{setting}' is not a number from 0 to {max}",
+                Quoted.of(key.name() + ": " + key.value()),
+                max)));
   }
 
   private static <T> T at(int line, Supplier<T> reading) {
@@ -91,9 +98,10 @@ record ListedNode(ConfItem.Section section) {
 
   /** Adds the line number to an error, unless it already names the innermost line. */
   static InvalidInput at(int line, InvalidInput refused) {
-    String why = ErrorText.describe(refused);
-    return why.startsWith("corosync.conf line ")
+    Message why = refused.message();
+    return why.code().equals("corosync.line")
         ? refused
-        : new InvalidInput("corosync.conf line " + line + ": " + why);
+        : new InvalidInput(
+            Message.of("corosync.line", "corosync.conf line {line}: {reason}", line, why));
   }
 }

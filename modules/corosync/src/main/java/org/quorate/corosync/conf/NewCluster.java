@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
@@ -31,9 +32,10 @@ public record NewCluster(
     new ConfNode(firstNode, nodeId, votes, links).requireKnetId();
     if (!NAME.matcher(clusterName).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(clusterName)
-              + "' is not a cluster name: use 1 to 15 letters, digits and inner hyphens");
+          Message.of(
+              "cluster.invalid-name",
+              "'{name}' is not a cluster name: use 1 to 15 letters, digits and inner hyphens",
+              Quoted.of(clusterName)));
     }
   }
 

@@ -3,6 +3,7 @@ package org.quorate.corosync.cpg;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -19,7 +20,10 @@ public record GroupName(String text, boolean nulCounted) {
     boolean printable = text.chars().allMatch(c -> c > 0 && c < 0x80);
     if (!printable || text.isEmpty() || text.length() + (nulCounted ? 1 : 0) > MAX_BYTES) {
       throw new InvalidInput(
-          "'" + Quoted.of(text) + "' is not a group name: use 1 to 127 ASCII characters");
+          Message.of(
+              "corosync.invalid-group",
+              "'{name}' is not a group name: use 1 to 127 ASCII characters",
+              Quoted.of(text)));
     }
   }
 

@@ -13,6 +13,7 @@ import org.quorate.corosync.ffm.CorosyncHandle;
 import org.quorate.corosync.ffm.CsResult;
 import org.quorate.corosync.ffm.NativeFunction;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** Queries and sets votes on the local corosync; valid for one corosync process. */
 public final class VoteQuorum implements AutoCloseable {
@@ -75,10 +76,10 @@ public final class VoteQuorum implements AutoCloseable {
     CsResult result = handle.requestPatiently(h -> setExpected.call(h, votes));
     if (result.equals(CsResult.INVALID_PARAM)) {
       throw new InvalidInput(
-          "Corosync refuses to set the expected votes to "
-              + votes
-              + ": use the total votes of the online nodes, plus those of the QDevice if"
-              + " corosync.conf has one");
+          Message.of(
+              "corosync.expected-votes-refused",
+              "Corosync refuses to set the expected votes to {votes}: use the total votes of the online nodes, plus those of the QDevice if corosync.conf has one",
+              votes));
     }
     result.orThrow(setExpected.name());
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -156,8 +157,10 @@ public final class Journal implements AutoCloseable {
 
   private static Refused unfinished(Operation operation) {
     return new Refused(
-        "an earlier operation %s has not finished: check its state with 'quorate operations'"
-            .formatted(operation.id()));
+        Message.of(
+            "operation.unfinished",
+            "an earlier operation {id} has not finished: check its state with 'quorate operations'",
+            operation.id()));
   }
 
   /**

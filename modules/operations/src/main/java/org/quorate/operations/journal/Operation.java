@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
 
 /**
@@ -29,10 +30,20 @@ public record Operation(
 
   public Operation {
     if (!SUBJECT.matcher(subject).matches()) {
-      throw new InvalidInput("invalid subject '" + subject + "' of operation " + kind.name());
+      throw new InvalidInput(
+          Message.of(
+              "operation.invalid-subject",
+              "invalid subject '{subject}' of operation {name}",
+              subject,
+              kind.name()));
     }
     if (!kind.phases().contains(phase)) {
-      throw new InvalidInput("operation " + kind.name() + " has no phase '" + phase + "'");
+      throw new InvalidInput(
+          Message.of(
+              "operation.invalid-phase",
+              "operation {name} has no phase '{phase}'",
+              kind.name(),
+              phase));
     }
     allocated = List.copyOf(allocated);
     details = Map.copyOf(details);
@@ -67,7 +78,9 @@ public record Operation(
   public String detail(String key) {
     String value = details.get(key);
     if (value == null) {
-      throw new InvalidInput("the journal record of " + id() + " lacks '" + key + "'");
+      throw new InvalidInput(
+          Message.of(
+              "operation.detail-missing", "the journal record of {id} lacks '{key}'", id(), key));
     }
     return value;
   }

@@ -1,6 +1,7 @@
 package org.quorate.operations.tasks;
 
 import java.util.Collection;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -33,21 +34,26 @@ public final class TaskLimits {
     String root = UserId.ROOT.toString();
     long ofRoot = running.stream().filter(task -> task.user().equals(root)).count();
     if (caller.equals(UserId.ROOT)) {
-      require(node, ofRoot, MAX_OF_ROOT, root);
+      require(node, ofRoot, MAX_OF_ROOT, Message.verbatim(root));
       return;
     }
     UserId user = caller.owner();
     long own =
         running.stream().map(Upid::user).filter(id -> !id.equals(root) && user.owns(id)).count();
-    require(node, own, MAX_PER_USER, "user '" + user + "'");
-    require(node, running.size() - ofRoot, MAX_OF_USERS, "all users");
+    require(node, own, MAX_PER_USER, Message.of("task.of-user", "user '{user}'", user));
+    require(
+        node, running.size() - ofRoot, MAX_OF_USERS, Message.of("task.of-all-users", "all users"));
   }
 
-  private static void require(NodeName node, long running, int limit, String whose) {
+  private static void require(NodeName node, long running, int limit, Message whose) {
     if (running >= limit) {
       throw new Refused(
-          "%d tasks of %s are running on %s, which is the limit: wait until some have finished"
-              .formatted(limit, whose, node));
+          Message.of(
+              "task.limit",
+              "{limit} tasks of {whose} are running on {node}, which is the limit: wait until some have finished",
+              limit,
+              whose,
+              node));
     }
   }
 }

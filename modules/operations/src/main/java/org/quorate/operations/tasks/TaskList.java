@@ -233,7 +233,10 @@ public final class TaskList implements Tasks {
     try {
       return files.readIndex();
     } catch (IOException e) {
-      throw new Refused("cannot read the task index: " + ErrorText.describe(e), e);
+      throw new Refused(
+          Message.of(
+              "task.index-unreadable", "cannot read the task index: {cause}", ErrorText.message(e)),
+          e);
     }
   }
 

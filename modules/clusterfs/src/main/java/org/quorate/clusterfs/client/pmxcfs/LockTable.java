@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.quorate.clusterfs.client.LockHolder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,12 @@ final class LockTable {
 
   Optional<LockHolder> holder(String path) throws IOException {
     if (!path.startsWith(LOCKS) || path.indexOf('/', LOCKS.length()) >= 0) {
-      throw new InvalidInput("'" + path + "' is not a lock: locks are directories in " + LOCKS);
+      throw new InvalidInput(
+          Message.of(
+              "clusterfs.not-a-lock",
+              "'{path}' is not a lock: locks are directories in {locks}",
+              path,
+              LOCKS));
     }
     return Files.isDirectory(etcPve.resolve(path))
         ? recorded(path.substring(LOCKS.length()))

@@ -13,6 +13,7 @@ import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.LockHolder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
@@ -70,13 +71,18 @@ public final class PmxcfsClient implements ClusterDaemon {
    */
   public void withoutNode(NodeName off, ClusterInfo info) throws IOException {
     if (info.node(off).filter(ClusterNode::member).isPresent()) {
-      throw new InvalidInput("'" + off + "' is online, so it cannot be confirmed as powered off");
+      throw new InvalidInput(
+          Message.of(
+              "clusterfs.node-online",
+              "'{node}' is online, so it cannot be confirmed as powered off",
+              off));
     }
     LastActiveNodes last = new FilePoller(etcPve, List.of()).look().lastActed();
     Set<NodeName> rest =
         new TreeSet<>(last.nodes().isEmpty() ? last.votes().keySet() : last.nodes());
     if (!rest.remove(off)) {
-      throw new InvalidInput("this node is not waiting for '" + off + "'");
+      throw new InvalidInput(
+          Message.of("clusterfs.node-not-awaited", "this node is not waiting for '{node}'", off));
     }
     rest.add(info.node());
     GuardedMembership.write(etcPve.resolve(LastActiveNodes.PATH), rest);

@@ -13,6 +13,7 @@ import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
@@ -70,10 +71,12 @@ public final class PmxcfsView implements ClusterView {
       return first.get(ANSWER_MAX_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new Refused("interrupted");
+      throw new Refused(Message.of("clusterfs.interrupted", "interrupted"));
     } catch (ExecutionException | TimeoutException silent) {
       throw new Refused(
-          "the cluster file system is not responding: see 'systemctl status pve-cluster'");
+          Message.of(
+              "clusterfs.pmxcfs-unresponsive",
+              "the cluster file system is not responding: see 'systemctl status pve-cluster'"));
     }
   }
 

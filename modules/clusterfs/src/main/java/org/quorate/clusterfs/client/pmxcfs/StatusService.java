@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -30,7 +31,11 @@ final class StatusService {
 
   void set(String key, byte[] value) throws IOException {
     if (value.length > VALUE_MAX) {
-      throw new InvalidInput("a status value must not exceed " + VALUE_MAX + " bytes");
+      throw new InvalidInput(
+          Message.of(
+              "clusterfs.status-too-large",
+              "a status value must not exceed {max} bytes",
+              VALUE_MAX));
     }
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     request.writeBytes(field(key));
@@ -62,7 +67,9 @@ final class StatusService {
   private static byte[] text(String text) {
     byte[] bytes = (text + "\0").getBytes(StandardCharsets.UTF_8);
     if (bytes.length > TEXT_MAX) {
-      throw new InvalidInput("'" + text + "' is too long for the cluster log");
+      throw new InvalidInput(
+          Message.of(
+              "clusterfs.log-text-too-long", "'{value}' is too long for the cluster log", text));
     }
     return bytes;
   }
@@ -70,7 +77,9 @@ final class StatusService {
   private static byte[] field(String name) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= NAME_FIELD) {
-      throw new InvalidInput("'" + name + "' is too long for a status key");
+      throw new InvalidInput(
+          Message.of(
+              "clusterfs.status-key-too-long", "'{name}' is too long for a status key", name));
     }
     return Arrays.copyOf(bytes, NAME_FIELD);
   }
