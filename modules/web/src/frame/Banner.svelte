@@ -10,7 +10,7 @@
   import Icon from '../ui/Icon.svelte';
   import { moment } from '../ui/units';
   import { say } from '../ui/messages';
-  import { capital, list, n, t, told } from '../ui/words';
+  import { capital, list, n, t } from '../ui/words';
   import { cluster } from './clusterState.svelte';
   import { place } from './place.svelte';
 
@@ -79,7 +79,7 @@
     <p>
       <b>{t('The cluster’s state could not be refreshed.')}</b>
       {since}
-      {resources.error ? capital(told(resources.error.message)) : t('The node is slow to respond.')}
+      {resources.error ? capital(resources.error.message) : t('The node is slow to respond.')}
     </p>
   </div>
 {:else if (maintenance.length || stuck.length) && !isOnPage('ha/maintenance')}

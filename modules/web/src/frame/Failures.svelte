@@ -1,7 +1,7 @@
 <script lang="ts">
   // Failed actions, in the flow of the layout, so that they cover nothing.
   import Icon from '../ui/Icon.svelte';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import { cluster } from './clusterState.svelte';
   import { close, type Failure } from './messages.svelte';
 
@@ -15,7 +15,7 @@
         <Icon shape="warn" tone={warning ? 'warn' : 'bad'} />
         <p>
           <b>{title}</b>
-          <span>{told(text)}</span>
+          <span>{text}</span>
           {#if cluster().quorate === false}<span
               >{t('Without quorum, guests cannot be started and the configuration cannot be changed.')}</span
             >{/if}

@@ -1,4 +1,5 @@
 // What every page may need to know: the connection, the quorum, and the nodes in maintenance.
+import type { ClusterStatusRow } from '../api/answers';
 import { onMount } from 'svelte';
 import { follow, type News } from '../api/changes';
 import { live, OVERDUE_MS, type Answer } from '../api/live.svelte';
@@ -6,16 +7,6 @@ import { ApiError, lastHeard } from '../api/request';
 import { expired, mayOn } from '../api/session.svelte';
 import { nodesIn, type Resource } from '../guests/guests';
 import { ticking } from '../ui/clock';
-
-/** A row of /cluster/status. */
-interface Member {
-  type: 'cluster' | 'node';
-  name: string;
-  quorate?: number;
-  ip?: string;
-  /** Whether it is the responding node. */
-  local?: number;
-}
 
 export interface ClusterState {
   /** Whether the node that serves this console responds. */
@@ -31,7 +22,7 @@ export interface ClusterState {
 }
 
 /** Set while the frame is shown. */
-let watched = $state.raw<{ resources: Answer<Resource[]>; members: Answer<Member[]> }>();
+let watched = $state.raw<{ resources: Answer<Resource[]>; members: Answer<ClusterStatusRow[]> }>();
 
 /** Tells the quorum to users who may not read /cluster/status. */
 let news = $state.raw<News>();
@@ -87,7 +78,7 @@ export const cluster = () => state;
 
 /** Keeps {@link cluster} current while the calling component is shown. */
 export function watchCluster(resources: Answer<Resource[]>) {
-  const status = live<Member[]>(() => (mayOn('/', 'Sys.Audit') ? '/cluster/status' : ''), 3);
+  const status = live<ClusterStatusRow[]>(() => (mayOn('/', 'Sys.Audit') ? '/cluster/status' : ''), 3);
   onMount(() =>
     follow(latest => {
       news = latest;

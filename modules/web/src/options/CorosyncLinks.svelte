@@ -1,5 +1,6 @@
 <script lang="ts">
   // The networks over which the nodes exchange their votes.
+  import type { LinkEnd } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { call, current, isRoot } from '../api/session.svelte';
   import { confirm } from '../frame/dialogs.svelte';
@@ -12,15 +13,8 @@
   import { t } from '../ui/words';
   import QDevice from './QDevice.svelte';
 
-  interface End {
-    link: number;
-    node: string;
-    address: string;
-    connected: number;
-  }
-
   const clustered = Boolean(current()?.cluster);
-  const ends = live<End[]>(() => (clustered ? '/cluster/quorate/links' : ''), 10);
+  const ends = live<LinkEnd[]>(() => (clustered ? '/cluster/quorate/links' : ''), 10);
   const links = $derived([...new Set(ends.data?.map(end => end.link))].sort());
   const endsOf = (link: number) => (ends.data ?? []).filter(end => end.link === link);
 

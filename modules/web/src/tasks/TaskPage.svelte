@@ -1,11 +1,13 @@
 <script lang="ts">
   // One task and its log, while it is written.
+  import type { TaskState } from '../api/answers';
   import { onDestroy, tick } from 'svelte';
   import type { Answer } from '../api/live.svelte';
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
   import { guestsIn, type Resource } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
+  import { say } from '../ui/messages';
   import { moment } from '../ui/units';
   import { t } from '../ui/words';
   import { TaskLog, type Line } from './log';
@@ -25,13 +27,8 @@
   /** A malformed task ID, or no permission: asking again would not help. */
   const FINAL = [400, 403];
 
-  interface State {
-    status: string;
-    exitstatus?: string;
-  }
-
   let lines = $state.raw<Line[]>([]);
-  let told = $state.raw<State>();
+  let latest = $state.raw<TaskState>();
   let trouble = $state('');
   let log = $state<HTMLElement>();
   let timer = 0;
@@ -42,13 +39,13 @@
 
   const task = $derived(parse(upid));
   const guest = $derived(nameOf(guestsIn(resources.data), task.id));
-  const end = $derived(outcome(told?.status === 'stopped' ? { endtime: 1, status: told.exitstatus } : {}));
+  const end = $derived(outcome(latest?.status === 'stopped' ? { endtime: 1, status: latest.exitstatus } : {}));
 
   async function read() {
     let again = true;
     try {
       // The status is read first, so that the log of a finished task is complete.
-      const now = await call<State>('GET', `${pathOf(upid)}/status`);
+      const now = await call<TaskState>('GET', `${pathOf(upid)}/status`);
       const { lines: fresh, more } = await written.next();
       if (fresh.length > 0) {
         const follows = log !== undefined && log.scrollHeight - log.scrollTop - log.clientHeight < NEAR_PX;
@@ -58,7 +55,7 @@
           log.scrollTop = log.scrollHeight;
         }
       }
-      told = now;
+      latest = now;
       trouble = '';
       again = now.status === 'running' || more;
     } catch (error) {
@@ -80,18 +77,24 @@
 </script>
 
 <div class="head">
-  {#if told && !trouble}<Icon shape={end.shape} tone={end.tone} word={end.word} />{/if}
+  {#if latest && !trouble}<Icon shape={end.shape} tone={end.tone} word={end.word} />{/if}
   <h1>{title(task, guest)}</h1>
   <span class="dim"
-    >{told && !trouble ? end.word : ''}
+    >{latest && !trouble ? end.word : ''}
     {t('on {node}, started {time} by {user}', { node: task.node, time: moment(task.starttime), user: task.user })}</span
   >
   <div class="actions">
-    {#if told?.status === 'running' && mayStop(task)}<button class="button" onclick={() => askToStop(task, guest)}>{t('Stop task…')}</button
+    {#if latest?.status === 'running' && mayStop(task)}<button class="button" onclick={() => askToStop(task, guest)}
+        >{t('Stop task…')}</button
       >{/if}
   </div>
 </div>
 {#if trouble}<p class="failure" role="alert"><Icon shape="warn" tone="warn" /> {trouble}</p>{/if}
+<!-- The log ends with the error in English. -->
+{#if latest?.exitstatus && say(latest, 'exitstatus') !== latest.exitstatus}<p class="failure">
+    <Icon shape="warn" tone="bad" />
+    {say(latest, 'exitstatus')}
+  </p>{/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <div class="log" role="log" bind:this={log} tabindex="0" aria-label={t('Log')}>
   {#each lines as line (line.n)}<span class={tone(line.t)}>{line.t}</span>{/each}

@@ -1,19 +1,12 @@
 // The cluster log, newest first.
+import type { ClusterLogRow } from '../api/answers';
 import { live } from '../api/live.svelte';
 
-export interface Entry {
-  uid: number;
-  time: number;
-  /** Syslog priority: 3 is an error, 4 a warning. */
-  pri: number;
-  node: string;
-  tag: string;
-  user: string;
-  msg: string;
-}
+export type Entry = ClusterLogRow;
 
 export const clusterLog = () => live<Entry[]>(() => '/cluster/log?max=200', 5);
 
 export const keyOf = (entry: Entry) => `${entry.node} ${entry.uid} ${entry.time}`;
 
+/** By syslog priority. */
 export const toneOf = (entry: Entry) => (entry.pri <= 3 ? 'bad' : entry.pri === 4 ? 'warn' : '');

@@ -1,12 +1,9 @@
 // Reads a task's log incrementally.
+import type { TaskLogLine } from '../api/answers';
 import { call } from '../api/session.svelte';
 import { pathOf } from './tasks';
 
-export interface Line {
-  /** From 1. */
-  n: number;
-  t: string;
-}
+export type Line = TaskLogLine;
 
 const LINES_AT_ONCE = 1000;
 

@@ -1,19 +1,11 @@
 // Task descriptions.
+import type { TaskSummary } from '../api/answers';
 import type { Guest, Sign } from '../guests/guests';
-import { language, t, told } from '../ui/words';
+import { say } from '../ui/messages';
+import { language, t } from '../ui/words';
 import { nameOfType } from './names';
 
-export interface Task {
-  upid: string;
-  node: string;
-  type: string;
-  id: string;
-  user: string;
-  starttime: number;
-  endtime?: number;
-  /** Absent or RUNNING while it runs. */
-  status?: string;
-}
+export type Task = Omit<TaskSummary, 'pid' | 'pstart'>;
 
 /** @param guest the guest's name, where it is known */
 export function title(task: Pick<Task, 'type' | 'id'>, guest?: string): string {
@@ -42,7 +34,7 @@ export function outcome(task: Pick<Task, 'endtime' | 'status'>): Sign {
 
 /** The result; for a failure, the first line of the task's error. */
 export const result = (task: Pick<Task, 'endtime' | 'status'>) =>
-  outcome(task).tone === 'bad' ? told((task.status ?? '').split('\n')[0]) : outcome(task).word;
+  outcome(task).tone === 'bad' ? say(task, 'status').split('\n')[0] : outcome(task).word;
 
 /** UPID:NODE:PID:PSTART:STARTTIME:TYPE:ID:USER: */
 export function parse(upid: string): Task {

@@ -53,14 +53,4 @@ public record ClockOffset(long aheadMs, long errorMs) {
   public ClockOffset orBetter(ClockOffset other) {
     return other.errorMs() < errorMs ? other : this;
   }
-
-  /** For example {@code 12.3 s ahead of node2's}. */
-  public String than(String other) {
-    return String.format(
-        Locale.ROOT,
-        "%.1f s %s %s",
-        Math.abs(aheadMs) / 1000.0,
-        aheadMs < 0 ? "behind" : "ahead of",
-        other);
-  }
 }

@@ -237,7 +237,7 @@ public final class CorosyncConf {
         throw new InvalidInput(
             Message.of(
                 "corosync.links-differ",
-                "This cluster uses the links {links}: give {node} an address on each of them",
+                "This cluster uses the links [{links}]: give {node} an address on each of them",
                 other.links().keySet(),
                 added.name()));
       }
