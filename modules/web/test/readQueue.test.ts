@@ -27,3 +27,38 @@ test('two slow nodes delay only their own reads, and an abandoned read frees its
   assert.deepEqual(hanging.slice(3), ['slow1/d']);
   reads.forEach(read => read.abort());
 });
+
+for (const count of [3, 6]) {
+  test(`${count} hung nodes give way to one that answers, and their reads still end`, async context => {
+    context.mock.timers.enable();
+    const hanging = new Set<() => void>();
+    let recovered = false;
+    context.mock.method(globalThis, 'fetch', async (url: string, { signal }: RequestInit) => {
+      assert.ok(hanging.size < 4);
+      if (url.includes('hung') && !recovered) {
+        await new Promise<void>((answer, fail) => {
+          hanging.add(answer);
+          signal?.addEventListener('abort', () => hanging.delete(answer) && fail(signal.reason));
+        });
+      }
+      return new Response('{"data":1}');
+    });
+    const read = (path: string) => request('GET', `/nodes/${path}`, {}, '');
+    const hung = Array.from({ length: count * 3 }, (_, index) => read(`hung${Math.floor(index / 3)}/${index}`));
+    const answered: string[] = [];
+    read('fast/a').then(() => answered.push('a'));
+    for (let second = 0; second < 6; second++) {
+      await settled();
+      context.mock.timers.tick(1000);
+    }
+    await settled();
+    read('fast/b').then(() => answered.push('b'));
+    await settled();
+    const inTime = [...answered];
+    recovered = true;
+    hanging.forEach(answer => answer());
+    hanging.clear();
+    assert.ok((await Promise.all(hung)).every(data => data === 1));
+    assert.deepEqual(inTime, ['a', 'b']);
+  });
+}

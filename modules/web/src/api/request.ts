@@ -1,7 +1,7 @@
 // A REST API call and its error message.
 import { type Coded, translated } from '../ui/messages';
 import { t } from '../ui/words';
-import { turnToRead } from './readQueue';
+import { queuedRead } from './readQueue';
 
 const PATIENCE_MS = 30_000;
 
@@ -62,12 +62,14 @@ const fieldErrors = (body: Refusal | null): Record<string, string> => ({
   ...Object.fromEntries(Object.entries(body?.['errors-coded'] ?? {}).map(([name, why]) => [name, translated(why)])),
 });
 
-/** Nodes of 0.3.0 and some guards name the privilege only in the text. */
+/** Nodes of 0.3.0 name the privilege only in the text. */
 function missingPrivilege(body: Refusal | null) {
   const coded = body?.['message-coded'];
-  return coded?.code === 'permission.missing-privilege'
-    ? coded.args
-    : /^Permission check failed \((?<path>\S+), (?<privileges>.+)\)\s*$/.exec(body?.message ?? '')?.groups;
+  if (!coded) {
+    return /^Permission check failed \((?<path>\S+), (?<privileges>.+)\)\s*$/.exec(body?.message ?? '')?.groups;
+  }
+  const { code, args } = coded.code === 'permission.denied' ? (coded.args.reason as Coded) : coded;
+  return code === 'permission.missing-privilege' || code === 'permission.privileges' ? args : undefined;
 }
 
 export const responseError = (status: number, body: Refusal | null) =>
@@ -122,33 +124,29 @@ export async function requestWhole<T>(
   const secret = !hasBody && password !== undefined;
   const form = new URLSearchParams(secret ? others : parameters);
   const query = !hasBody && form.size ? `?${form}` : '';
-  let response: Response;
-  let body: (Refusal & T) | null;
+
   const patience = verb === 'POST' && path.startsWith('/cluster/ha/quorate/fenc') ? FENCING_PATIENCE_MS : PATIENCE_MS;
-  // The wait for a turn has its own limit, so that it does not count against the node.
   const deadline = () => (abandoned ? AbortSignal.any([AbortSignal.timeout(patience), abandoned]) : AbortSignal.timeout(patience));
-  let release: (() => void) | undefined;
-  try {
-    release = verb === 'GET' ? await turnToRead(path, deadline()) : undefined;
-    response = await fetch(`/api2/json${path}${query}`, {
+  const send = async (signal: AbortSignal) => {
+    const response = await fetch(`/api2/json${path}${query}`, {
       method: verb,
       headers: {
         ...(verb !== 'GET' && { CSRFPreventionToken: csrf }),
         ...(secret && { 'Quorate-Parameters': `${new URLSearchParams({ password })}` }),
       },
       body: hasBody ? form : undefined,
-      signal: deadline(),
+      signal,
     });
-    const told = Date.parse(response.headers.get('date') ?? '');
-    if (Math.abs(told - nodesTime()) > CLOCK_DOUBT_MS) {
-      aheadMs = told - Date.now();
+    const sentAt = Date.parse(response.headers.get('date') ?? '');
+    if (Math.abs(sentAt - nodesTime()) > CLOCK_DOUBT_MS) {
+      aheadMs = sentAt - Date.now();
     }
-    body = await (response.ok ? response.json() : response.json().catch(() => null));
-  } catch {
+    const body: (Refusal & T) | null = await (response.ok ? response.json() : response.json().catch(() => null));
+    return { response, body };
+  };
+  const { response, body } = await (verb === 'GET' ? queuedRead(path, deadline, send) : send(deadline())).catch(() => {
     throw silence(verb);
-  } finally {
-    release?.();
-  }
+  });
   if (body === null && GATEWAY.includes(response.status)) {
     throw silence(verb);
   }
