@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { FactorRow } from '../api/answers';
   import { flag } from '../api/edit';
   import { call } from '../api/session.svelte';
   import Check from '../ui/Check.svelte';
@@ -6,11 +7,11 @@
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
   import { saved } from './access';
-  import { factorLabel, ownPassword, type Factor } from './factors';
+  import { factorLabel, ownPassword } from './factors';
   import { changed } from './form';
   import OwnPassword from './OwnPassword.svelte';
 
-  const { userid, factor, close }: { userid: string; factor: Factor; close: () => void } = $props();
+  const { userid, factor, close }: { userid: string; factor: FactorRow; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
   const form = $state({ description: factor.description, enabled: Boolean(factor.enable), own: '' });

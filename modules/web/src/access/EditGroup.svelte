@@ -1,14 +1,15 @@
 <script lang="ts">
   // Adds or edits a group.
+  import type { GroupRow } from '../api/answers';
   import { filled } from '../api/edit';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
-  import { saved, type Group } from './access';
+  import { saved } from './access';
   import { required } from './form';
 
-  const { group, close }: { group?: Group; close: () => void } = $props();
+  const { group, close }: { group?: GroupRow; close: () => void } = $props();
 
   let groupid = $state('');
   // svelte-ignore state_referenced_locally

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Grants a role on a path, or changes the role or propagation of a permission.
+  import type { AclRow, GroupRow, RealmRow, ResourcePool, RoleRow, UserRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
   import type { Resource } from '../guests/guests';
@@ -8,26 +9,24 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
-  import { named, namesIn, REFRESH_SECONDS, saved, type Acl, type Group, type Role, type User } from './access';
+  import { named, namesIn, REFRESH_SECONDS, saved } from './access';
   import { required } from './form';
   import { grant, holderTypes, knownPaths, revocation } from './permissions';
-  import type { Pool } from './pools/pools';
-  import type { Realm } from './realms/realms';
   import { mayPermit } from './rights';
   import { needed } from '../ui/choices.svelte';
 
-  const { path: object, acl, close }: { path?: string; acl?: Acl; close: () => void } = $props();
+  const { path: object, acl, close }: { path?: string; acl?: AclRow; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
-  const form = $state<Acl>({ path: object ?? '/', type: 'user', ugid: '', roleid: 'PVEAuditor', propagate: 1, ...acl });
+  const form = $state<AclRow>({ path: object ?? '/', type: 'user', ugid: '', roleid: 'PVEAuditor', propagate: 1, ...acl });
   const asksPath = $derived(!acl && !object);
 
-  const roles = needed(live<Role[]>(() => '/access/roles', REFRESH_SECONDS));
-  const users = needed(live<User[]>(() => (acl ? '' : '/access/users?full=1'), REFRESH_SECONDS));
-  const groups = needed(live<Group[]>(() => (acl ? '' : '/access/groups'), REFRESH_SECONDS));
+  const roles = needed(live<RoleRow[]>(() => '/access/roles', REFRESH_SECONDS));
+  const users = needed(live<UserRow[]>(() => (acl ? '' : '/access/users?full=1'), REFRESH_SECONDS));
+  const groups = needed(live<GroupRow[]>(() => (acl ? '' : '/access/groups'), REFRESH_SECONDS));
   const resources = live<Resource[]>(() => (asksPath ? '/cluster/resources' : ''), 3);
-  const pools = live<Pool[]>(() => (asksPath ? '/pools' : ''), REFRESH_SECONDS);
-  const realms = live<Realm[]>(() => (asksPath ? '/access/domains' : ''), REFRESH_SECONDS);
+  const pools = live<ResourcePool[]>(() => (asksPath ? '/pools' : ''), REFRESH_SECONDS);
+  const realms = live<RealmRow[]>(() => (asksPath ? '/access/domains' : ''), REFRESH_SECONDS);
 
   const holders = $derived({
     user: (users.data ?? []).map(user => user.userid),
@@ -44,7 +43,7 @@
   );
 
   /** Without Permissions.Modify, users pass on only what they hold. */
-  const mayGrant = ({ privs }: Role) =>
+  const mayGrant = ({ privs }: RoleRow) =>
     asksPath ||
     mayOn(form.path, 'Permissions.Modify') ||
     (Boolean(privs) && namesIn(privs).every(privilege => mayOn(form.path, privilege)));

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds or edits an API token.
+  import type { TokenRow } from '../api/answers';
   import { edits, filled, flag } from '../api/edit';
   import { call } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
@@ -7,14 +8,14 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
-  import { named, saved, type Token } from './access';
+  import { named, saved } from './access';
   import { dayOf, endOf } from './expiry';
   import { refuse } from './form';
   import { isSelf } from './rights';
   import TokenSecret, { type Secret } from './TokenSecret.svelte';
 
   /** `users` are the possible owners. */
-  const { users, token: given, close }: { users: string[]; token?: Token; close: () => void } = $props();
+  const { users, token: given, close }: { users: string[]; token?: TokenRow; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
   const token = given;

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds or edits a user.
+  import type { GroupRow, RealmRow, RoleRow, UserRow } from '../api/answers';
   import { filled, flag } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
@@ -9,21 +10,21 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
-  import { changeUser, named, REFRESH_SECONDS, saved, type Group, type Role, type User } from './access';
+  import { changeUser, named, REFRESH_SECONDS, saved } from './access';
   import { dayOf, endOf } from './expiry';
   import { changed, required, requireSame } from './form';
-  import { realmType, type Realm } from './realms/realms';
+  import { realmType } from './realms/realms';
   import { groupsOf, isSelf, mayAllocateIn, mayAssign } from './rights';
   import { needed } from '../ui/choices.svelte';
 
-  const { user: given, close }: { user?: User; close: () => void } = $props();
+  const { user: given, close }: { user?: UserRow; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
   const user = given;
   const grants = !user && mayOn('/', 'Permissions.Modify');
-  const realms = needed(live<Realm[]>(() => (user ? '' : '/access/domains'), REFRESH_SECONDS));
-  const roles = live<Role[]>(() => (grants ? '/access/roles' : ''), REFRESH_SECONDS);
-  const groups = live<Group[]>(() => '/access/groups', REFRESH_SECONDS);
+  const realms = needed(live<RealmRow[]>(() => (user ? '' : '/access/domains'), REFRESH_SECONDS));
+  const roles = live<RoleRow[]>(() => (grants ? '/access/roles' : ''), REFRESH_SECONDS);
+  const groups = live<GroupRow[]>(() => '/access/groups', REFRESH_SECONDS);
 
   const details = $state({
     firstname: user?.firstname ?? '',

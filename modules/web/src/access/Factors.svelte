@@ -1,26 +1,27 @@
 <script lang="ts">
   // The second factors of all users whom the caller may see.
+  import type { FactorRow, UserFactors, UserRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { current } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
   import { t, yesNo } from '../ui/words';
-  import { REFRESH_SECONDS, type User } from './access';
+  import { REFRESH_SECONDS } from './access';
   import EditFactor from './EditFactor.svelte';
   import { dateText } from './expiry';
-  import { descriptionOf, isEditable, typeWord, type Factor, type UserFactors } from './factors';
+  import { descriptionOf, isEditable, typeWord } from './factors';
   import RemoveFactor from './RemoveFactor.svelte';
   import { mayEquip } from './rights';
   import SecondFactors from './SecondFactors.svelte';
 
   interface Row {
     userid: string;
-    factor: Factor;
+    factor: FactorRow;
   }
 
   const factors = live<UserFactors[]>(() => '/access/tfa', REFRESH_SECONDS);
-  const users = live<User[]>(() => '/access/users?full=1', REFRESH_SECONDS);
+  const users = live<UserRow[]>(() => '/access/users?full=1', REFRESH_SECONDS);
   const rows = $derived((factors.data ?? []).flatMap(({ userid, entries }) => entries.map(factor => ({ userid, factor }))));
   const owners = $derived((users.data ?? []).filter(mayEquip).map(user => user.userid));
 

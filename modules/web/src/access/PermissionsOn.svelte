@@ -1,12 +1,13 @@
 <script lang="ts">
   // The permissions on one object with those that are set above it, or without a path all permissions.
+  import type { AclRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { call, may } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
   import { t, yesNo } from '../ui/words';
-  import { REFRESH_SECONDS, saved, type Acl } from './access';
+  import { REFRESH_SECONDS, saved } from './access';
   import EditPermission from './EditPermission.svelte';
   import { appliesTo, holderTypes, revocation } from './permissions';
   import { mayPermit } from './rights';
@@ -15,16 +16,16 @@
   const { path, pool }: { path?: string; pool?: string } = $props();
 
   const allowed = $derived(path ? mayPermit(path) : may('Permissions.Modify'));
-  const acls = live<Acl[]>(() => (allowed ? '/access/acl' : ''), REFRESH_SECONDS);
+  const acls = live<AclRow[]>(() => (allowed ? '/access/acl' : ''), REFRESH_SECONDS);
   const rows = $derived(
     (acls.data ?? [])
       .filter(acl => !path || appliesTo(acl, path) || (pool && appliesTo(acl, `/pool/${pool}`)))
       .sort((a, b) => a.path.localeCompare(b.path)),
   );
 
-  const isOwn = (acl: Acl) => !path || acl.path === path;
+  const isOwn = (acl: AclRow) => !path || acl.path === path;
 
-  const columns: Column<Acl>[] = [
+  const columns: Column<AclRow>[] = [
     { id: 'ugid', label: t('User, group or token'), text: acl => acl.ugid },
     { id: 'type', label: t('Type'), text: acl => holderTypes()[acl.type] },
     { id: 'role', label: t('Role'), text: acl => acl.roleid },
@@ -32,7 +33,7 @@
     { id: 'propagate', label: t('Propagate'), text: acl => yesNo(acl.propagate) },
   ];
 
-  const remove = (acl: Acl) =>
+  const remove = (acl: AclRow) =>
     confirm({
       title: t('Remove the role {role} of {holder} on {path}', { role: acl.roleid, holder: acl.ugid, path: acl.path }),
       text: t('The permission is revoked at once. Other roles on this path still apply; if there is none, the inherited ones do.'),
@@ -40,7 +41,7 @@
       run: () => saved(call('PUT', '/access/acl', revocation(acl))),
     });
 
-  const actions = (acl: Acl) =>
+  const actions = (acl: AclRow) =>
     isOwn(acl)
       ? [
           { label: t('Edit…'), run: () => open(EditPermission, { acl }) },
@@ -49,7 +50,7 @@
       : [];
 </script>
 
-{#snippet ugid(acl: Acl)}<span class:name={isOwn(acl)}>{acl.ugid}</span>{/snippet}
+{#snippet ugid(acl: AclRow)}<span class:name={isOwn(acl)}>{acl.ugid}</span>{/snippet}
 
 {#if allowed}
   <TableSection

@@ -1,12 +1,13 @@
 <script lang="ts">
+  import type { FactorRow } from '../api/answers';
   import { call } from '../api/session.svelte';
   import Confirm from '../ui/Confirm.svelte';
   import { t } from '../ui/words';
   import { saved } from './access';
-  import { factorLabel, ownPassword, type Factor } from './factors';
+  import { factorLabel, ownPassword } from './factors';
   import OwnPassword from './OwnPassword.svelte';
 
-  const { userid, factor, close }: { userid: string; factor: Factor; close: () => void } = $props();
+  const { userid, factor, close }: { userid: string; factor: FactorRow; close: () => void } = $props();
 
   let own = $state('');
 </script>

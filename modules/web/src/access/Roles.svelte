@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { RoleRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
@@ -6,22 +7,22 @@
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
   import { t, yesNo } from '../ui/words';
-  import { namesIn, REFRESH_SECONDS, saved, type Role } from './access';
+  import { namesIn, REFRESH_SECONDS, saved } from './access';
   import EditRole from './EditRole.svelte';
 
-  const roles = live<Role[]>(() => '/access/roles', REFRESH_SECONDS);
+  const roles = live<RoleRow[]>(() => '/access/roles', REFRESH_SECONDS);
   const modifies = $derived(mayOn('/access', 'Sys.Modify'));
   const rows = $derived((roles.data ?? []).toSorted((a, b) => (a.special ?? 0) - (b.special ?? 0)));
   /** The built-in role Administrator has them all. */
   const privileges = $derived([...new Set(rows.flatMap(role => namesIn(role.privs)))].sort());
 
-  const columns: Column<Role>[] = [
+  const columns: Column<RoleRow>[] = [
     { id: 'roleid', label: t('Role'), text: role => role.roleid },
     { id: 'special', label: t('Built-in'), text: role => yesNo(role.special) },
     { id: 'privs', label: t('Privileges'), text: role => namesIn(role.privs).join(', ') || t('no privileges') },
   ];
 
-  const remove = ({ roleid }: Role) =>
+  const remove = ({ roleid }: RoleRow) =>
     confirm({
       title: t('Remove the role {role}', { role: roleid }),
       text: t('The role is deleted, and so is every permission that grants it.'),
@@ -29,7 +30,7 @@
       run: () => saved(call('DELETE', `/access/roles/${encodeURIComponent(roleid)}`)),
     });
 
-  const actions = (role: Role): Choice[] =>
+  const actions = (role: RoleRow): Choice[] =>
     [
       !role.special && { label: t('Edit…'), run: () => open(EditRole, { privileges, roleid: role.roleid, privs: role.privs }) },
       { label: t('Copy…'), run: () => open(EditRole, { privileges, privs: role.privs }) },
@@ -37,7 +38,7 @@
     ].filter(choice => choice !== false);
 </script>
 
-{#snippet roleid(role: Role)}<span class="name">{role.roleid}</span>{/snippet}
+{#snippet roleid(role: RoleRow)}<span class="name">{role.roleid}</span>{/snippet}
 
 <TableSection
   name="roles"

@@ -1,5 +1,6 @@
 <script lang="ts">
   // A user's second factors, and the form for another one.
+  import type { AddedFactor, FactorRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { makeKey } from '../api/securityKeys';
   import { call } from '../api/session.svelte';
@@ -11,7 +12,7 @@
   import { t } from '../ui/words';
   import { named, refresh } from './access';
   import { newSecret, otpauth } from './apps';
-  import { descriptionOf, factorLabel, factorTypes, ownPassword, typeWord, type Factor } from './factors';
+  import { descriptionOf, factorLabel, factorTypes, ownPassword, typeWord } from './factors';
   import OwnPassword from './OwnPassword.svelte';
   import QrCode from './QrCode.svelte';
   import RemoveFactor from './RemoveFactor.svelte';
@@ -29,21 +30,21 @@
   let replacing = $state(false);
 
   const path = $derived(`/access/tfa/${encodeURIComponent(userid)}`);
-  const factors = live<Factor[]>(() => path, 60);
+  const factors = live<FactorRow[]>(() => path, 60);
   const secret = newSecret();
   const address = $derived(otpauth(userid, secret));
 
   async function add() {
     const wish = { type: kind, ...ownPassword(own) };
     if (kind === 'webauthn') {
-      const { challenge } = await call<{ challenge: string }>('POST', path, wish);
+      const { challenge = '' } = await call<AddedFactor>('POST', path, wish);
       await call('POST', path, { ...wish, challenge, description, value: await makeKey(challenge) });
     } else if (kind === 'totp') {
       await call('POST', path, { ...wish, description, totp: address, value: code.replace(/\s/g, '') });
-    } else if (!replacing && (await call<Factor[]>('GET', path)).some(factor => factor.type === 'recovery')) {
+    } else if (!replacing && (await call<FactorRow[]>('GET', path)).some(factor => factor.type === 'recovery')) {
       replacing = true;
     } else {
-      codes = (await call<{ recovery: string[] }>('POST', path, wish)).recovery;
+      codes = (await call<AddedFactor>('POST', path, wish)).recovery ?? [];
     }
     refresh();
     return kind !== 'recovery';

@@ -1,8 +1,7 @@
 <script lang="ts" module>
-  export interface Secret {
-    'full-tokenid': string;
-    value: string;
-  }
+  import type { CreatedToken } from '../api/answers';
+
+  export type Secret = Pick<CreatedToken, 'full-tokenid' | 'value'>;
 </script>
 
 <script lang="ts">

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { TokenRow, UserRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { nodesTime } from '../api/request';
   import { call, mayOn } from '../api/session.svelte';
@@ -8,7 +9,7 @@
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { t, yesNo } from '../ui/words';
-  import { REFRESH_SECONDS, saved, type Token, type User } from './access';
+  import { REFRESH_SECONDS, saved } from './access';
   import EditToken from './EditToken.svelte';
   import EffectivePermissions from './EffectivePermissions.svelte';
   import { expiryOrder, expiryText, hasExpired } from './expiry';
@@ -18,11 +19,11 @@
   interface Row {
     /** USER@REALM!NAME */
     id: string;
-    user: User;
-    token: Token;
+    user: UserRow;
+    token: TokenRow;
   }
 
-  const users = live<User[]>(() => '/access/users?full=1', REFRESH_SECONDS);
+  const users = live<UserRow[]>(() => '/access/users?full=1', REFRESH_SECONDS);
   const rows = $derived(
     (users.data ?? []).flatMap(user => (user.tokens ?? []).map(token => ({ id: `${user.userid}!${token.tokenid}`, user, token }))),
   );

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { UserFactors, UserRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { nodesTime } from '../api/request';
   import { call, may, mayOn } from '../api/session.svelte';
@@ -9,23 +10,23 @@
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
-  import { changeUser, REFRESH_SECONDS, saved, type User } from './access';
+  import { changeUser, REFRESH_SECONDS, saved } from './access';
   import EditToken from './EditToken.svelte';
   import EditUser from './EditUser.svelte';
   import EffectivePermissions from './EffectivePermissions.svelte';
   import { expiryOrder, expiryText, hasExpired } from './expiry';
-  import { typeWord, type UserFactors } from './factors';
+  import { typeWord } from './factors';
   import Password from './Password.svelte';
   import { groupsOf, hasPassword, isSelf, mayAdminister, mayAllocateIn, mayEquip, realmOf, ROOT } from './rights';
   import SecondFactors from './SecondFactors.svelte';
 
-  const users = live<User[]>(() => '/access/users?full=1', REFRESH_SECONDS);
+  const users = live<UserRow[]>(() => '/access/users?full=1', REFRESH_SECONDS);
   const factors = live<UserFactors[]>(() => '/access/tfa', REFRESH_SECONDS);
 
-  const factorsOf = (user: User) => factors.data?.find(each => each.userid === user.userid);
-  const isLocked = (user: User) => Boolean(factorsOf(user)?.['tfa-locked-until']);
+  const factorsOf = (user: UserRow) => factors.data?.find(each => each.userid === user.userid);
+  const isLocked = (user: UserRow) => Boolean(factorsOf(user)?.['tfa-locked-until']);
 
-  function factorText(user: User) {
+  function factorText(user: UserRow) {
     if (!factors.data) {
       return factors.error ? t('unknown') : '';
     }
@@ -37,7 +38,7 @@
     return [...types].join(', ') || t('no');
   }
 
-  const problem = (user: User) =>
+  const problem = (user: UserRow) =>
     user.enable === 0
       ? t('account disabled')
       : hasExpired(user.expire, nodesTime())
@@ -46,7 +47,7 @@
           ? t('two-factor locked')
           : '';
 
-  const columns: Column<User>[] = [
+  const columns: Column<UserRow>[] = [
     { id: 'userid', label: t('User'), text: user => user.userid },
     { id: 'name', label: t('Name'), text: user => [user.firstname, user.lastname].filter(Boolean).join(' ') },
     { id: 'status', label: t('Status'), text: user => problem(user) || t('account enabled') },
@@ -58,7 +59,7 @@
     { id: 'comment', label: t('Comment'), text: user => user.comment ?? '' },
   ];
 
-  const disable = ({ userid }: User) =>
+  const disable = ({ userid }: UserRow) =>
     confirm({
       title: t('Disable the user {user}', { user: userid }),
       text: t(
@@ -68,7 +69,7 @@
       run: () => changeUser(userid, { enable: '0' }),
     });
 
-  const remove = ({ userid }: User) =>
+  const remove = ({ userid }: UserRow) =>
     confirm({
       title: t('Remove the user {user}', { user: userid }),
       text: t(
@@ -78,7 +79,7 @@
       run: () => saved(call('DELETE', `/access/users/${encodeURIComponent(userid)}`)),
     });
 
-  function actions(user: User): Choice[] {
+  function actions(user: UserRow): Choice[] {
     const { userid } = user;
     const refused = t('Could not change {user}', { user: userid });
     const administers = mayAdminister(user);
@@ -102,8 +103,8 @@
   }
 </script>
 
-{#snippet userid(user: User)}<span class="name">{user.userid}</span>{/snippet}
-{#snippet status(user: User)}{#if problem(user)}<Icon
+{#snippet userid(user: UserRow)}<span class="name">{user.userid}</span>{/snippet}
+{#snippet status(user: UserRow)}{#if problem(user)}<Icon
       shape={user.enable === 0 ? 'stop' : 'warn'}
       tone={user.enable === 0 ? 'off' : 'warn'}
     />

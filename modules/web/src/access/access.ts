@@ -3,50 +3,6 @@ import { lookAgain } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import type { Option } from '../ui/Field.svelte';
 
-export interface Token {
-  tokenid: string;
-  comment?: string;
-  /** Seconds since 1970; 0 = never. */
-  expire?: number;
-  privsep?: number;
-}
-
-export interface User {
-  userid: string;
-  enable?: number;
-  expire?: number;
-  firstname?: string;
-  lastname?: string;
-  email?: string;
-  comment?: string;
-  /** Comma-separated names. */
-  groups?: string;
-  tokens?: Token[];
-}
-
-export interface Acl {
-  path: string;
-  type: 'user' | 'group' | 'token';
-  ugid: string;
-  roleid: string;
-  propagate: number;
-}
-
-export interface Role {
-  roleid: string;
-  /** Comma-separated names. */
-  privs?: string;
-  /** 1 = built in. */
-  special?: number;
-}
-
-export interface Group {
-  groupid: string;
-  comment?: string;
-  /** Comma-separated names. */
-  users?: string;
-}
-
 export const REFRESH_SECONDS = 15;
 
 export const namesIn = (text = '') => text.split(',').filter(Boolean);

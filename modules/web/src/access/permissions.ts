@@ -1,18 +1,18 @@
 // Permissions: who has which role on which path.
+import type { AclRow } from '../api/answers';
 import { guestsIn, nodesIn, storagesIn, type Resource } from '../guests/guests';
 import { t } from '../ui/words';
-import type { Acl } from './access';
 
-export const holderTypes = (): Record<Acl['type'], string> => ({ user: t('User'), group: t('Group'), token: t('API token') });
+export const holderTypes = (): Record<AclRow['type'], string> => ({ user: t('User'), group: t('Group'), token: t('API token') });
 
-export const appliesTo = (acl: Acl, path: string) =>
+export const appliesTo = (acl: AclRow, path: string) =>
   acl.path === path || (acl.propagate === 1 && (acl.path === '/' || path.startsWith(`${acl.path}/`)));
 
-const assignment = ({ path, type, ugid, roleid }: Acl) => ({ path, roles: roleid, [`${type}s`]: ugid });
+const assignment = ({ path, type, ugid, roleid }: AclRow) => ({ path, roles: roleid, [`${type}s`]: ugid });
 
-export const grant = (acl: Acl) => ({ ...assignment(acl), propagate: String(acl.propagate) });
+export const grant = (acl: AclRow) => ({ ...assignment(acl), propagate: String(acl.propagate) });
 
-export const revocation = (acl: Acl) => ({ ...assignment(acl), delete: '1' });
+export const revocation = (acl: AclRow) => ({ ...assignment(acl), delete: '1' });
 
 /** The paths of the cluster's objects. */
 export function knownPaths(resources: Resource[] | undefined, pools: string[], groups: string[], realms: string[]): string[] {

@@ -1,6 +1,6 @@
 // What the user may do with accounts and permissions, by the API's rules.
+import type { UserRow } from '../api/answers';
 import { current, isRoot, may, mayOn } from '../api/session.svelte';
-import type { User } from './access';
 
 export const ROOT = 'root@pam';
 
@@ -8,7 +8,7 @@ export const isSelf = (userid: string) => current()?.user === userid;
 
 export const realmOf = (userid: string) => userid.slice(userid.lastIndexOf('@') + 1);
 
-export const groupsOf = (user: User) => (user.groups ?? '').split(',').filter(Boolean);
+export const groupsOf = (user: UserRow) => (user.groups ?? '').split(',').filter(Boolean);
 
 /** Other realms keep their passwords elsewhere. */
 export const hasPassword = (userid: string) => realmOf(userid) === 'pve';
@@ -19,11 +19,11 @@ export const mayAssign = (group: string) => mayOn(`/access/groups/${group}`, 'Us
 
 export const mayAllocateIn = (realm: string) => mayOn(`/access/realm/${realm}`, 'Realm.AllocateUser');
 
-export const mayAdminister = (user: User) =>
+export const mayAdminister = (user: UserRow) =>
   isRoot() || (user.userid !== ROOT && (mayOn('/access/groups', 'User.Modify') || groupsOf(user).some(mayAssign)));
 
 /** For API tokens and second factors. */
-export const mayEquip = (user: User) => isSelf(user.userid) || mayAdminister(user);
+export const mayEquip = (user: UserRow) => isSelf(user.userid) || mayAdminister(user);
 
 export const maySync = (realm: string) => mayAllocateIn(realm) && mayOn('/access/groups', 'User.Modify');
 

@@ -1,7 +1,8 @@
 // The user's privileges by path, so that forms offer what the API will accept. The API alone decides.
+import type { Answers } from './answers';
 
-/** As `GET /access/permissions` answers: path to privilege to 1 if it propagates, else 0. */
-export type Permissions = Record<string, Record<string, number>>;
+/** Path to privilege to 1 if it propagates, else 0. */
+export type Permissions = Answers['GET /access/permissions'];
 
 /** Restricts no form: for root@pam, and as long as the real permissions are unknown. */
 export const UNRESTRICTED: Permissions = { '/': { 'VM.Allocate': 1, 'Datastore.AllocateSpace': 1, 'SDN.Use': 1 } };

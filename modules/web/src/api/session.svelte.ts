@@ -1,5 +1,6 @@
 // The login session. Only the ticket is stored outside memory.
 import { untrack } from 'svelte';
+import type { LoginAnswer } from './answers';
 import { kept } from './kept';
 import { holds, holdsAnywhere, UNRESTRICTED, type Permissions } from './permissions';
 import { ApiError, nodesTime, request, requestWhole, type Verb } from './request';
@@ -17,16 +18,6 @@ export interface Session {
   cluster: string;
   /** Privileges that the user has on any path. */
   may: Set<string>;
-}
-
-interface TicketAnswer {
-  username: string;
-  ticket: string;
-  CSRFPreventionToken: string;
-  clustername?: string;
-  cap: Record<string, Record<string, number>>;
-  /** The password was correct, but a second factor is required: the ticket grants no access yet. */
-  NeedTFA?: number;
 }
 
 /** The storage key of the state for an OpenID login. */
@@ -70,21 +61,21 @@ export const mayOn = (path: string, privilege: string) => (permissions ? holds(p
  * password is then the second factor @returns a challenge if a second factor is required
  */
 export async function signIn(username: string, password: string, challenge = ''): Promise<string> {
-  const answer = await request<TicketAnswer>(
+  const answer = await request<LoginAnswer>(
     'POST',
     '/access/ticket',
     { username, password, ...(challenge ? { 'tfa-challenge': challenge } : {}) },
     '',
   );
   if (answer.NeedTFA) {
-    return answer.ticket;
+    return answer.ticket ?? '';
   }
   await enter(answer);
   return '';
 }
 
-async function enter(answer: TicketAnswer) {
-  document.cookie = `${COOKIE}=${encodeURIComponent(answer.ticket)}; path=/; secure; samesite=strict`;
+async function enter(answer: LoginAnswer) {
+  document.cookie = `${COOKIE}=${encodeURIComponent(answer.ticket ?? '')}; path=/; secure; samesite=strict`;
   if (session && session.user !== answer.username) {
     // Nothing that the previous user saw or typed may remain.
     history.replaceState(null, '', '#/');
@@ -95,11 +86,11 @@ async function enter(answer: TicketAnswer) {
     verification.at = 0;
   }
   const before = signOuts;
-  const privileges = new Set(Object.values(answer.cap).flatMap(area => Object.keys(area)));
+  const privileges = new Set(Object.values(answer.cap ?? {}).flatMap(area => Object.keys(area)));
   const held = await readPermissions(answer.username);
   if (before === signOuts) {
     permissions = held;
-    session = { user: answer.username, csrf: answer.CSRFPreventionToken, cluster: answer.clustername ?? '', may: privileges };
+    session = { user: answer.username, csrf: answer.CSRFPreventionToken ?? '', cluster: answer.clustername ?? '', may: privileges };
     lapsed = false;
     waiting.splice(0).forEach(proceed => proceed());
   }
@@ -137,7 +128,7 @@ async function comeBack() {
   sessionStorage.removeItem(STATE);
   history.replaceState(null, '', location.pathname + location.hash);
   try {
-    await enter(await request<TicketAnswer>('POST', '/access/openid/login', { code: code ?? '', state, 'redirect-url': home() }, ''));
+    await enter(await request<LoginAnswer>('POST', '/access/openid/login', { code: code ?? '', state, 'redirect-url': home() }, ''));
   } catch {
     refusal = true;
   }

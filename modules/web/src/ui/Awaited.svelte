@@ -5,13 +5,13 @@
   import { ticking } from './clock';
   import Icon from './Icon.svelte';
   import { duration } from './units';
-  import { capital, t, told } from './words';
+  import { capital, t } from './words';
 
   const { of, rows = 3 }: { of: Answer<unknown>; rows?: number } = $props();
 
   const FORBIDDEN = 403;
 
-  const why = $derived(of.error ? capital(told(of.error.message)) : '');
+  const why = $derived(of.error ? capital(of.error.message) : '');
   const mayRetry = $derived(of.retry && !(of.error instanceof ApiError && of.error.status === FORBIDDEN));
 </script>
 

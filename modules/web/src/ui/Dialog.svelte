@@ -6,7 +6,7 @@
   import Obstacle from '../frame/Obstacle.svelte';
   import { Form, provideForm } from './form.svelte';
   import Icon from './Icon.svelte';
-  import { t, told } from './words';
+  import { t } from './words';
   import { choicesLoaded } from './choices.svelte';
 
   interface Properties {
@@ -69,10 +69,8 @@
         report({ title: failed, href: error instanceof TaskFailure ? error.href : undefined, text: (error as Error).message });
         return;
       }
-      form.errors = Object.fromEntries(
-        Object.entries(error instanceof ApiError ? error.fields : {}).map(([name, why]) => [name, told(why)]),
-      );
-      trouble = Object.keys(form.errors).length ? form.others.join('; ') : told((error as Error).message);
+      form.errors = error instanceof ApiError ? { ...error.fields } : {};
+      trouble = Object.keys(form.errors).length ? form.others.join('; ') : (error as Error).message;
       requestAnimationFrame(() => isOpen() && element.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus());
     }
     busy = false;

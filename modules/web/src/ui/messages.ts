@@ -1,5 +1,5 @@
 // The API's messages in the browser's language. A field `KEY` has the English text, and `KEY-coded` its code and arguments.
-import { capital, type Dictionary, language, told } from './words';
+import { capital, type Dictionary, language } from './words';
 
 type Argument = string | number | Coded | Argument[];
 
@@ -46,7 +46,7 @@ export function translated({ code, args, text }: Coded): string {
   }
   const fill = (whole: string, name: string, one?: string, many = '') =>
     !(name in args) ? whole : one === undefined ? written(args[name]) : isOne(args[name]) ? one : many;
-  return templates[code]?.replace(/\{(\w+)(?:\|([^|}]*)\|([^|}]*))?\}/g, fill) ?? told(text);
+  return templates[code]?.replace(/\{(\w+)(?:\|([^|}]*)\|([^|}]*))?\}/g, fill) ?? text;
 }
 
 type Having<K extends string, V> = { [key in K]?: V | null };

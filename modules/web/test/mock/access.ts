@@ -1,17 +1,16 @@
 // Users, groups, tokens, second factors, permissions, roles, realms and pools.
-import type { Acl, Group, Role } from '../../src/access/access';
-import type { Pool } from '../../src/access/pools/pools';
+import type { AclRow, GroupRow, ResourcePool, RoleRow } from '../../src/api/answers';
 import type { Settings } from '../../src/access/realms/realms';
 import { Refusal, stateOf, type Answers } from './api';
 import { now, type Cluster } from './cluster';
 import { CHALLENGE, isAnswer } from './securityKeys';
 
 export const accessOf = stateOf(() => ({
-  groups: [{ groupid: 'admins', comment: 'day and night' }, { groupid: 'developers' }] as Group[],
+  groups: [{ groupid: 'admins', comment: 'day and night' }, { groupid: 'developers' }] as GroupRow[],
   acls: [
     { path: '/', type: 'user', ugid: 'ops@pve', roleid: 'PVEAdmin', propagate: 1 },
     { path: '/vms/100', type: 'group', ugid: 'developers', roleid: 'PVEVMUser', propagate: 1 },
-  ] as Acl[],
+  ] as AclRow[],
   roles: [
     { roleid: 'Administrator', privs: 'Datastore.Audit,Pool.Allocate,SDN.Use,Sys.Audit,User.Modify,VM.Allocate,VM.Audit,VM.Config.CPU,VM.Console,VM.PowerMgmt', special: 1 },
     { roleid: 'NoAccess', privs: '', special: 1 },
@@ -19,14 +18,14 @@ export const accessOf = stateOf(() => ({
     { roleid: 'PVEAuditor', privs: 'Datastore.Audit,Sys.Audit,VM.Audit', special: 1 },
     { roleid: 'PVEVMUser', privs: 'VM.Audit,VM.Console,VM.PowerMgmt', special: 1 },
     { roleid: 'Power', privs: 'VM.Audit,VM.PowerMgmt', special: 0 },
-  ] as Role[],
+  ] as RoleRow[],
   realms: [
     { realm: 'pam', type: 'pam', comment: 'Linux PAM standard authentication' },
     { realm: 'pve', type: 'pve', comment: 'Proxmox VE authentication server' },
     { realm: 'corp', type: 'ldap', server1: 'ldap.example.org', base_dn: 'dc=example,dc=org', bind_dn: 'cn=reader', secure: '1', sync_attributes: 'email=mail,keys=otp', 'sync-defaults-options': 'scope=users,purge=1' },
   ] as Settings[],
   jobs: [{ id: 'corp-nightly', realm: 'corp', schedule: '02:00', enabled: 1 }] as Settings[],
-  pools: [] as Pool[],
+  pools: [] as ResourcePool[],
   /** As "POOL STORAGE". */
   pooled: new Set<string>(),
   /** The user who has the cluster's `factors`. */
@@ -58,7 +57,7 @@ const tokensOf = ({ users }: Cluster, userid: string) => (one(users, 'userid', u
 const secret = (userid: string, tokenid: string) => ({ 'full-tokenid': `${userid}!${tokenid}`, value: '5d1c0a52-7c0e-4b6e-9a53-1f2f6e0c9d11' });
 
 /** A test may put a guest into a pool without creating it. */
-function pools(cluster: Cluster): Pool[] {
+function pools(cluster: Cluster): ResourcePool[] {
   const known = accessOf(cluster).pools;
   new Set(cluster.guests.flatMap(guest => guest.pool ?? [])).forEach(poolid => known.some(pool => pool.poolid === poolid) || known.push({ poolid }));
   return known;

@@ -1,6 +1,6 @@
 // A cluster of three nodes that does not exist.
+import type { UserRow } from '../../src/api/answers';
 import type { Guest, NodeRow } from '../../src/guests/guests';
-import type { User } from '../../src/access/access';
 import type { Job } from '../../src/backup/jobs';
 import type { HistoryRow } from '../../src/guests/changes';
 import type { Config } from '../../src/guests/hardware';
@@ -73,7 +73,7 @@ export class Cluster {
   ];
   readonly changes: (HistoryRow & { id: string })[] = [{ id: '102', number: 7, time: now() - 9 * DAY, user: 'ops@pve', change: 'changed', diff: '-scsi0: vmstore:102/vm-102-disk-0.qcow2,size=20G\n+scsi0: vmstore:102/vm-102-disk-0.qcow2,discard=on,size=32G\n' }];
   readonly jobs: Job[] = [{ id: 'nightly', enabled: 1, schedule: '02:00', storage: 'backup', vmid: '100,101,102', 'prune-backups': 'keep-daily=7', 'next-run': now() + 9 * 3600 }];
-  readonly users: User[] = [
+  readonly users: UserRow[] = [
     { userid: 'root@pam', enable: 1, email: 'root@example.org', tokens: [{ tokenid: 'monitoring' }] },
     { userid: 'ops@pve', enable: 1, firstname: 'Operations', groups: 'admins', comment: 'the shift on duty' },
     { userid: 'intern@pve', enable: 0 },

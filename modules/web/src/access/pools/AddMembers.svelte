@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds guests and storages to a pool. A guest leaves the pool that it was in.
+  import type { ResourcePool } from '../../api/answers';
   import { filled } from '../../api/edit';
   import { live, type Answer } from '../../api/live.svelte';
   import { find, guestsIn, storagesIn, type Guest, type Resource } from '../../guests/guests';
@@ -10,11 +11,11 @@
   import { n, t } from '../../ui/words';
   import { named, REFRESH_SECONDS } from '../access';
   import { mayPermit } from '../rights';
-  import { changePool, distinct, idOf, mayAllocate, nameOf, pathOfMember, type Member, type Pool } from './pools';
+  import { changePool, distinct, idOf, mayAllocate, nameOf, pathOfMember, type Member } from './pools';
 
   const { poolid, resources, close }: { poolid: string; resources: Answer<Resource[]>; close: () => void } = $props();
 
-  const found = live<Pool[]>(() => `/pools?poolid=${encodeURIComponent(poolid)}`, REFRESH_SECONDS);
+  const found = live<ResourcePool[]>(() => `/pools?poolid=${encodeURIComponent(poolid)}`, REFRESH_SECONDS);
 
   let wanted = $state('');
   let vms = $state<string[]>([]);

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds or edits a pool.
+  import type { ResourcePool } from '../../api/answers';
   import { filled } from '../../api/edit';
   import { call } from '../../api/session.svelte';
   import Dialog from '../../ui/Dialog.svelte';
@@ -7,9 +8,9 @@
   import { t } from '../../ui/words';
   import { saved } from '../access';
   import { required } from '../form';
-  import { changePool, type Pool } from './pools';
+  import { changePool } from './pools';
 
-  const { pool, close }: { pool?: Pool; close: () => void } = $props();
+  const { pool, close }: { pool?: ResourcePool; close: () => void } = $props();
 
   let poolid = $state('');
   // svelte-ignore state_referenced_locally

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { ResourcePool } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import type { Guest } from '../../guests/guests';
   import Awaited from '../../ui/Awaited.svelte';
@@ -6,12 +7,12 @@
   import Field from '../../ui/Field.svelte';
   import { t } from '../../ui/words';
   import { named, REFRESH_SECONDS } from '../access';
-  import { changePool, idOf, mayAllocate, nameOf, type Pool } from './pools';
+  import { changePool, idOf, mayAllocate, nameOf } from './pools';
   import { needed } from '../../ui/choices.svelte';
 
   const { poolid, guest, close }: { poolid: string; guest: Guest; close: () => void } = $props();
 
-  const pools = needed(live<Pool[]>(() => '/pools', REFRESH_SECONDS));
+  const pools = needed(live<ResourcePool[]>(() => '/pools', REFRESH_SECONDS));
   const others = $derived((pools.data ?? []).map(pool => pool.poolid).filter(other => other !== poolid && mayAllocate(other)));
 
   let chosen = $state('');

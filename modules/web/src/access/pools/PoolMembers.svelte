@@ -1,5 +1,6 @@
 <script lang="ts">
   // One pool: its guests and storages, and the permissions on it.
+  import type { ResourcePool } from '../../api/answers';
   import { live, type Answer } from '../../api/live.svelte';
   import { confirm, open } from '../../frame/dialogs.svelte';
   import type { Resource } from '../../guests/guests';
@@ -12,11 +13,11 @@
   import { mayPermit } from '../rights';
   import AddMembers from './AddMembers.svelte';
   import MoveMember from './MoveMember.svelte';
-  import { changePool, distinct, idOf, mayAllocate, nameOf, pathOfMember, type Member, type Pool } from './pools';
+  import { changePool, distinct, idOf, mayAllocate, nameOf, pathOfMember, type Member } from './pools';
 
   const { poolid, resources }: { poolid: string; resources: Answer<Resource[]> } = $props();
 
-  const found = live<Pool[]>(() => `/pools?poolid=${encodeURIComponent(poolid)}`, REFRESH_SECONDS);
+  const found = live<ResourcePool[]>(() => `/pools?poolid=${encodeURIComponent(poolid)}`, REFRESH_SECONDS);
   const pool = $derived(found.data?.[0]);
 
   const columns: Column<Member>[] = [

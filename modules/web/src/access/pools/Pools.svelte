@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { ResourcePool } from '../../api/answers';
   import { live, type Answer } from '../../api/live.svelte';
   import { call, may } from '../../api/session.svelte';
   import { confirm, open } from '../../frame/dialogs.svelte';
@@ -9,14 +10,14 @@
   import { REFRESH_SECONDS, saved } from '../access';
   import AddMembers from './AddMembers.svelte';
   import EditPool from './EditPool.svelte';
-  import { mayAllocate, poolAddress, type Pool } from './pools';
+  import { mayAllocate, poolAddress } from './pools';
 
   const { resources }: { resources: Answer<Resource[]> } = $props();
 
-  const pools = live<Pool[]>(() => '/pools', REFRESH_SECONDS);
+  const pools = live<ResourcePool[]>(() => '/pools', REFRESH_SECONDS);
   const guests = $derived(guestsIn(resources.data));
 
-  const columns: Column<Pool>[] = [
+  const columns: Column<ResourcePool>[] = [
     { id: 'poolid', label: t('Pool'), text: pool => pool.poolid },
     {
       id: 'guests',
@@ -26,7 +27,7 @@
     { id: 'comment', label: t('Comment'), text: pool => pool.comment ?? '' },
   ];
 
-  const remove = ({ poolid }: Pool) =>
+  const remove = ({ poolid }: ResourcePool) =>
     confirm({
       title: t('Remove the pool {pool}', { pool: poolid }),
       text: t('The pool and the permissions on it are deleted. Only a pool without members and nested pools can be removed.'),
@@ -34,7 +35,7 @@
       run: () => saved(call('DELETE', '/pools', { poolid })),
     });
 
-  const actions = (pool: Pool) =>
+  const actions = (pool: ResourcePool) =>
     mayAllocate(pool.poolid)
       ? [
           { label: t('Edit…'), run: () => open(EditPool, { pool }) },
@@ -44,7 +45,7 @@
       : [];
 </script>
 
-{#snippet poolid(pool: Pool)}<a href={poolAddress(pool.poolid)}><b>{pool.poolid}</b></a>{/snippet}
+{#snippet poolid(pool: ResourcePool)}<a href={poolAddress(pool.poolid)}><b>{pool.poolid}</b></a>{/snippet}
 
 <TableSection
   name="pools"

@@ -5,13 +5,6 @@ import { saved } from '../access';
 
 export type Member = Guest | StorageRow;
 
-export interface Pool {
-  poolid: string;
-  comment?: string;
-  /** Only when one pool is requested. A storage has a row for each node. */
-  members?: Member[];
-}
-
 export const poolAddress = (poolid: string) => `#/access/pools/${encodeURIComponent(poolid)}`;
 
 export const mayAllocate = (poolid: string) => mayOn(`/pool/${poolid}`, 'Pool.Allocate');

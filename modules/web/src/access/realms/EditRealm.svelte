@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds or edits a realm of any type.
+  import type { FactorRow } from '../../api/answers';
   import { edits, filled } from '../../api/edit';
   import { call, current } from '../../api/session.svelte';
   import Check from '../../ui/Check.svelte';
@@ -8,7 +9,6 @@
   import Icon from '../../ui/Icon.svelte';
   import { t } from '../../ui/words';
   import { saved } from '../access';
-  import type { Factor } from '../factors';
   import { refuse, required } from '../form';
   import { realmOf } from '../rights';
   import DirectoryFields from './DirectoryFields.svelte';
@@ -38,7 +38,7 @@
     if (
       beginsRequirement &&
       realmOf(user) === realm &&
-      !(await call<Factor[]>('GET', `/access/tfa/${encodeURIComponent(user)}`)).some(factor => factor.enable)
+      !(await call<FactorRow[]>('GET', `/access/tfa/${encodeURIComponent(user)}`)).some(factor => factor.enable)
     ) {
       refuse('tfa', t('You have no second factor yourself, and would be locked out. Add one first.'));
     }

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds or edits a realm sync job.
+  import type { RealmSyncJob } from '../../api/answers';
   import { edits, filled, flag } from '../../api/edit';
   import { call } from '../../api/session.svelte';
   import ScheduleField from '../../backup/ScheduleField.svelte';
@@ -9,11 +10,11 @@
   import { t } from '../../ui/words';
   import { named, saved } from '../access';
   import { required } from '../form';
-  import { syncOf, syncValues, type Settings, type SyncJob } from './realms';
+  import { syncOf, syncValues, type Settings } from './realms';
   import SyncFields from './SyncFields.svelte';
 
   /** `stored` are the settings of the job's realm, whose defaults the job may rely on. */
-  const { realms, job, stored = {}, close }: { realms: string[]; job?: SyncJob; stored?: Settings; close: () => void } = $props();
+  const { realms, job, stored = {}, close }: { realms: string[]; job?: RealmSyncJob; stored?: Settings; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
   const form = $state({

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { RealmRow } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { call, mayOn } from '../../api/session.svelte';
   import { confirm, open } from '../../frame/dialogs.svelte';
@@ -10,15 +11,15 @@
   import { REFRESH_SECONDS, saved } from '../access';
   import { maySync } from '../rights';
   import EditRealm from './EditRealm.svelte';
-  import { isBuiltIn, isDirectory, realmType, type Realm } from './realms';
+  import { isBuiltIn, isDirectory, realmType } from './realms';
   import { settingsOf } from './stored';
   import SyncJobs from './SyncJobs.svelte';
   import SyncRealm from './SyncRealm.svelte';
 
-  const realms = live<Realm[]>(() => '/access/domains', REFRESH_SECONDS);
+  const realms = live<RealmRow[]>(() => '/access/domains', REFRESH_SECONDS);
   const allocates = $derived(mayOn('/access/realm', 'Realm.Allocate'));
 
-  const columns: Column<Realm>[] = [
+  const columns: Column<RealmRow>[] = [
     { id: 'realm', label: t('Realm'), text: row => row.realm },
     { id: 'type', label: t('Type'), text: row => realmType(row.type) },
     { id: 'default', label: t('Default realm'), text: row => yesNo(row.default) },
@@ -36,7 +37,7 @@
       run: () => saved(call('DELETE', `/access/domains/${encodeURIComponent(realm)}`)),
     });
 
-  const actions = ({ realm, type }: Realm): Choice[] =>
+  const actions = ({ realm, type }: RealmRow): Choice[] =>
     [
       allocates && { label: t('Edit…'), run: () => withSettings(EditRealm, realm) },
       isDirectory(type) && maySync(realm) && { label: t('Sync…'), run: () => withSettings(SyncRealm, realm) },
@@ -44,7 +45,7 @@
     ].filter(choice => choice !== false);
 </script>
 
-{#snippet realm(row: Realm)}<span class="name">{row.realm}</span>{/snippet}
+{#snippet realm(row: RealmRow)}<span class="name">{row.realm}</span>{/snippet}
 
 <TableSection
   name="realms"

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { RealmSyncJob } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { call, mayOn } from '../../api/session.svelte';
   import { confirm, open } from '../../frame/dialogs.svelte';
@@ -11,17 +12,17 @@
   import { REFRESH_SECONDS, saved } from '../access';
   import { maySync } from '../rights';
   import EditSyncJob from './EditSyncJob.svelte';
-  import type { Settings, SyncJob } from './realms';
+  import type { Settings } from './realms';
   import { settingsOf } from './stored';
   import SyncRealm from './SyncRealm.svelte';
 
   /** `realms` are the directories. */
   const { realms }: { realms: string[] } = $props();
 
-  const jobs = live<SyncJob[]>(() => '/cluster/jobs/realm-sync', REFRESH_SECONDS);
+  const jobs = live<RealmSyncJob[]>(() => '/cluster/jobs/realm-sync', REFRESH_SECONDS);
   const own = $derived(realms.filter(maySync));
 
-  const columns: Column<SyncJob>[] = [
+  const columns: Column<RealmSyncJob>[] = [
     { id: 'id', label: t('Job'), text: job => job.id },
     { id: 'realm', label: t('Realm'), text: job => job.realm },
     { id: 'enabled', label: t('Enabled'), text: job => yesNo(job.enabled) },
@@ -35,10 +36,10 @@
     { id: 'comment', label: t('Comment'), text: job => job.comment ?? '' },
   ];
 
-  const withSettings = ({ realm }: SyncJob, show: (stored: Settings) => void) =>
+  const withSettings = ({ realm }: RealmSyncJob, show: (stored: Settings) => void) =>
     attempt(t('Could not read the realm {realm}', { realm }), () => settingsOf(realm).then(show));
 
-  const remove = ({ id, realm }: SyncJob) =>
+  const remove = ({ id, realm }: RealmSyncJob) =>
     confirm({
       title: t('Remove the sync job {job}', { job: id }),
       text: t('The job no longer syncs the realm {realm}. Its users and groups are kept.', { realm }),
@@ -46,7 +47,7 @@
       run: () => saved(call('DELETE', `/cluster/jobs/realm-sync/${encodeURIComponent(id)}`)),
     });
 
-  const actions = (job: SyncJob): Choice[] =>
+  const actions = (job: RealmSyncJob): Choice[] =>
     [
       own.includes(job.realm) && {
         label: t('Edit…'),

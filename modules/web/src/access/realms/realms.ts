@@ -4,24 +4,8 @@ import { partsOf } from '../../guests/property';
 import type { Option } from '../../ui/Field.svelte';
 import { t } from '../../ui/words';
 
-export interface Realm {
-  realm: string;
-  type: string;
-  comment?: string;
-  default?: number;
-}
-
-/** As `GET /access/domains/REALM` answers. */
+/** The options of a realm or of a sync job. */
 export type Settings = Record<string, string | number | undefined>;
-
-export interface SyncJob extends Settings {
-  id: string;
-  realm: string;
-  schedule: string;
-  enabled: number;
-  comment?: string;
-  'next-run'?: number;
-}
 
 export const realmType = (type: string) =>
   ({ pam: 'Linux PAM', pve: t('built-in authentication'), ldap: 'LDAP', ad: 'Active Directory', openid: 'OpenID Connect' })[type] ?? type;

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -72,7 +73,7 @@ public final class Dispatcher {
       NodeName node = node(found.variables());
       if (!node.equals(me)) {
         if (caller.forwarded()) {
-          throw ApiException.failed("proxy loop detected");
+          throw ApiException.failed(Message.of("forward.loop", "proxy loop detected"));
         }
         return others.ask(node, request);
       }
@@ -112,7 +113,10 @@ public final class Dispatcher {
       return new NodeName(variables.getOrDefault("node", ""));
     } catch (InvalidInput refused) {
       throw ApiException.parameter(
-          "node", "invalid format - value does not look like a valid node name");
+          "node",
+          Message.of(
+              "parameter.node-name",
+              "invalid format - value does not look like a valid node name"));
     }
   }
 }

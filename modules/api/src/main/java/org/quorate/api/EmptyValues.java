@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
 
@@ -89,7 +90,11 @@ final class EmptyValues {
             DESTRUCTIVE.matcher(key).matches() || (force && DISK.matcher(key).matches());
         if (destroys && !delete.contains(key)) {
           throw ApiException.parameter(
-              name, "an empty value does not destroy a volume: use delete=" + key);
+              name,
+              Message.of(
+                  "parameter.empty-volume",
+                  "an empty value does not destroy a volume: use delete={key}",
+                  key));
         }
         delete.add(key);
       }

@@ -22,6 +22,13 @@ public final class ErrorBody {
     if (!error.errors().isEmpty()) {
       body.put(ERRORS, error.errors());
     }
+    body.putAll(codes(error));
+    return body;
+  }
+
+  /** Only the coded forms, for a reply that has its own layout for the texts. */
+  public static Map<String, @Nullable Object> codes(ApiException error) {
+    Map<String, @Nullable Object> body = new LinkedHashMap<>();
     putCoded(body, MESSAGE + CodedText.SUFFIX, error.message());
     // Not inside "errors": clients expect only strings there.
     Map<String, @Nullable Object> coded = new LinkedHashMap<>();
@@ -42,9 +49,11 @@ public final class ErrorBody {
           (name, why) ->
               errors.put(String.valueOf(name), message(coded.get(name), String.valueOf(why))));
     }
-    String text =
-        body.get(MESSAGE) instanceof String sent ? sent.stripTrailing() : "status " + status;
-    return ApiException.remote(status, message(body.get(MESSAGE + CodedText.SUFFIX), text), errors);
+    Message why =
+        body.get(MESSAGE) instanceof String sent
+            ? message(body.get(MESSAGE + CodedText.SUFFIX), sent.stripTrailing())
+            : Message.of("request.status", "status {status}", status);
+    return ApiException.remote(status, why, errors);
   }
 
   private static void putCoded(Map<String, @Nullable Object> json, String key, Message message) {

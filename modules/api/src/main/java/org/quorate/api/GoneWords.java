@@ -55,7 +55,7 @@ final class GoneWords {
       return error;
     }
     // Without its code: the coded form repeats the words, and some clients search the whole body.
-    ApiException reworded = ApiException.failed(text);
+    ApiException reworded = ApiException.failed(Message.verbatim(text));
     reworded.initCause(error.getCause());
     return reworded;
   }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 
 /** Parameters that came as a JSON object: text, numbers, booleans, and lists of those. */
 public final class JsonParameters {
@@ -22,7 +23,11 @@ public final class JsonParameters {
   public static Map<String, String> of(Map<?, ?> object) {
     if (object.size() > MAX_PARAMETERS) {
       throw new ApiException(
-          400, "The request exceeds the limit of " + MAX_PARAMETERS + " parameters");
+          400,
+          Message.of(
+              "request.parameter-limit",
+              "The request exceeds the limit of {max} parameters",
+              MAX_PARAMETERS));
     }
     Map<String, String> out = new LinkedHashMap<>();
     object.forEach(
@@ -45,7 +50,8 @@ public final class JsonParameters {
       case String string -> string;
       case Number number -> number.toString();
       case null, default ->
-          throw ApiException.parameter(name, "a nested value is not allowed here");
+          throw ApiException.parameter(
+              name, Message.of("parameter.nested", "a nested value is not allowed here"));
     };
   }
 }

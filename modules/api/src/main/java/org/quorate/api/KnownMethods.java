@@ -9,38 +9,70 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.io.ReadLimit;
 
 /** The methods that clients of Proxmox VE 9.2 know, whether they are answered here or not. */
 public final class KnownMethods {
   /** The areas outside Quorate's scope, and what covers them instead. */
-  private static final Map<String, String> ELSEWHERE =
+  private static final Map<String, Message> ELSEWHERE =
       Map.ofEntries(
           Map.entry(
-              "acme", "Quorate does not support ACME; the cluster CA signs the node certificates"),
+              "acme",
+              Message.of(
+                  "unsupported.acme",
+                  "Quorate does not support ACME; the cluster CA signs the node certificates")),
           Map.entry(
               "backup-server",
-              "Quorate does not support Proxmox Backup Server; it writes full backups to storages"),
-          Map.entry("firewall", "Quorate has no firewall; use the host's, such as nftables"),
+              Message.of(
+                  "unsupported.backup-server",
+                  "Quorate does not support Proxmox Backup Server; it writes full backups to storages")),
+          Map.entry(
+              "firewall",
+              Message.of(
+                  "unsupported.firewall",
+                  "Quorate has no firewall; use the host's, such as nftables")),
           Map.entry(
               "other-clusters",
-              "Quorate migrates VMs only within a cluster; use backup and restore between clusters"),
+              Message.of(
+                  "unsupported.remote-vm-migration",
+                  "Quorate migrates VMs only within a cluster; use backup and restore between clusters")),
           Map.entry(
               "lxc-other-clusters",
-              "Quorate migrates containers only within a cluster; use backup and restore between clusters"),
+              Message.of(
+                  "unsupported.remote-container-migration",
+                  "Quorate migrates containers only within a cluster; use backup and restore between clusters")),
           Map.entry(
-              "lxc-screens", "a container's console is not available over VNC; use termproxy"),
+              "lxc-screens",
+              Message.of(
+                  "unsupported.container-vnc",
+                  "a container's console is not available over VNC; use termproxy")),
           Map.entry(
               "pictures",
-              "Quorate does not render graph images; use 'rrddata' for the metrics, or the web"
-                  + " console for charts"),
-          Map.entry("screens", "the node shell is not available over VNC; use termproxy"),
-          Map.entry("sdn", "Quorate does not support SDN; configure bridges on the hosts"),
-          Map.entry("spice", "Quorate provides consoles over VNC, not SPICE"),
-          Map.entry("subscription", "Quorate does not use subscriptions"),
+              Message.of(
+                  "unsupported.graph-images",
+                  "Quorate does not render graph images; use 'rrddata' for the metrics, or the web console for charts")),
+          Map.entry(
+              "screens",
+              Message.of(
+                  "unsupported.shell-vnc",
+                  "the node shell is not available over VNC; use termproxy")),
+          Map.entry(
+              "sdn",
+              Message.of(
+                  "unsupported.sdn",
+                  "Quorate does not support SDN; configure bridges on the hosts")),
+          Map.entry(
+              "spice",
+              Message.of("unsupported.spice", "Quorate provides consoles over VNC, not SPICE")),
+          Map.entry(
+              "subscription",
+              Message.of("unsupported.subscription", "Quorate does not use subscriptions")),
           Map.entry(
               "templates",
-              "Quorate does not pull from OCI registries; export the image as an archive and upload it"));
+              Message.of(
+                  "unsupported.oci-registry",
+                  "Quorate does not pull from OCI registries; export the image as an archive and upload it")));
 
   private static final List<Known> ALL = read();
 
@@ -60,17 +92,21 @@ public final class KnownMethods {
   }
 
   /** Why Quorate has no methods of an area; empty when they belong to it. */
-  public static Optional<String> elsewhere(String area) {
+  public static Optional<Message> elsewhere(String area) {
     return Optional.ofNullable(ELSEWHERE.get(area));
   }
 
   /** Why a method is not implemented: a clause, or empty for an unknown method. */
-  static Optional<String> whyNot(Verb verb, List<String> path) {
+  static Optional<Message> whyNot(Verb verb, List<String> path) {
     return ALL.stream()
         .filter(known -> known.verb() == verb)
         .filter(known -> PathTemplate.of(known.path()).match(path).isPresent())
         .findFirst()
-        .map(known -> elsewhere(known.area()).orElse("Quorate does not support this yet"));
+        .map(
+            known ->
+                elsewhere(known.area())
+                    .orElse(
+                        Message.of("unsupported.not-yet", "Quorate does not support this yet")));
   }
 
   private static List<Known> read() {

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.Privileges;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -112,9 +113,14 @@ public final class MethodTable {
         return new Found(row.method(), variables.get());
       }
     }
-    String why = KnownMethods.whyNot(verb, segments).map(clause -> ": " + clause).orElse("");
     throw new ApiException(
-        501, "Method '" + verb + " " + Quoted.of(path) + "' not implemented" + why);
+        501,
+        Message.of(
+                "request.not-implemented",
+                "Method '{verb} {path}' not implemented",
+                verb,
+                Quoted.of(path))
+            .then(": ", KnownMethods.whyNot(verb, segments).orElse(Message.EMPTY)));
   }
 
   /** As {@link #find(Verb, String)} among the {@link #methods} of a table, for a single lookup. */
@@ -192,7 +198,7 @@ public final class MethodTable {
       throw GoneWords.checked(found.method().verb(), ApiException.of(refused));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw ApiException.failed("interrupted");
+      throw ApiException.failed(Message.of("request.interrupted", "interrupted"));
     } catch (Exception failure) {
       ApiException error = ApiException.failed(ErrorText.message(failure));
       error.initCause(failure);

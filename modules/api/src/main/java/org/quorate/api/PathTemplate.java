@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 
 /** A method's path, cut into literal segments and {@code {variables}}. */
 record PathTemplate(List<String> segments) {
@@ -103,7 +104,11 @@ record PathTemplate(List<String> segments) {
       // URLDecoder reads '+' as a space, which is right for forms only.
       return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw new ApiException(400, "The path is not percent-encoded correctly: write % as %25");
+      throw new ApiException(
+          400,
+          Message.of(
+              "request.path-encoding",
+              "The path is not percent-encoded correctly: write % as %25"));
     }
   }
 }

@@ -43,7 +43,8 @@ final class PermissionEnforcer {
     UserId user = caller.user();
     if (permission instanceof Permission.NodesOnly) {
       if (!caller.fromNode()) {
-        throw ApiException.denied("only another cluster node may call this method");
+        throw ApiException.denied(
+            Message.of("permission.nodes-only", "only another cluster node may call this method"));
       }
       return EVERYTHING;
     }
@@ -54,7 +55,7 @@ final class PermissionEnforcer {
       return NOTHING;
     }
     if (user == null) {
-      throw new ApiException(401, "No ticket");
+      throw new ApiException(401, Message.of("access.ticket-missing", "No ticket"));
     }
     Privileges.Held held =
         privileges
@@ -62,7 +63,11 @@ final class PermissionEnforcer {
             .orElseThrow(
                 () ->
                     new ApiException(
-                        401, "'" + user + "' does not exist, is disabled or has expired"));
+                        401,
+                        Message.of(
+                            "access.user-inactive",
+                            "'{user}' does not exist, is disabled or has expired",
+                            user)));
     try {
       new Check(user, held, values(found, parameters), null).require(permission);
     } catch (IOException noGuardRunsYet) {
@@ -161,13 +166,17 @@ final class PermissionEnforcer {
         case Permission.World _, Permission.AnyUser _ -> {}
         case Permission.Filtered _, Permission.Partial _ -> {}
         case Permission.NodesOnly() ->
-            throw ApiException.denied("only another cluster node may call this method");
+            throw ApiException.denied(
+                Message.of(
+                    "permission.nodes-only", "only another cluster node may call this method"));
         case Permission.RootOnly() ->
             throw ApiException.denied(Message.of("permission.root-only", "user != root@pam"));
         case Permission.NoToken() -> {
           if (user.isToken()) {
             throw ApiException.denied(
-                "this method is not available to API tokens: log in as the user");
+                Message.of(
+                    "permission.no-token",
+                    "this method is not available to API tokens: log in as the user"));
           }
         }
         case Permission.On on -> on(on);

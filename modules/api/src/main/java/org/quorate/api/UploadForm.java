@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
 
 /**
@@ -40,7 +41,7 @@ final class UploadForm {
   static UploadForm of(Upload upload) {
     Matcher type = BOUNDARY.matcher(upload.contentType());
     if (!type.matches()) {
-      throw refused("the content type has no boundary");
+      throw refused(Message.of("upload.form-no-boundary", "the content type has no boundary"));
     }
     byte[] end = ("\r\n--" + type.group(1)).getBytes(StandardCharsets.ISO_8859_1);
     Map<String, String> fields = new LinkedHashMap<>();
@@ -67,33 +68,44 @@ final class UploadForm {
         }
         byte[] value = part.readNBytes(MAX_FIELD + 1);
         if (value.length > MAX_FIELD || parts >= JsonParameters.MAX_PARAMETERS) {
-          throw refused("a field exceeds the size limit, or the form has too many fields");
+          throw refused(
+              Message.of(
+                  "upload.form-field-limit",
+                  "a field exceeds the size limit, or the form has too many fields"));
         }
         headBytes = limited(headBytes + value.length);
         fields.put(name, new String(value, StandardCharsets.UTF_8));
       }
     } catch (IOException broken) {
-      throw refused(ErrorText.describe(broken));
+      throw refused(ErrorText.message(broken));
     }
-    throw refused("the form contains no file");
+    throw refused(Message.of("upload.form-no-file", "the form contains no file"));
   }
 
   private static int limited(int headBytes) {
     if (headBytes > MAX_HEAD_BYTES) {
-      throw refused("its fields exceed the limit of " + (MAX_HEAD_BYTES >> 10) + " KiB");
+      throw refused(
+          Message.of(
+              "upload.form-size-limit",
+              "its fields exceed the limit of {max} KiB",
+              (MAX_HEAD_BYTES >> 10)));
     }
     return headBytes;
   }
 
-  private static ApiException refused(String why) {
-    return new ApiException(400, "Cannot parse the multipart form: " + why);
+  private static ApiException refused(Message why) {
+    return new ApiException(
+        400, Message.of("upload.form-invalid", "Cannot parse the multipart form: {cause}", why));
   }
 
   private static String line(InputStream in) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0 || line.size() > MAX_LINE) {
-        throw new IOException(c < 0 ? "the form is truncated" : "a line exceeds the length limit");
+        throw refused(
+            c < 0
+                ? Message.of("upload.form-truncated", "the form is truncated")
+                : Message.of("upload.form-line-limit", "a line exceeds the length limit"));
       }
       line.write(c);
     }

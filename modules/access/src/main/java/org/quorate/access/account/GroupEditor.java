@@ -31,7 +31,8 @@ public final class GroupEditor {
     users.edit(
         file -> {
           if (file.group(name).isPresent()) {
-            throw new Refused("group '" + name + "' already exists");
+            throw new Refused(
+                Message.of("access.group-exists", "group '{group}' already exists", name));
           }
           return file.with(new UserEntry.Group(name, Set.of(), comment));
         });

@@ -10,6 +10,7 @@ import org.quorate.access.store.SecretFile;
 import org.quorate.access.tfa.SecondFactors;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
@@ -44,10 +45,15 @@ public final class UserEditor {
             .realm(id.realm())
             .filter(realm -> RealmFile.isElsewhere(realm.type()))
             .isEmpty()) {
-      throw Refused.parameter("userid", "realm '" + id.realm() + "' does not exist");
+      throw Refused.parameter(
+          "userid",
+          Message.of("access.unknown-realm", "realm '{realm}' does not exist", id.realm()));
     }
     if (!kept && password.isPresent()) {
-      throw Refused.parameter("password", "passwords can be set only for users of realm 'pve'");
+      throw Refused.parameter(
+          "password",
+          Message.of(
+              "access.password-realm", "passwords can be set only for users of realm 'pve'"));
     }
     if (password.isPresent()) {
       users.requireRoom(SecretFile.PASSWORDS);
@@ -55,7 +61,7 @@ public final class UserEditor {
     users.edit(
         file -> {
           if (id.equals(UserId.ROOT) || file.user(id).isPresent()) {
-            throw new Refused("user '" + id + "' already exists");
+            throw new Refused(Message.of("access.user-exists", "user '{user}' already exists", id));
           }
           // Tokens may be left from a user of this name whose line was deleted by hand.
           UserFile out =
@@ -97,7 +103,8 @@ public final class UserEditor {
   private static UserFile grouped(UserFile file, UserId id, List<String> groups, boolean append) {
     for (String name : groups) {
       if (file.group(name).isEmpty()) {
-        throw Refused.parameter("groups", "no such group '" + name + "'");
+        throw Refused.parameter(
+            "groups", Message.of("access.unknown-group", "no such group '{group}'", name));
       }
     }
     return file.withMember(id, groups, !append);
@@ -106,7 +113,7 @@ public final class UserEditor {
   /** Deletes a user with all tokens, permissions and credentials. */
   public void delete(UserId id) {
     if (id.equals(UserId.ROOT)) {
-      throw new Refused("root@pam cannot be deleted");
+      throw new Refused(Message.of("access.root-not-deletable", "root@pam cannot be deleted"));
     }
 
     users.edit(
@@ -135,7 +142,10 @@ public final class UserEditor {
     file.requireUser(user);
     if (!user.realm().equals(PveRealm.NAME)) {
       throw Refused.parameter(
-          "userid", "users of realm 'pam' use their system password: change it with 'passwd'");
+          "userid",
+          Message.of(
+              "access.pam-password",
+              "users of realm 'pam' use their system password: change it with 'passwd'"));
     }
     confirmation.require();
     passwords.set(user.name(), password);

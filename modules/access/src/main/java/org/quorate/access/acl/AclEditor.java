@@ -8,6 +8,7 @@ import org.quorate.access.users.AccessPath;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
 import org.quorate.access.users.UserNames;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -56,13 +57,18 @@ public final class AclEditor {
     Set<String> roles = new LinkedHashSet<>(assignment.roles());
     for (String role : roles) {
       if (!delete && file.privilegesOf(role).isEmpty()) {
-        throw Refused.parameter("roles", "role '" + Quoted.of(role) + "' does not exist");
+        throw Refused.parameter(
+            "roles",
+            Message.of("access.unknown-role", "role '{role}' does not exist", Quoted.of(role)));
       }
     }
     UserEntry.Acl acl =
         new UserEntry.Acl(assignment.propagate(), path, holders(assignment, file, delete), roles);
     if (acl.holders().isEmpty() || roles.isEmpty()) {
-      throw Refused.parameter("users", "specify roles and at least one user, group or token");
+      throw Refused.parameter(
+          "users",
+          Message.of(
+              "access.acl-incomplete", "specify roles and at least one user, group or token"));
     }
     return acl;
   }
@@ -79,13 +85,17 @@ public final class AclEditor {
     for (String text : assignment.tokenIds()) {
       UserId token = UserId.parse(text);
       if (!token.isToken() || (!delete && file.token(token).isEmpty())) {
-        throw Refused.parameter("tokens", "no such token '" + Quoted.of(text) + "'");
+        throw Refused.parameter(
+            "tokens",
+            Message.of("access.unknown-token", "no such token '{token}'", Quoted.of(text)));
       }
       holders.add(token.toString());
     }
     for (String group : assignment.groups()) {
       if (!delete && file.group(group).isEmpty()) {
-        throw Refused.parameter("groups", "no such group '" + Quoted.of(group) + "'");
+        throw Refused.parameter(
+            "groups",
+            Message.of("access.unknown-group", "no such group '{group}'", Quoted.of(group)));
       }
       holders.add("@" + group);
     }

@@ -3,6 +3,7 @@ package org.quorate.access.acl;
 import java.util.function.Predicate;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /**
@@ -26,13 +27,18 @@ public final class AclLimits {
   public static void require(Grantor grantor, String path, UserFile before, UserFile after) {
     if (!grantor.managesPath() && exceeds(MAX_PER_PATH, before, after, path::equals)) {
       throw new Refused(
-          "'%s' would exceed the limit of %d permissions: grant the roles to a group"
-              .formatted(path, MAX_PER_PATH));
+          Message.of(
+              "access.acl-path-limit",
+              "'{path}' would exceed the limit of {max} permissions: grant the roles to a group",
+              path,
+              MAX_PER_PATH));
     }
     if (!grantor.administrator() && exceeds(MAX_TOTAL, before, after, any -> true)) {
       throw new Refused(
-          "the cluster would exceed the limit of %d permissions: ask an administrator"
-              .formatted(MAX_TOTAL));
+          Message.of(
+              "access.acl-limit",
+              "the cluster would exceed the limit of {max} permissions: ask an administrator",
+              MAX_TOTAL));
     }
   }
 

@@ -7,6 +7,7 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.Roles;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -32,7 +33,8 @@ public final class RoleEditor {
     users.edit(
         file -> {
           if (file.role(name).isPresent()) {
-            throw new Refused("role '" + name + "' already exists");
+            throw new Refused(
+                Message.of("access.role-exists", "role '{role}' already exists", name));
           }
           return file.with(role);
         });
@@ -73,7 +75,11 @@ public final class RoleEditor {
 
   private static void refuseBuiltIn(String name) {
     if (Roles.BUILT_IN.containsKey(name)) {
-      throw new Refused("role '" + name + "' is built in: create a custom role instead");
+      throw new Refused(
+          Message.of(
+              "access.role-built-in",
+              "role '{role}' is built in: create a custom role instead",
+              name));
     }
   }
 
@@ -81,7 +87,12 @@ public final class RoleEditor {
     Set<String> privileges = new TreeSet<>(names);
     for (String privilege : privileges) {
       if (!Roles.PRIVILEGES.contains(privilege)) {
-        throw Refused.parameter("privs", "privilege '" + Quoted.of(privilege) + "' does not exist");
+        throw Refused.parameter(
+            "privs",
+            Message.of(
+                "access.unknown-privilege",
+                "privilege '{privilege}' does not exist",
+                Quoted.of(privilege)));
       }
     }
     return privileges;

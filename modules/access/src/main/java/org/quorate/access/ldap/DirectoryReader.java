@@ -21,6 +21,7 @@ import javax.naming.ldap.LdapName;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.access.users.UserFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.UserId;
 import org.quorate.model.config.PropertyString;
@@ -178,7 +179,8 @@ public final class DirectoryReader {
     String name = own.getFirst();
     try {
       if (!new UserId(name, realm.id()).fitsInList()) {
-        throw new InvalidInput("the user name contains a comma");
+        throw new InvalidInput(
+            Message.of("access.ldap-name-comma", "the user name contains a comma"));
       }
       names.put(new LdapName(entryName), name);
     } catch (InvalidInput | InvalidNameException refused) {

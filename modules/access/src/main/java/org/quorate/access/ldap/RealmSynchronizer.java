@@ -5,6 +5,7 @@ import java.util.Map;
 import org.quorate.access.account.RemovedUsers;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.access.store.AccessStore;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -44,7 +45,10 @@ public final class RealmSynchronizer {
         .orElseThrow(
             () ->
                 new Refused(
-                    "LDAP or Active Directory realm '" + Quoted.of(name) + "' does not exist"));
+                    Message.of(
+                        "access.unknown-directory",
+                        "LDAP or Active Directory realm '{realm}' does not exist",
+                        Quoted.of(name))));
   }
 
   /**

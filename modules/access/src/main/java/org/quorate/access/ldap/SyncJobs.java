@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -83,7 +84,8 @@ public final class SyncJobs {
         Optional.empty(),
         config -> {
           if (config.section(job.id()).isPresent()) {
-            throw new Refused("Job '" + job.id() + "' already exists");
+            throw new Refused(
+                Message.of("access.sync-job-exists", "Job '{id}' already exists", job.id()));
           }
           return config.with(job);
         });

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
@@ -39,15 +40,19 @@ public record SyncOptions(boolean users, boolean groups, boolean enableNew, Set<
     String scope = all.getOrDefault(SCOPE, "");
     if (!Set.of("users", "groups", "both").contains(scope)) {
       throw Refused.parameter(
-          SCOPE, "specify the sync scope (users, groups or both): the realm has no default");
+          SCOPE,
+          Message.of(
+              "access.sync-scope-required",
+              "specify the sync scope (users, groups or both): the realm has no default"));
     }
     String removed = all.getOrDefault(REMOVE_VANISHED, older(all));
     if (!REMOVED.matcher(removed).matches()) {
       throw Refused.parameter(
           REMOVE_VANISHED,
-          "unknown value '"
-              + Quoted.of(removed)
-              + "': use 'none', or any of 'acl', 'entry' and 'properties' separated by ';'");
+          Message.of(
+              "access.sync-remove-vanished",
+              "unknown value '{value}': use 'none', or any of 'acl', 'entry' and 'properties' separated by ';'",
+              Quoted.of(removed)));
     }
     return new SyncOptions(
         !scope.equals("groups"),

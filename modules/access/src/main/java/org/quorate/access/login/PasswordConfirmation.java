@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 
@@ -50,7 +51,8 @@ public final class PasswordConfirmation {
     // A missing password is not a guess, and must not get the client's address banned.
 
     if (password.isEmpty() || !isRight(caller, client, password)) {
-      throw Refused.parameter(parameter, "your current password is incorrect");
+      throw Refused.parameter(
+          parameter, Message.of("access.password-incorrect", "your current password is incorrect"));
     }
   }
 
@@ -61,7 +63,10 @@ public final class PasswordConfirmation {
     if (!place.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new Refused(
           Refused.Reason.LIMIT,
-          "Too many concurrent password checks for user '" + user + "': try again later");
+          Message.of(
+              "access.password-check-limit",
+              "Too many concurrent password checks for user '{user}': try again later",
+              user));
     }
     try {
       String refusal = realms.wrong(user, password, client);

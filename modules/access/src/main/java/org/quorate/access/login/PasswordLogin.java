@@ -12,6 +12,7 @@ import org.quorate.access.tfa.FactorRequirement;
 import org.quorate.access.tfa.SecondFactors;
 import org.quorate.access.users.AccessPath;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -98,7 +99,9 @@ public final class PasswordLogin {
       case Answer.Half(UserId user, Secret ticket) -> new Result.SecondFactorRequired(user, ticket);
       case Answer.Failed(String reason) -> {
         log.refused(attempt.client(), full, reason);
-        throw new Refused(Refused.Reason.UNAUTHENTICATED, "authentication failure");
+        throw new Refused(
+            Refused.Reason.UNAUTHENTICATED,
+            Message.of("access.login-failed", "authentication failure"));
       }
     };
   }
@@ -108,7 +111,7 @@ public final class PasswordLogin {
     String normal = AccessPath.normal(path);
     if (!user.equals(UserId.ROOT)
         && !users.decision().on(user, normal).keySet().containsAll(privileges)) {
-      throw Refused.denied(normal);
+      throw Refused.denied(Message.verbatim(normal));
     }
   }
 

@@ -10,6 +10,7 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -77,7 +78,8 @@ public final class OpenIdLogin {
     try {
       user = new UserId(name, realm.name());
       if (!user.fitsInList()) {
-        throw new InvalidInput("a user name must not contain a comma");
+        throw new InvalidInput(
+            Message.of("access.openid-name-comma", "a user name must not contain a comma"));
       }
     } catch (InvalidInput malformed) {
       throw refused(
@@ -108,14 +110,22 @@ public final class OpenIdLogin {
         .filter(one -> one.type().equals(OpenIdRealm.TYPE))
         .map(OpenIdRealm::of)
         .orElseThrow(
-            () -> Refused.parameter("realm", "OpenID realm '" + name + "' does not exist"));
+            () ->
+                Refused.parameter(
+                    "realm",
+                    Message.of(
+                        "access.unknown-openid-realm",
+                        "OpenID realm '{realm}' does not exist",
+                        name)));
   }
 
   /** Only the log gets the reason, not the unauthenticated client. */
   private Refused refused(String client, String user, String why) {
     log.refused(client, user, why);
 
-    return new Refused(Refused.Reason.UNAUTHENTICATED, "authentication failure");
+    return new Refused(
+        Refused.Reason.UNAUTHENTICATED,
+        Message.of("access.login-failed", "authentication failure"));
   }
 
   private static UserFile known(UserFile file, UserId user, OpenIdRealm realm, JsonNode claims) {

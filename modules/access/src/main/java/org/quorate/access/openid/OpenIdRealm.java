@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -57,7 +58,12 @@ public record OpenIdRealm(
     } catch (URISyntaxException malformed) {
       // Refused below.
     }
-    throw new Refused("realm '" + name + "': invalid provider URL '" + Quoted.of(text) + "'");
+    throw new Refused(
+        Message.of(
+            "access.openid-url",
+            "realm '{realm}': invalid provider URL '{url}'",
+            name,
+            Quoted.of(text)));
   }
 
   /** Without the section, which has the client key. */
@@ -69,7 +75,14 @@ public record OpenIdRealm(
   private static String needed(Section realm, String key) {
     return realm
         .get(key)
-        .orElseThrow(() -> new Refused("realm '" + realm.id() + "' has no " + key));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "access.realm-option-missing",
+                        "realm '{realm}' has no {key}",
+                        realm.id(),
+                        key)));
   }
 
   /** Maps Proxmox VE's names to the standard claims (OpenID Connect Core, 5.1). */

@@ -27,6 +27,7 @@ import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.jose4j.lang.JoseException;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tls.HostClient;
@@ -143,11 +144,18 @@ public final class ProviderClient {
               .build();
       JwtClaims claims = consumer.processToClaims(token);
       if (!nonce.equals(claims.getStringClaimValue("nonce"))) {
-        throw failed(realm, "the ID token belongs to another login");
+        throw failed(
+            realm,
+            Message.of("access.openid-other-login", "the ID token belongs to another login"));
       }
       return claims;
     } catch (InvalidJwtException | JoseException | MalformedClaimException refused) {
-      throw failed(realm, "the ID token is invalid: " + ErrorText.describe(refused));
+      throw failed(
+          realm,
+          Message.of(
+              "access.openid-token-invalid",
+              "the ID token is invalid: {cause}",
+              ErrorText.message(refused)));
     }
   }
 
@@ -188,7 +196,11 @@ public final class ProviderClient {
     String issuer = document.path("issuer").asString("");
     if (!issuer.equals(realm.issuer())) {
       throw failed(
-          realm, "the provider reports the issuer '" + issuer + "': set issuer-url to that value");
+          realm,
+          Message.of(
+              "access.openid-issuer",
+              "the provider reports the issuer '{issuer}': set issuer-url to that value",
+              issuer));
     }
     kept.put(realm.issuer(), new Cached(document, now));
     return document;
@@ -206,22 +218,38 @@ public final class ProviderClient {
       try (InputStream body = response.body()) {
         byte[] bytes = body.readNBytes(ANSWER_MAX);
         if (response.statusCode() != 200) {
-          throw failed(realm, asked.uri().getPath() + " returned status " + response.statusCode());
+          throw failed(
+              realm,
+              Message.of(
+                  "access.openid-status",
+                  "{path} returned status {status}",
+                  asked.uri().getPath(),
+                  response.statusCode()));
         }
         return JsonMapper.shared().readTree(bytes);
       }
     } catch (JacksonException noJson) {
-      throw failed(realm, asked.uri().getPath() + " did not return JSON");
+      throw failed(
+          realm,
+          Message.of(
+              "access.openid-not-json", "{path} did not return JSON", asked.uri().getPath()));
     } catch (IOException away) {
-      throw failed(realm, "the provider is unreachable: " + away);
+      throw failed(
+          realm,
+          Message.of("access.openid-unreachable", "the provider is unreachable: {cause}", away));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw failed(realm, "interrupted");
+      throw failed(realm, Message.of("request.interrupted", "interrupted"));
     }
   }
 
-  private static Refused failed(OpenIdRealm realm, String why) {
-    return new Refused("OpenID provider of realm '" + realm.name() + "': " + why);
+  private static Refused failed(OpenIdRealm realm, Message why) {
+    return new Refused(
+        Message.of(
+            "access.openid-provider",
+            "OpenID provider of realm '{realm}': {cause}",
+            realm.name(),
+            why));
   }
 
   private static String challenge(String verifier) {

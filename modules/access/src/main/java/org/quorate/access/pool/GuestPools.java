@@ -12,6 +12,7 @@ import org.quorate.access.store.VmidClaims;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -84,7 +85,10 @@ public final class GuestPools {
         () -> {
           UserFile file = users();
           UserEntry.Pool pool =
-              find(file, name).orElseThrow(() -> new Refused("the pool no longer exists"));
+              find(file, name)
+                  .orElseThrow(
+                      () ->
+                          new Refused(Message.of("access.pool-gone", "the pool no longer exists")));
           // One that replaces another guest may have its place in another pool.
           for (UserEntry.Pool one : file.all(UserEntry.Pool.class)) {
             Set<String> guests = new TreeSet<>(one.guests());

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
@@ -78,8 +79,26 @@ public final class PoolEditor {
               new UserEntry.Pool(
                   name,
                   change.comment().orElse(pool.comment()),
-                  changed(pool.guests(), guests, out, "VM", name),
-                  changed(pool.storages(), storages, out, "storage", name)));
+                  changed(
+                      pool.guests(),
+                      guests,
+                      out,
+                      id ->
+                          Message.of(
+                              "access.pool-lacks-guest",
+                              "VM {vmid} is not in pool '{pool}'",
+                              id,
+                              name)),
+                  changed(
+                      pool.storages(),
+                      storages,
+                      out,
+                      id ->
+                          Message.of(
+                              "access.pool-lacks-storage",
+                              "storage {storage} is not in pool '{pool}'",
+                              id,
+                              name))));
         });
   }
 
@@ -96,11 +115,11 @@ public final class PoolEditor {
         Set<String> taken = new TreeSet<>(other.guests());
         taken.removeAll(kept);
         throw new Refused(
-            "VM "
-                + String.join(", ", taken)
-                + " is already in pool '"
-                + other.name()
-                + "': set allow-move=1 to move it");
+            Message.of(
+                "access.guest-in-other-pool",
+                "VM {vmids} is already in pool '{pool}': set allow-move=1 to move it",
+                taken,
+                other.name()));
       }
 
       left = left.with(new UserEntry.Pool(other.name(), other.comment(), kept, other.storages()));
@@ -109,11 +128,11 @@ public final class PoolEditor {
   }
 
   private static Set<String> changed(
-      Set<String> before, List<String> named, boolean out, String what, String pool) {
+      Set<String> before, List<String> named, boolean out, Function<String, Message> absent) {
     Set<String> after = new TreeSet<>(before);
     for (String one : named) {
       if (out && !after.remove(one)) {
-        throw new InvalidInput(what + " " + one + " is not in pool '" + pool + "'");
+        throw new InvalidInput(absent.apply(one));
       }
       if (!out) {
         after.add(one);

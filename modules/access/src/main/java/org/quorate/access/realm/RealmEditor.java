@@ -68,7 +68,11 @@ public final class RealmEditor {
   public void add(String name, String type, Settings settings) {
     if (!RealmFile.isElsewhere(type)) {
       throw Refused.parameter(
-          "type", "a realm of type " + type + " already exists, and only one is allowed");
+          "type",
+          Message.of(
+              "access.realm-type-unique",
+              "a realm of type {type} already exists, and only one is allowed",
+              type));
     }
     requireAnswer(settings, Section.of(type, name));
     edit(
@@ -155,7 +159,12 @@ public final class RealmEditor {
         if (DEFAULTS.isDefault(key, one.getValue())) {
           continue;
         }
-        throw Refused.parameter(key, "not supported by realms of type " + section.type());
+        throw Refused.parameter(
+            key,
+            Message.of(
+                "access.realm-option-unsupported",
+                "not supported by realms of type {type}",
+                section.type()));
       }
       String value = one.getValue();
       if (value.isBlank()) {

@@ -74,11 +74,10 @@ public final class RealmOptions {
   private RealmOptions() {}
 
   /** The known options without secrets; an option that is not known here may be one. */
-  public static Map<String, Object> shown(Section realm) {
-    Map<String, Object> row = new LinkedHashMap<>(realm.properties());
+  public static Map<String, String> shown(Section realm) {
+    Map<String, String> row = new LinkedHashMap<>(realm.properties());
     row.keySet().removeIf(key -> !has(realm.type(), key) || key.equals("client-key"));
     realm.get(TFA).ifPresent(tfa -> row.put(TFA, withoutApiKey(tfa)));
-    row.put("type", realm.type());
     return row;
   }
 
@@ -137,7 +136,10 @@ public final class RealmOptions {
         || !parts.stream()
             .allMatch(part -> part.matches("type=oath|digits=[6-8]|step=[1-9][0-9]{1,3}"))) {
       throw Refused.parameter(
-          TFA, "use type=oath[,digits=6..8][,step=SECONDS]; Yubico OTP is not supported");
+          TFA,
+          Message.of(
+              "access.realm-tfa-format",
+              "use type=oath[,digits=6..8][,step=SECONDS]; Yubico OTP is not supported"));
     }
     return sent;
   }

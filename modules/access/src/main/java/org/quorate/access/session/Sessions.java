@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.quorate.access.account.RemovedUsers;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.token.ApiTokens;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.tls.TicketKeys;
@@ -38,7 +39,9 @@ public final class Sessions {
             .orElseThrow(
                 () ->
                     new Refused(
-                        Refused.Reason.UNAUTHENTICATED, "permission denied - invalid PVE ticket"));
+                        Refused.Reason.UNAUTHENTICATED,
+                        Message.of(
+                            "access.ticket-invalid", "permission denied - invalid PVE ticket")));
     requireActive(user);
     return user;
   }
@@ -48,7 +51,8 @@ public final class Sessions {
     if (!users.active(user)) {
       throw new Refused(
           Refused.Reason.UNAUTHENTICATED,
-          "'" + user + "' does not exist, is disabled or has expired");
+          Message.of(
+              "access.user-inactive", "'{user}' does not exist, is disabled or has expired", user));
     }
   }
 
@@ -64,7 +68,8 @@ public final class Sessions {
         .orElseThrow(
             () ->
                 new Refused(
-                    Refused.Reason.UNAUTHENTICATED, "permission denied - invalid API token"));
+                    Refused.Reason.UNAUTHENTICATED,
+                    Message.of("access.token-invalid", "permission denied - invalid API token")));
   }
 
   public Optional<UserId> find(String ticket) {
@@ -79,7 +84,9 @@ public final class Sessions {
   /** Refuses a change that does not carry the user's CSRF token. */
   public void requireCsrf(UserId user, String token) {
     if (!Tickets.isCsrfOf(user, token, now(), keys.get())) {
-      throw new Refused(Refused.Reason.UNAUTHENTICATED, "Permission denied - invalid csrf token");
+      throw new Refused(
+          Refused.Reason.UNAUTHENTICATED,
+          Message.of("access.csrf-invalid", "Permission denied - invalid csrf token"));
     }
   }
 

@@ -11,6 +11,7 @@ import org.quorate.access.users.PrivilegeResolver;
 import org.quorate.access.users.Privileges;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -245,8 +246,9 @@ public final class AccessStore implements Privileges {
 
   private static Refused unavailable(IOException unreadable) {
     return new Refused(
-        "cannot read the user configuration in /etc/pve ("
-            + ErrorText.describe(unreadable)
-            + "): see 'systemctl status quorate-clusterfs'");
+        Message.of(
+            "access.users-unreadable",
+            "cannot read the user configuration in /etc/pve ({cause}): see 'systemctl status quorate-clusterfs'",
+            ErrorText.message(unreadable)));
   }
 }

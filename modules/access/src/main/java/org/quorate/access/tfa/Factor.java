@@ -3,6 +3,7 @@ package org.quorate.access.tfa;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.Message;
 
 /** One second factor of a user. Times are seconds since 1970. */
 public sealed interface Factor {
@@ -12,6 +13,11 @@ public sealed interface Factor {
   String type();
 
   String description();
+
+  /** The description, with a code unless the user wrote it. */
+  default Message summary() {
+    return Message.verbatim(description());
+  }
 
   long created();
 
@@ -51,7 +57,12 @@ public sealed interface Factor {
 
     @Override
     public String description() {
-      return hashes.size() + " recovery keys left";
+      return summary().text();
+    }
+
+    @Override
+    public Message summary() {
+      return Message.of("access.recovery-keys-left", "{n} recovery keys left", hashes.size());
     }
 
     @Override
@@ -84,7 +95,14 @@ public sealed interface Factor {
   record Elsewhere(String id, String type) implements Factor {
     @Override
     public String description() {
-      return "created by Proxmox VE and not usable here: add a new second factor";
+      return summary().text();
+    }
+
+    @Override
+    public Message summary() {
+      return Message.of(
+          "access.factor-unusable",
+          "created by Proxmox VE and not usable here: add a new second factor");
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -41,7 +42,10 @@ public final class FactorEditor {
     }
     if (totp.step(code, factors.now(), Long.MIN_VALUE / 2).isEmpty()) {
       throw Refused.parameter(
-          "value", "invalid TOTP code: check the clocks of the node and the device");
+          "value",
+          Message.of(
+              "access.totp-code",
+              "invalid TOTP code: check the clocks of the node and the device"));
     }
     return add(
         user, new Factor.App(UUID.randomUUID().toString(), description, factors.now(), true, totp));
@@ -73,7 +77,9 @@ public final class FactorEditor {
                   .orElseThrow(
                       () ->
                           new Refused(
-                              "only TOTP and WebAuthn entries can be updated: add a new entry instead")));
+                              Message.of(
+                                  "access.factor-not-editable",
+                                  "only TOTP and WebAuthn entries can be updated: add a new entry instead"))));
           return own;
         });
   }
@@ -93,7 +99,11 @@ public final class FactorEditor {
         own -> {
           if (own.size() >= FACTORS_MAX) {
             throw new Refused(
-                user + " has reached the limit of " + FACTORS_MAX + " second factors: delete one");
+                Message.of(
+                    "access.factor-limit",
+                    "{user} has reached the limit of {max} second factors: delete one",
+                    user,
+                    FACTORS_MAX));
           }
           own.add(fresh);
           return own;

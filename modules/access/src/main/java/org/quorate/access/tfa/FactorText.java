@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
@@ -39,44 +40,51 @@ final class FactorText {
     }
     String text = file.get();
     if (text.isBlank()) {
-      throw damaged("it is empty"); // The file is never written like this.
+      throw damaged(
+          Message.of(
+              "access.factors-empty", "it is empty")); // The file is never written like this.
     }
     try {
       if (!(JSON.readValue(text, Object.class) instanceof Map<?, ?> object)) {
-        throw damaged("it is not a JSON object");
+        throw damaged(Message.of("access.factors-not-object", "it is not a JSON object"));
       }
       object.forEach((user, factors) -> users.put(String.valueOf(user), factors(factors)));
       return users;
     } catch (InvalidInput wrong) {
-      throw damaged(ErrorText.describe(wrong));
+      throw damaged(ErrorText.message(wrong));
     } catch (JacksonException | ClassCastException wrong) {
       // The parser's message quotes the text, which holds secrets.
-      throw damaged("it is not JSON of the expected form");
+      throw damaged(Message.of("access.factors-malformed", "it is not JSON of the expected form"));
     }
   }
 
   private static List<Factor> factors(@Nullable Object json) {
     if (!(json instanceof Collection<?> list)) {
-      throw new InvalidInput("a user's second factors are not a JSON list");
+      throw new InvalidInput(
+          Message.of("access.factors-not-list", "a user's second factors are not a JSON list"));
     }
     List<Factor> all = new ArrayList<>();
     for (Object one : list) {
       if (!(one instanceof Map<?, ?> map)) {
-        throw new InvalidInput("a second factor is not a JSON object");
+        throw new InvalidInput(
+            Message.of("access.factor-not-object", "a second factor is not a JSON object"));
       }
       all.add(factor(map));
     }
     return all;
   }
 
-  private static Refused damaged(String why) {
-    return new Refused(SecondFactors.PATH + " is corrupt: " + why);
+  private static Refused damaged(Message why) {
+    return new Refused(
+        Message.of(
+            "access.factors-corrupt", "{path} is corrupt: {cause}", SecondFactors.PATH, why));
   }
 
   private static Object present(Map<?, ?> one, String key) {
     Object value = one.get(key);
     if (value == null) {
-      throw new InvalidInput("a second factor has no field '" + key + "'");
+      throw new InvalidInput(
+          Message.of("access.factor-field-missing", "a second factor has no field '{key}'", key));
     }
     return value;
   }

@@ -22,6 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.quorate.access.store.AccessStore;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.config.GuestConfig;
@@ -213,8 +214,11 @@ public final class SecondFactors {
   private static void requireRoom(UserId user, List<Factor> before, List<Factor> after) {
     if (bytes(after) > Math.max(MAX_KIB_PER_USER << 10, bytes(before))) {
       throw new Refused(
-          "the second factors of user '%s' would exceed the limit of %d KiB: delete one"
-              .formatted(user, MAX_KIB_PER_USER));
+          Message.of(
+              "access.factor-size-limit",
+              "the second factors of user '{user}' would exceed the limit of {max} KiB: delete one",
+              user,
+              MAX_KIB_PER_USER));
     }
   }
 
@@ -247,7 +251,10 @@ public final class SecondFactors {
   public synchronized Map<String, Object> keyOptions(UserId user) {
     making.values().removeIf(begun -> now() - begun.at() > MAKING_SECONDS);
     if (making.size() >= MAKING_MAX) {
-      throw new Refused("too many pending WebAuthn registrations: try again in a few minutes");
+      throw new Refused(
+          Message.of(
+              "access.webauthn-limit",
+              "too many pending WebAuthn registrations: try again in a few minutes"));
     }
     String challenge = challenge();
     making.put(user, new PendingKey(challenge, now()));
@@ -266,7 +273,9 @@ public final class SecondFactors {
     }
     if (begun == null || now() - begun.at() > MAKING_SECONDS) {
       throw new InvalidInput(
-          "the WebAuthn challenge is unknown or has expired: restart the registration");
+          Message.of(
+              "access.webauthn-expired",
+              "the WebAuthn challenge is unknown or has expired: restart the registration"));
     }
     return SecurityKeys.made(id, description, now(), answer, begun.challenge(), domain());
   }

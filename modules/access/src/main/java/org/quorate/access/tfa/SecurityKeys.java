@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 import org.quorate.model.io.ErrorText;
 
@@ -136,14 +137,20 @@ final class SecurityKeys {
       AttestedCredentialData credential =
           object == null ? null : object.getAuthenticatorData().getAttestedCredentialData();
       if (credential == null) {
-        throw new InvalidInput("the WebAuthn response contains no credential");
+        throw new InvalidInput(
+            Message.of(
+                "access.webauthn-no-credential", "the WebAuthn response contains no credential"));
       }
       return new Factor.Key(
           id, description, now, true, domain, encoded(CREDENTIALS.convert(credential)));
     } catch (WebAuthnException | InvalidInput refused) {
-      throw new InvalidInput("cannot register the security key: " + ErrorText.describe(refused));
+      throw new InvalidInput(
+          Message.of(
+              "access.webauthn-failed",
+              "cannot register the security key: {cause}",
+              ErrorText.message(refused)));
     } catch (RuntimeException garbled) {
-      throw new InvalidInput("invalid WebAuthn response");
+      throw new InvalidInput(Message.of("access.webauthn-invalid", "invalid WebAuthn response"));
     }
   }
 

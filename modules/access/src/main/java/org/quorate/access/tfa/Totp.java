@@ -15,6 +15,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.commons.codec.binary.Base32;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 
 /**
@@ -31,13 +32,20 @@ public record Totp(Secret secret, String algorithm, int digits, int period) {
 
   public Totp {
     if (!secret.reveal().matches("[A-Z2-7]{16,256}={0,6}")) {
-      throw new InvalidInput("the TOTP secret must have at least 16 Base32 characters (A-Z, 2-7)");
+      throw new InvalidInput(
+          Message.of(
+              "access.totp-secret",
+              "the TOTP secret must have at least 16 Base32 characters (A-Z, 2-7)"));
     }
     if (!algorithm.matches("SHA(1|256|512)") || digits < 6 || digits > 8) {
-      throw new InvalidInput("TOTP codes must have 6 to 8 digits and use SHA1, SHA256 or SHA512");
+      throw new InvalidInput(
+          Message.of(
+              "access.totp-format",
+              "TOTP codes must have 6 to 8 digits and use SHA1, SHA256 or SHA512"));
     }
     if (period < 15 || period > 120) {
-      throw new InvalidInput("the TOTP period must be 15 to 120 seconds");
+      throw new InvalidInput(
+          Message.of("access.totp-period", "the TOTP period must be 15 to 120 seconds"));
     }
   }
 
@@ -51,12 +59,13 @@ public record Totp(Secret secret, String algorithm, int digits, int period) {
     try {
       uri = new URI(text);
     } catch (URISyntaxException malformed) {
-      throw new InvalidInput("not a valid otpauth:// URI");
+      throw new InvalidInput(Message.of("access.totp-uri-invalid", "not a valid otpauth:// URI"));
     }
     if (!"otpauth".equals(uri.getScheme())
         || !"totp".equals(uri.getAuthority())
         || uri.getRawQuery() == null) {
-      throw new InvalidInput("not an otpauth://totp/ URI with a secret");
+      throw new InvalidInput(
+          Message.of("access.totp-uri-incomplete", "not an otpauth://totp/ URI with a secret"));
     }
     Map<String, String> query = new HashMap<>();
     for (String pair : uri.getRawQuery().split("&")) {

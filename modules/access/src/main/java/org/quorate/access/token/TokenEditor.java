@@ -5,6 +5,7 @@ import org.quorate.access.store.AccessStore;
 import org.quorate.access.store.SecretFile;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -44,7 +45,12 @@ public final class TokenEditor {
         file -> {
           file.requireUser(owner);
           if (file.token(id).isPresent()) {
-            throw new Refused("token '" + id.token() + "' of " + owner + " already exists");
+            throw new Refused(
+                Message.of(
+                    "access.token-exists",
+                    "token '{token}' of {user} already exists",
+                    id.token(),
+                    owner));
           }
           return TokenLimits.with(file, fresh, caller);
         });
@@ -82,9 +88,10 @@ public final class TokenEditor {
     if (name.length() > UserId.TOKEN_MAX || !name.matches("[A-Za-z][A-Za-z0-9._-]+")) {
       throw Refused.parameter(
           "tokenid",
-          "a token name must have 2 to "
-              + UserId.TOKEN_MAX
-              + " characters: letters, digits and . _ -");
+          Message.of(
+              "access.token-name",
+              "a token name must have 2 to {max} characters: letters, digits and . _ -",
+              UserId.TOKEN_MAX));
     }
     return owner.withToken(name);
   }

@@ -3,6 +3,7 @@ package org.quorate.access.token;
 import java.util.List;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.FileReserve;
@@ -33,13 +34,19 @@ public final class TokenLimits {
     List<UserEntry.Token> now = after.tokensOf(owner);
     if (now.size() > Math.max(MAX_TOKENS, old.size())) {
       throw new Refused(
-          "user '%s' has reached the limit of %d API tokens: delete one"
-              .formatted(owner, MAX_TOKENS));
+          Message.of(
+              "access.token-limit",
+              "user '{user}' has reached the limit of {max} API tokens: delete one",
+              owner,
+              MAX_TOKENS));
     }
     if (bytes(now) > Math.max(MAX_KIB << 10, bytes(old))) {
       throw new Refused(
-          "the API tokens of user '%s' would exceed the limit of %d KiB: shorten their comments"
-              .formatted(owner, MAX_KIB));
+          Message.of(
+              "access.token-size-limit",
+              "the API tokens of user '{user}' would exceed the limit of {max} KiB: shorten their comments",
+              owner,
+              MAX_KIB));
     }
     return after;
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** Paths in the permission tree: {@code /}, {@code /vms/100}. */
@@ -28,7 +29,8 @@ public final class AccessPath {
     String path = text.replaceAll("/+", "/");
     path = path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     if (!FORM.matcher(path).matches()) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a valid ACL path");
+      throw new InvalidInput(
+          Message.of("access.path-invalid", "'{path}' is not a valid ACL path", Quoted.of(text)));
     }
     return path;
   }
@@ -42,10 +44,10 @@ public final class AccessPath {
     String path = normal(text);
     if (!KNOWN.matcher(path).matches()) {
       throw new InvalidInput(
-          "unknown ACL path '"
-              + Quoted.of(text)
-              + "': use /, /vms/ID, /nodes/NAME, /storage/ID, /pool/NAME, /access/groups/NAME,"
-              + " /access/realm/NAME, /sdn/... or /mapping/...");
+          Message.of(
+              "access.path-unknown",
+              "unknown ACL path '{path}': use /, /vms/ID, /nodes/NAME, /storage/ID, /pool/NAME, /access/groups/NAME, /access/realm/NAME, /sdn/... or /mapping/...",
+              Quoted.of(text)));
     }
     return path;
   }

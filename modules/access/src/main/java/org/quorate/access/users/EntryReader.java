@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -57,7 +58,8 @@ final class EntryReader {
   private UserEntry user() {
     UserId id = UserId.parse(field(1));
     if (id.isToken()) {
-      throw new InvalidInput("the realm of a user ID must not contain '!'");
+      throw new InvalidInput(
+          Message.of("access.entry-realm", "the realm of a user ID must not contain '!'"));
     }
     return new UserEntry.User(
         id, flag(2, "enable"), time(3), text(4), text(5), text(6), text(7), Secret.of(text(8)));
@@ -66,7 +68,8 @@ final class EntryReader {
   private UserEntry token() {
     UserId id = UserId.parse(field(1));
     if (!id.isToken()) {
-      throw new InvalidInput("a token ID must have the form USER@REALM!NAME");
+      throw new InvalidInput(
+          Message.of("access.entry-token-id", "a token ID must have the form USER@REALM!NAME"));
     }
     // Privilege separation is on unless the line explicitly disables it.
     return new UserEntry.Token(id, time(2), !field(3).equals("0"), text(4));
@@ -77,7 +80,8 @@ final class EntryReader {
     Set<String> holders = list(3);
     Set<String> roles = list(4);
     if (holders.isEmpty() || roles.isEmpty()) {
-      throw new InvalidInput("the ACL entry is empty: specify users and roles");
+      throw new InvalidInput(
+          Message.of("access.entry-acl-empty", "the ACL entry is empty: specify users and roles"));
     }
     return new UserEntry.Acl(propagate, AccessPath.normal(field(2)), holders, roles);
   }
@@ -94,9 +98,10 @@ final class EntryReader {
     String name = field(index);
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(name)
-              + "' is not a valid name: use at most 128 letters, digits and . _ -");
+          Message.of(
+              "access.entry-name",
+              "'{name}' is not a valid name: use at most 128 letters, digits and . _ -",
+              Quoted.of(name)));
     }
     return name;
   }
@@ -105,7 +110,13 @@ final class EntryReader {
     return switch (field(index)) {
       case "1" -> true;
       case "0", "" -> false;
-      default -> throw new InvalidInput(what + " is '" + Quoted.of(field(index)) + "': use 0 or 1");
+      default ->
+          throw new InvalidInput(
+              Message.of(
+                  "access.entry-flag",
+                  "{key} is '{value}': use 0 or 1",
+                  what,
+                  Quoted.of(field(index))));
     };
   }
 
@@ -116,7 +127,10 @@ final class EntryReader {
     }
     if (text.length() > TIME_DIGITS || !text.matches("[0-9]+")) {
       throw new InvalidInput(
-          "expire is '" + Quoted.of(text) + "': use seconds since the epoch, or 0 for never");
+          Message.of(
+              "access.entry-expire",
+              "expire is '{value}': use seconds since the epoch, or 0 for never",
+              Quoted.of(text)));
     }
     return Long.parseLong(text);
   }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -191,7 +192,10 @@ public sealed interface UserEntry {
     for (String item : items) {
       if (item.indexOf(',') >= 0 || item.indexOf(';') >= 0) {
         throw new InvalidInput(
-            "'" + Quoted.of(item) + "' cannot be listed in user.cfg: it has a comma or semicolon");
+            Message.of(
+                "access.entry-separator",
+                "'{item}' cannot be listed in user.cfg: it has a comma or semicolon",
+                Quoted.of(item)));
       }
     }
     return new TreeSet<>(items).stream().collect(Collectors.joining(","));

@@ -1,6 +1,7 @@
 package org.quorate.access.users;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.io.ErrorText;
@@ -22,11 +23,16 @@ public final class UserNames {
       throw Refused.parameter(parameter, ErrorText.message(malformed));
     }
     if (user.isToken()) {
-      throw Refused.parameter(parameter, "'" + user + "' is an API token: specify its user");
+      throw Refused.parameter(
+          parameter,
+          Message.of("access.token-not-user", "'{token}' is an API token: specify its user", user));
     }
     if (!user.fitsInList()) {
       throw Refused.parameter(
-          parameter, "a user name must not contain a comma, which is the list separator");
+          parameter,
+          Message.of(
+              "access.user-name-comma",
+              "a user name must not contain a comma, which is the list separator"));
     }
     return user;
   }

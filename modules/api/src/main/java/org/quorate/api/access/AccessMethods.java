@@ -10,6 +10,7 @@ import org.quorate.access.login.PasswordLogin;
 import org.quorate.access.realm.PveRealm;
 import org.quorate.access.session.Tickets;
 import org.quorate.access.store.AccessStore;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -88,7 +89,7 @@ final class AccessMethods implements MethodSet {
             "Create or renew an authentication ticket.",
             LOGIN,
             Permission.world(),
-            this::login),
+            Answering.with(LoginAnswer.class, this::login)),
         new Method(
             Verb.GET,
             "/access/ticket",
@@ -133,7 +134,7 @@ final class AccessMethods implements MethodSet {
     return null;
   }
 
-  private Object login(Call call) {
+  private LoginAnswer login(Call call) {
     PasswordLogin.Attempt attempt =
         new PasswordLogin.Attempt(
             call.string("username"),
@@ -144,15 +145,15 @@ final class AccessMethods implements MethodSet {
             call.client());
     return switch (logins.authenticate(attempt)) {
       case PasswordLogin.Result.SecondFactorRequired(UserId user, Secret ticket) ->
-          Map.of("username", user.toString(), "ticket", ticket.reveal(), "NeedTFA", 1);
+          LoginAnswer.challenge(user, ticket);
       case PasswordLogin.Result.Authenticated(UserId user) ->
           call.optional("path").isPresent() ? verified(call, user) : reply.startSession(user);
     };
   }
 
   /** With {@code path} the client only asks about privileges, and gets no ticket. */
-  private Object verified(Call call, UserId user) {
+  private LoginAnswer verified(Call call, UserId user) {
     logins.requirePrivileges(user, call.string("path"), call.list("privs"));
-    return Map.of("username", user.toString());
+    return LoginAnswer.verified(user);
   }
 }

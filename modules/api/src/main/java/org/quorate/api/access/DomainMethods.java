@@ -1,6 +1,8 @@
 package org.quorate.api.access;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.access.realm.RealmEditor;
 import org.quorate.access.realm.RealmFile;
 import org.quorate.access.realm.RealmOptions;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -29,6 +32,15 @@ final class DomainMethods implements MethodSet {
   /** Parameters that are no settings of a realm. */
   private static final Set<String> NOT_KEPT =
       Set.of("realm", "type", "password", "delete", "digest", "check-connection");
+
+  record RealmRow(
+      String realm,
+      String type,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment,
+      @JsonProperty("default") @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean preselected) {}
+
+  record RealmSettings(
+      String type, @Nullable String digest, @JsonAnyGetter Map<String, String> options) {}
 
   private final RealmFile realms;
   private final RealmEditor editor;
@@ -58,7 +70,8 @@ final class DomainMethods implements MethodSet {
             "List the authentication realms.",
             Parameters.none(),
             Permission.world(),
-            call -> list()),
+            Answering.withList(
+                RealmRow.class, call -> realms.all().stream().map(DomainMethods::row).toList())),
         new Method(
             Verb.POST,
             ALL,
@@ -72,7 +85,7 @@ final class DomainMethods implements MethodSet {
             "A realm's settings.",
             Parameters.none(),
             Permission.anyOn("/access/realm", "Realm.Allocate", "Sys.Audit"),
-            this::read),
+            Answering.with(RealmSettings.class, this::read)),
         new Method(
             Verb.PUT,
             ONE,
@@ -90,35 +103,21 @@ final class DomainMethods implements MethodSet {
             Verb.DELETE, ONE, "Delete a realm.", Parameters.none(), MAY_CHANGE, this::delete));
   }
 
-  private Object list() {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (Section section : realms.all()) {
-      String name = section.id();
-      Map<String, Object> row = new LinkedHashMap<>();
-
-      row.put("realm", name);
-      row.put("type", section.type());
-      String comment = section.get("comment").orElse(RealmFile.BUILT_IN.getOrDefault(name, ""));
-      if (!comment.isEmpty()) {
-        row.put("comment", comment);
-      }
-      if (Flag.parse(section.get("default").orElse("0")).orElse(false)) {
-        row.put("default", 1);
-      }
-      rows.add(row);
-    }
-    return rows;
+  private static RealmRow row(Section realm) {
+    return new RealmRow(
+        realm.id(),
+        realm.type(),
+        realm.get("comment").orElse(RealmFile.BUILT_IN.getOrDefault(realm.id(), "")),
+        realm.get("default").flatMap(Flag::parse).orElse(false));
   }
 
-  private Object read(Call call) {
+  private RealmSettings read(Call call) {
     String name = call.path("realm");
     if (RealmFile.BUILT_IN.containsKey(name) && realms.realm(name).isEmpty()) {
-      return Map.of("type", name);
+      return new RealmSettings(name, null, Map.of());
     }
     Section section = editor.get(name);
-    Map<String, Object> row = RealmOptions.shown(section);
-    row.put("digest", realms.digest());
-    return row;
+    return new RealmSettings(section.type(), realms.digest(), RealmOptions.shown(section));
   }
 
   private @Nullable Object add(Call call) {

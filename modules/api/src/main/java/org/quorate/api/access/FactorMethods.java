@@ -1,15 +1,14 @@
 package org.quorate.api.access;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.login.PasswordConfirmation;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.tfa.Factor;
 import org.quorate.access.tfa.FactorEditor;
 import org.quorate.access.tfa.SecondFactors;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -19,6 +18,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Flag;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,6 +31,24 @@ final class FactorMethods implements MethodSet {
 
   private static final Type TEXT = Type.text(256);
   private static final Type PASSWORD = Type.text(4096);
+
+  record FactorTypes(List<String> types) {}
+
+  /**
+   * @param id absent in the first step of a WebAuthn registration
+   * @param challenge JSON text for the browser, in that step
+   */
+  record AddedFactor(
+      @Nullable String id, @Nullable List<String> recovery, @Nullable String challenge) {
+    static AddedFactor of(String id) {
+      return new AddedFactor(id, null, null);
+    }
+
+    @Override
+    public String toString() {
+      return "AddedFactor[" + id + "]";
+    }
+  }
 
   private final AccessStore users;
   private final SecondFactors factors;
@@ -62,13 +80,17 @@ final class FactorMethods implements MethodSet {
             ALL,
             "List the two-factor authentication entries of all users.",
             rights.visibleFactors(),
-            this::list),
+            Answering.withList(UserFactors.class, this::list)),
         get(
             USER,
             "List a user's two-factor authentication entries.",
             rights.read(),
-            call -> rows(factors.of(user(call)))),
-        get(ONE, "Get a two-factor authentication entry.", rights.read(), this::read),
+            Answering.withList(FactorRow.class, call -> rows(factors.of(user(call))))),
+        get(
+            ONE,
+            "Get a two-factor authentication entry.",
+            rights.read(),
+            Answering.with(FactorRow.class, this::read)),
         change(
             Verb.POST,
             USER,
@@ -93,7 +115,7 @@ final class FactorMethods implements MethodSet {
                     PASSWORD,
                     "The caller's current password; not required for root@pam")
                 .build(),
-            this::add),
+            Answering.with(AddedFactor.class, this::add)),
         change(
             Verb.PUT,
             ONE,
@@ -117,13 +139,7 @@ final class FactorMethods implements MethodSet {
                 .optional("multiple", Type.BOOLEAN, "Ignored; always treated as 1")
                 .build(),
             rights.read(),
-            call ->
-                Map.of(
-                    "types",
-                    Factor.usable(factors.of(user(call))).stream()
-                        .map(Factor::type)
-                        .distinct()
-                        .toList())),
+            Answering.with(FactorTypes.class, this::types)),
         new Method(
             Verb.PUT,
             "/access/users/{userid}/unlock-tfa",
@@ -151,41 +167,29 @@ final class FactorMethods implements MethodSet {
     return users.file().requireUser(AccessParameters.user(call)).id();
   }
 
-  private Object list(Call call) {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  private FactorTypes types(Call call) {
+    return new FactorTypes(
+        Factor.usable(factors.of(user(call))).stream().map(Factor::type).distinct().toList());
+  }
+
+  private List<UserFactors> list(Call call) {
+    List<UserFactors> rows = new ArrayList<>();
     factors
         .all()
         .forEach(
             (name, own) -> {
-              UserId user = UserId.parse(name);
-              Map<String, Object> row = new LinkedHashMap<>();
-              row.put("userid", name);
-              row.put("entries", rows(own));
-              long until = factors.lockedUntil(user);
-              if (until > 0) {
-                row.put("tfa-locked-until", until);
-              }
-              rows.add(row);
+              long until = factors.lockedUntil(UserId.parse(name));
+              rows.add(new UserFactors(name, rows(own), until > 0 ? until : null));
             });
     return rows;
   }
 
-  private static List<Map<String, Object>> rows(List<Factor> factors) {
-    return factors.stream().map(FactorMethods::row).toList();
+  private static List<FactorRow> rows(List<Factor> factors) {
+    return factors.stream().map(FactorRow::of).toList();
   }
 
-  private static Map<String, Object> row(Factor factor) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", factor.id());
-    row.put("type", factor.type());
-    row.put("description", factor.description());
-    row.put("created", factor.created());
-    row.put("enable", factor.enabled() ? 1 : 0);
-    return row;
-  }
-
-  private Object read(Call call) {
-    return row(editor.get(user(call), call.path("id")));
+  private FactorRow read(Call call) {
+    return FactorRow.of(editor.get(user(call), call.path("id")));
   }
 
   /** The path's user, after the caller has confirmed the password. */
@@ -195,36 +199,40 @@ final class FactorMethods implements MethodSet {
     return user;
   }
 
-  private Object add(Call call) throws InterruptedException {
+  private AddedFactor add(Call call) throws InterruptedException {
     UserId user = changed(call);
     return switch (call.string("type")) {
-      case "recovery" -> Map.of("id", "recovery", "recovery", factors.newCodes(user));
+      case "recovery" -> new AddedFactor("recovery", factors.newCodes(user), null);
       case "webauthn" -> addKey(call, user);
       case "totp" -> addTotp(call, user);
       default ->
-          throw ApiException.parameter("type", "this type is not supported: use totp or webauthn");
+          throw ApiException.parameter(
+              "type",
+              Message.of("access.factor-type", "this type is not supported: use totp or webauthn"));
     };
   }
 
-  private Object addTotp(Call call, UserId user) {
+  private AddedFactor addTotp(Call call, UserId user) {
     if (call.optional("totp").isEmpty()) {
-      throw ApiException.parameter("totp", "the TOTP URI is missing: otpauth://totp/…");
+      throw ApiException.parameter(
+          "totp",
+          Message.of("access.totp-uri-required", "the TOTP URI is missing: otpauth://totp/…"));
     }
     String description = call.optional("description").orElse("");
-    return Map.of(
-        "id",
+    return AddedFactor.of(
         editor.addTotp(user, call.string("totp"), call.optional("value").orElse(""), description));
   }
 
   /**
    * The first call returns a challenge for the browser; the second submits the browser's response.
    */
-  private Object addKey(Call call, UserId user) {
+  private AddedFactor addKey(Call call, UserId user) {
     if (call.optional("value").isEmpty()) {
-      return Map.of("challenge", JsonMapper.shared().writeValueAsString(factors.keyOptions(user)));
+      return new AddedFactor(
+          null, null, JsonMapper.shared().writeValueAsString(factors.keyOptions(user)));
     }
     String description = call.optional("description").orElse("");
-    return Map.of("id", editor.addKey(user, call.string("value"), description));
+    return AddedFactor.of(editor.addKey(user, call.string("value"), description));
   }
 
   private @Nullable Object change(Call call) throws InterruptedException {

@@ -1,7 +1,5 @@
 package org.quorate.api.access;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorate.access.login.LoginLog;
@@ -26,14 +24,14 @@ public final class LoginReply {
   }
 
   /** Logs the login, and returns a ticket, its CSRF token and the user's privileges. */
-  Map<String, Object> startSession(UserId user) {
+  LoginAnswer startSession(UserId user) {
     log.success("successful auth for user '" + user + "'");
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("username", user.toString());
-    out.put("ticket", sessions.ticket(user));
-    out.put("CSRFPreventionToken", sessions.csrf(user));
-    clusterName.get().ifPresent(cluster -> out.put("clustername", cluster));
-    out.put("cap", Capabilities.of(users.decision().anywhere(user)));
-    return out;
+    return new LoginAnswer(
+        user,
+        sessions.ticket(user),
+        sessions.csrf(user),
+        clusterName.get().orElse(null),
+        Capabilities.of(users.decision().anywhere(user)),
+        false);
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.api.access;
 
 import java.util.List;
 import org.quorate.access.openid.OpenIdLogin;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -38,7 +39,7 @@ final class OpenIdMethods implements MethodSet {
                     "URL to which the provider redirects the user after login")
                 .build(),
             Permission.world(),
-            this::address),
+            Answering.with(String.class, this::address)),
         new Method(
             Verb.POST,
             PATH + "/login",
@@ -50,14 +51,14 @@ final class OpenIdMethods implements MethodSet {
                 .required("redirect-url", ADDRESS, "The redirect URL that was passed to auth-url")
                 .build(),
             Permission.world(),
-            this::login));
+            Answering.with(LoginAnswer.class, this::login)));
   }
 
-  private Object address(Call call) {
+  private String address(Call call) {
     return logins.authorizationUrl(call.string("realm"), call.string("redirect-url"));
   }
 
-  private Object login(Call call) {
+  private LoginAnswer login(Call call) {
     return reply.startSession(
         logins.authenticate(
             call.string("code"), call.string("state"), call.string("redirect-url"), call.client()));

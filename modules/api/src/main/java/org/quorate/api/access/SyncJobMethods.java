@@ -1,11 +1,15 @@
 package org.quorate.api.access;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.ldap.SyncJobs;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -23,6 +27,15 @@ final class SyncJobMethods implements MethodSet {
   private static final String ONE = ALL + "/{id}";
   private static final Permission MAY_LOOK = Permission.on("/", "Sys.Audit");
 
+  /**
+   * @param nextRun seconds since the epoch
+   */
+  record RealmSyncJob(
+      String id,
+      boolean enabled,
+      @Nullable Long nextRun,
+      @JsonAnyGetter Map<String, String> options) {}
+
   private final SyncJobs jobs;
 
   SyncJobMethods(SyncJobs jobs) {
@@ -38,14 +51,15 @@ final class SyncJobMethods implements MethodSet {
             "List the realm sync jobs.",
             Parameters.none(),
             MAY_LOOK,
-            call -> jobs.all().stream().map(this::row).toList()),
+            Answering.withList(
+                RealmSyncJob.class, call -> jobs.all().stream().map(this::row).toList())),
         new Method(
             Verb.GET,
             ONE,
             "Get a realm sync job.",
             Parameters.none(),
             MAY_LOOK,
-            call -> row(jobs.get(call.path("id")))),
+            Answering.with(RealmSyncJob.class, call -> row(jobs.get(call.path("id"))))),
         new Method(
             Verb.POST,
             ONE,
@@ -84,12 +98,14 @@ final class SyncJobMethods implements MethodSet {
         .optional("comment", Type.matching("[^\\p{Cntrl}]{0,512}"), "Comment");
   }
 
-  private Map<String, Object> row(Section job) {
-    Map<String, Object> row = new LinkedHashMap<>(job.properties());
-    row.put("id", job.id());
-    row.put("enabled", JobSchedule.isEnabled(job) ? 1 : 0);
-    jobs.nextRun(job).ifPresent(time -> row.put("next-run", time.getEpochSecond()));
-    return row;
+  private RealmSyncJob row(Section job) {
+    Map<String, String> options = new LinkedHashMap<>(job.properties());
+    options.keySet().removeAll(Set.of("id", "enabled", "next-run"));
+    return new RealmSyncJob(
+        job.id(),
+        JobSchedule.isEnabled(job),
+        jobs.nextRun(job).map(Instant::getEpochSecond).orElse(null),
+        options);
   }
 
   private @Nullable Object create(Call call) {

@@ -27,7 +27,7 @@ record UserRights(AccessStore users) {
           "the user's own account",
           call -> {
             if (!call.user().equals(AccessParameters.user(call))) {
-              throw ApiException.denied("not your own account");
+              throw ApiException.denied(Message.of("access.other-account", "not your own account"));
             }
           });
 

@@ -37,6 +37,7 @@ import org.quorate.ha.manage.fence.PowerCommands;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.takeover.host.HostHandover;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
@@ -115,7 +116,9 @@ public final class BesideProxmoxVe {
             parameters,
             (type, id, user, body) -> {
               throw ApiException.failed(
-                  "tasks are not available when Quorate runs on a Proxmox VE host");
+                  Message.of(
+                      "proxmox-host.no-tasks",
+                      "tasks are not available when Quorate runs on a Proxmox VE host"));
             });
   }
 
@@ -157,7 +160,12 @@ public final class BesideProxmoxVe {
         .map(ClusterNode::ip)
         .filter(ip -> !ip.isEmpty())
         .orElseThrow(
-            () -> new InvalidInput("node '" + node + "' is offline or not in this cluster"));
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "proxmox-host.node-offline",
+                        "node '{node}' is offline or not in this cluster",
+                        node)));
   }
 
   /** The file with another node's SSH key; empty where the cluster has one list of all keys. */
@@ -168,7 +176,9 @@ public final class BesideProxmoxVe {
 
   private static Object noWatchdogDrill(NodeName node, Call call) {
     throw ApiException.failed(
-        "cannot run a watchdog drill on %s: on a Proxmox VE host, drills can only test fence devices"
-            .formatted(node));
+        Message.of(
+            "proxmox-host.no-watchdog-drill",
+            "cannot run a watchdog drill on {node}: on a Proxmox VE host, drills can only test fence devices",
+            node));
   }
 }

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
+import org.quorate.api.ErrorBody;
 import org.quorate.api.JsonParameters;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -62,6 +63,7 @@ public final class BatchMethods implements MethodSet {
       } catch (ApiException refused) {
         result.put("status", refused.status());
         result.put("message", refused.sentence());
+        result.putAll(ErrorBody.codes(refused));
         if (!refused.errors().isEmpty()) {
           result.put("errors", refused.errors());
         }

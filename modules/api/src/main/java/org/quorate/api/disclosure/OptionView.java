@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.api.Call;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 
@@ -100,8 +101,10 @@ public enum OptionView {
             () ->
                 Refused.parameter(
                     key,
-                    "the value contains the mask '%s' but differs from the stored value. Enter the password in place of the mask."
-                        .formatted(Secret.MASK)));
+                    Message.of(
+                        "parameter.masked",
+                        "the value contains the mask '{mask}' but differs from the stored value. Enter the password in place of the mask.",
+                        Secret.MASK)));
   }
 
   private String redacted(String key, String value) {

@@ -36,6 +36,7 @@ import org.quorate.api.console.ConsoleBackend;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.cluster.route.NodeRoutes;
 import org.quorate.cluster.route.SharedNetwork;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -119,9 +120,10 @@ public final class HttpsNodes implements NodeForwarder {
             .orElseThrow(
                 () ->
                     ApiException.failed(
-                        "hostname lookup '"
-                            + node
-                            + "' failed: no such cluster node, see 'pvecm nodes'"));
+                        Message.of(
+                            "forward.unknown-node",
+                            "hostname lookup '{node}' failed: no such cluster node, see 'pvecm nodes'",
+                            node)));
     HttpResponse<byte[]> response = send(node, address, request);
     if (response.headers().firstValue("Content-Type").filter(PlainText.TYPE::equals).isPresent()) {
       return new PlainText(new String(response.body(), StandardCharsets.UTF_8));
@@ -289,23 +291,35 @@ public final class HttpsNodes implements NodeForwarder {
       return client.send(
           http(reachable(node, usual, request), request), HttpResponse.BodyHandlers.ofByteArray());
     } catch (HttpConnectTimeoutException e) {
-      throw new ApiException(CONNECT_FAILED, node + ": Connection timed out");
+      throw new ApiException(
+          CONNECT_FAILED, Message.of("forward.timeout", "{node}: Connection timed out", node));
     } catch (HttpTimeoutException e) {
-      throw new ApiException(ANSWER_FAILED, node + ": Connection timed out");
+      throw new ApiException(
+          ANSWER_FAILED, Message.of("forward.timeout", "{node}: Connection timed out", node));
     } catch (ConnectException e) {
-      throw new ApiException(CONNECT_FAILED, node + ": " + reason(e, "Connection refused"));
+      throw new ApiException(
+          CONNECT_FAILED,
+          Message.of(
+              "forward.unreachable", "{node}: {cause}", node, reason(e, "Connection refused")));
     } catch (SSLException e) {
-      throw new ApiException(ANSWER_FAILED, node + ": tls failure: " + reason(e, "handshake"));
+      throw new ApiException(
+          ANSWER_FAILED,
+          Message.of("forward.tls", "{node}: tls failure: {cause}", node, reason(e, "handshake")));
     } catch (IOException e) {
       // The HTTP client's own messages, such as "shutdownNow", mean nothing to an administrator.
       ApiException broken =
           new ApiException(
-              ANSWER_FAILED, node + ": Connection broken before a response was received");
+              ANSWER_FAILED,
+              Message.of(
+                  "forward.broken",
+                  "{node}: Connection broken before a response was received",
+                  node));
       broken.initCause(e);
       throw broken;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ApiException(ANSWER_FAILED, node + ": interrupted");
+      throw new ApiException(
+          ANSWER_FAILED, Message.of("forward.interrupted", "{node}: interrupted", node));
     }
   }
 
@@ -342,6 +356,11 @@ public final class HttpsNodes implements NodeForwarder {
       // A proxy's page, or nothing at all: the status is all we know.
     }
     throw new ApiException(
-        ANSWER_FAILED, node + " returned status " + response.statusCode() + " without a JSON body");
+        ANSWER_FAILED,
+        Message.of(
+            "forward.not-json",
+            "{node} returned status {status} without a JSON body",
+            node,
+            response.statusCode()));
   }
 }

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Method;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.local.LocalFrame.Kind;
 
@@ -49,7 +50,8 @@ final class FrameSession implements CommandSession {
     frames = stream;
     argv = texts(command.get("argv"));
     if (argv.isEmpty()) {
-      throw new ApiException(400, "The command name is missing");
+      throw new ApiException(
+          400, Message.of("request.command-missing", "The command name is missing"));
     }
     cwd = Path.of(command.get("cwd") instanceof String text && text.startsWith("/") ? text : "/");
     tty = Boolean.TRUE.equals(command.get("tty"));

@@ -7,11 +7,13 @@ import org.quorate.api.ApiException;
 import org.quorate.api.CachedAnswer;
 import org.quorate.api.Caller;
 import org.quorate.api.Dispatcher;
+import org.quorate.api.ErrorBody;
 import org.quorate.api.JsonParameters;
 import org.quorate.api.Page;
 import org.quorate.api.PlainText;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -47,6 +49,7 @@ final class LocalCallHandler {
       out.put("data", null);
       out.put("message", error.sentence());
       out.put("errors", error.errors());
+      out.putAll(ErrorBody.codes(error));
     }
     return JSON.writeValueAsBytes(out);
   }
@@ -55,7 +58,8 @@ final class LocalCallHandler {
     Map<?, ?> json = object(call);
     if (!(json.get("method") instanceof String method)
         || !(json.get("path") instanceof String path)) {
-      throw new ApiException(400, "A call requires a method and a path");
+      throw new ApiException(
+          400, Message.of("request.call-incomplete", "A call requires a method and a path"));
     }
     Map<String, String> parameters =
         json.get("params") instanceof Map<?, ?> params ? JsonParameters.of(params) : Map.of();
@@ -70,7 +74,8 @@ final class LocalCallHandler {
     } catch (JacksonException malformed) {
       // Falls through to the one sentence for everything that is not an object.
     }
-    throw new ApiException(400, "The frame is not a JSON object");
+    throw new ApiException(
+        400, Message.of("request.frame-not-object", "The frame is not a JSON object"));
   }
 
   private static Verb verb(String text) {
@@ -79,6 +84,7 @@ final class LocalCallHandler {
         return verb;
       }
     }
-    throw new ApiException(501, "The method is not GET, POST, PUT or DELETE");
+    throw new ApiException(
+        501, Message.of("request.call-verb", "The method is not GET, POST, PUT or DELETE"));
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.api.rest;
 
 import org.quorate.api.ApiException;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -26,6 +27,7 @@ record ApiPath(ReplyFormat formatter, String method) {
         return new ApiPath(formatter, raw.substring(base.length()));
       }
     }
-    throw new ApiException(501, "no such uri '" + Quoted.of(raw) + "'");
+    throw new ApiException(
+        501, Message.of("request.unknown-uri", "no such uri '{uri}'", Quoted.of(raw)));
   }
 }

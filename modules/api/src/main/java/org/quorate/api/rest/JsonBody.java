@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import org.quorate.api.ApiException;
 import org.quorate.api.JsonParameters;
+import org.quorate.model.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -25,15 +26,24 @@ final class JsonBody {
   static Map<String, String> parameters(String text) {
     try (JsonParser parser = JsonMapper.shared().createParser(text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new ApiException(400, "The body is not a JSON object");
+        throw new ApiException(
+            400, Message.of("request.body-not-object", "The body is not a JSON object"));
       }
       Map<String, String> out = members(parser);
       if (parser.nextToken() != null) {
-        throw new ApiException(400, "The body is not JSON: text follows the object");
+        throw new ApiException(
+            400,
+            Message.of(
+                "request.body-trailing-text", "The body is not JSON: text follows the object"));
       }
       return out;
     } catch (JacksonException malformed) {
-      throw new ApiException(400, "The body is not JSON: " + malformed.getOriginalMessage());
+      throw new ApiException(
+          400,
+          Message.of(
+              "request.body-not-json",
+              "The body is not JSON: {cause}",
+              malformed.getOriginalMessage()));
     }
   }
 
@@ -43,7 +53,10 @@ final class JsonBody {
       if (count > JsonParameters.MAX_PARAMETERS) {
         throw new ApiException(
             400,
-            "The request exceeds the limit of " + JsonParameters.MAX_PARAMETERS + " parameters");
+            Message.of(
+                "request.parameter-limit",
+                "The request exceeds the limit of {max} parameters",
+                JsonParameters.MAX_PARAMETERS));
       }
       String name = parser.currentName();
       switch (parser.nextToken()) {
@@ -69,7 +82,9 @@ final class JsonBody {
       case VALUE_FALSE -> "0";
       case VALUE_STRING -> parser.getString();
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue().toString();
-      default -> throw ApiException.parameter(name, "a nested value is not allowed here");
+      default ->
+          throw ApiException.parameter(
+              name, Message.of("parameter.nested", "a nested value is not allowed here"));
     };
   }
 }

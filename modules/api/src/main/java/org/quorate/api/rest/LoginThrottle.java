@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.quorate.api.ApiException;
+import org.quorate.model.Message;
 
 /**
  * Throttles password guessing. Refusals are delayed, and each address has a limited number of
@@ -40,7 +41,11 @@ final class LoginThrottle {
   void enter(String address) throws InterruptedException {
     if (!of(address).tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new ApiException(
-          429, "Too many concurrent logins from " + address + ": try again later");
+          429,
+          Message.of(
+              "access.login-limit",
+              "Too many concurrent logins from {address}: try again later",
+              address));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
+import org.quorate.model.Message;
 import org.quorate.model.io.ReadLimit;
 
 /** Serves the manual, which bin/build-manual builds, below {@code /docs/}. It needs no login. */
@@ -72,10 +73,12 @@ final class ManualFiles implements Handler {
     file(name.group(1), name.group(2)).send(request, response, "no-cache");
   }
 
-  private String whyMissing() {
+  private Message whyMissing() {
     return Files.isDirectory(directory)
-        ? "no such file in the manual"
-        : "the manual is not installed: in a source tree, run bin/build-manual";
+        ? Message.of("manual.no-such-file", "no such file in the manual")
+        : Message.of(
+            "manual.not-installed",
+            "the manual is not installed: in a source tree, run bin/build-manual");
   }
 
   private synchronized ConsoleFile file(String name, String extension) throws IOException {

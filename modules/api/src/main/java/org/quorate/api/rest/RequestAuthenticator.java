@@ -9,6 +9,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Verb;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.UserId;
@@ -79,7 +80,8 @@ final class RequestAuthenticator {
     }
     String ticket =
         Credentials.ticket(evidence.cookies(), evidence.authorization())
-            .orElseThrow(() -> new ApiException(401, "No ticket"));
+            .orElseThrow(
+                () -> new ApiException(401, Message.of("access.ticket-missing", "No ticket")));
     UserId user = sessions.user(ticket);
     if (verb == Verb.GET) {
       return new Caller(user, address, Secret.of(ticket), null, evidence.forwarded());
@@ -107,7 +109,8 @@ final class RequestAuthenticator {
     try {
       return UserId.parseHeaderText(text);
     } catch (InvalidInput malformed) {
-      throw new ApiException(401, "Authentication failed!");
+      throw new ApiException(
+          401, Message.of("access.authentication-failed", "Authentication failed!"));
     }
   }
 }

@@ -10,6 +10,7 @@ import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.JsonParameters;
+import org.quorate.model.Message;
 
 /**
  * The parameters of a request from its query and its body. The query wins; a body without a content
@@ -39,7 +40,10 @@ public final class RequestParameters {
         case "application/json" -> out.putAll(JsonBody.parameters(text));
         default ->
             throw new ApiException(
-                506, "Content type not supported: send a form or application/json");
+                506,
+                Message.of(
+                    "request.content-type",
+                    "Content type not supported: send a form or application/json"));
       }
     }
     out.putAll(form(rawQuery));
@@ -62,7 +66,10 @@ public final class RequestParameters {
       if (++count > JsonParameters.MAX_PARAMETERS) {
         throw new ApiException(
             400,
-            "The request exceeds the limit of " + JsonParameters.MAX_PARAMETERS + " parameters");
+            Message.of(
+                "request.parameter-limit",
+                "The request exceeds the limit of {max} parameters",
+                JsonParameters.MAX_PARAMETERS));
       }
       String pair = pairs.nextToken();
       int equals = pair.indexOf('=');
@@ -79,7 +86,10 @@ public final class RequestParameters {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw new ApiException(400, "The parameters are not percent-encoded correctly");
+      throw new ApiException(
+          400,
+          Message.of(
+              "request.parameter-encoding", "The parameters are not percent-encoded correctly"));
     }
   }
 }

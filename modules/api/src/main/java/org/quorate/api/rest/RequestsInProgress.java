@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 
 /**
@@ -41,8 +42,11 @@ final class RequestsInProgress {
     if (counts.getOrDefault(user, 0) >= MAX_PER_USER) {
       throw new ApiException(
           429,
-          "user '%s' has %d requests in progress on this node, the limit per user: try again later"
-              .formatted(user, MAX_PER_USER));
+          Message.of(
+              "request.user-limit",
+              "user '{user}' has {max} requests in progress on this node, the limit per user: try again later",
+              user,
+              MAX_PER_USER));
     }
     counts.merge(user, 1, Integer::sum);
   }

@@ -26,6 +26,7 @@ import org.quorate.api.Request;
 import org.quorate.api.Upload;
 import org.quorate.api.Verb;
 import org.quorate.api.WarningHeader;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
@@ -164,7 +165,8 @@ final class RestHandler implements Handler {
     String query = request.prologue().query().rawValue();
     long length = request.headers().contentLength().orElse(0);
     if (length == 0) {
-      throw new ApiException(501, "An upload requires a Content-Length header");
+      throw new ApiException(
+          501, Message.of("request.length-required", "An upload requires a Content-Length header"));
     }
     try (InputStream in = request.content().inputStream()) {
       try {
@@ -180,7 +182,12 @@ final class RestHandler implements Handler {
         skip(in); // a client reads the answer only after it has sent its body
       }
     } catch (IOException closing) {
-      throw new ApiException(400, "The upload was interrupted: " + ErrorText.describe(closing));
+      throw new ApiException(
+          400,
+          Message.of(
+              "request.upload-interrupted",
+              "The upload was interrupted: {cause}",
+              ErrorText.message(closing)));
     }
   }
 
@@ -191,7 +198,9 @@ final class RestHandler implements Handler {
       }
     }
     throw new ApiException(
-        501, "Method '" + text + "' is not allowed: use GET, POST, PUT or DELETE");
+        501,
+        Message.of(
+            "request.verb", "Method '{verb}' is not allowed: use GET, POST, PUT or DELETE", text));
   }
 
   private static void requireLimits(
@@ -199,20 +208,27 @@ final class RestHandler implements Handler {
     ServerRequestHeaders headers = request.headers();
     if (headers.size() > RestServer.MAX_HEADERS) {
       throw new ApiException(
-          400, "The request exceeds the limit of " + RestServer.MAX_HEADERS + " header lines");
+          400,
+          Message.of(
+              "request.header-limit",
+              "The request exceeds the limit of {max} header lines",
+              RestServer.MAX_HEADERS));
     }
     if (headers.contains(HeaderNames.TRANSFER_ENCODING)) {
-      throw new ApiException(501, "chunked transfer encoding not supported");
+      throw new ApiException(
+          501, Message.of("request.chunked", "chunked transfer encoding not supported"));
     }
     long length = headers.contentLength().orElse(0);
     if (length > 0 && verb != Verb.POST && verb != Verb.PUT) {
-      throw new ApiException(501, "Unexpected content for method '" + verb + "'");
+      throw new ApiException(
+          501,
+          Message.of("request.body-unexpected", "Unexpected content for method '{verb}'", verb));
     }
     if (open
         ? length > RestServer.MAX_OPEN_BODY_BYTES
         : length > RestServer.MAX_BODY_BYTES && !upload) {
       discard(request);
-      throw new ApiException(501, "for data too large");
+      throw new ApiException(501, Message.of("request.body-too-large", "for data too large"));
     }
   }
 
@@ -240,7 +256,12 @@ final class RestHandler implements Handler {
     try (InputStream in = request.content().inputStream()) {
       return in.readNBytes(RestServer.MAX_BODY_BYTES);
     } catch (IOException broken) {
-      throw new ApiException(400, "The body could not be read: " + ErrorText.describe(broken));
+      throw new ApiException(
+          400,
+          Message.of(
+              "request.body-unreadable",
+              "The body could not be read: {cause}",
+              ErrorText.message(broken)));
     }
   }
 

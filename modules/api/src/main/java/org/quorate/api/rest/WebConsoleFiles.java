@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.quorate.api.ApiException;
+import org.quorate.model.Message;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -59,7 +60,8 @@ final class WebConsoleFiles implements Handler {
           request,
           response,
           ReplyFormat.JSON,
-          new ApiException(404, "no such file in the web console"));
+          new ApiException(
+              404, Message.of("request.no-console-file", "no such file in the web console")));
       return;
     }
     SAFETY.forEach(response::header);

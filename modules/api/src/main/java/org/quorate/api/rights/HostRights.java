@@ -9,6 +9,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.Mappings;
 import org.quorate.guest.config.Rng;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -78,6 +79,10 @@ public final class HostRights {
   /** The refusal for an option that is reserved for root@pam. */
   public static ApiException rootOnly(String key) {
     return new ApiException(
-        403, "only root@pam may change '" + key + "': it gives the guest access to its host");
+        403,
+        Message.of(
+            "permission.host-access",
+            "only root@pam may change '{key}': it gives the guest access to its host",
+            key));
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.api.rights;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.config.Net;
+import org.quorate.model.Message;
 
 /** Decides who may connect a guest to a bridge or VLAN. */
 public final class NetworkRights {
@@ -31,8 +32,12 @@ public final class NetworkRights {
   private static void requireHostNetwork(Call call, Net card) {
     if (!call.may(ZONE, USE)) {
       throw ApiException.denied(
-          "%s, %s: without a bridge, net%d uses the host's own networks. Add bridge=NAME"
-              .formatted(ZONE, USE, card.index()));
+          Message.of(
+              "permission.host-network",
+              "{path}, {privilege}: without a bridge, net{index} uses the host's own networks. Add bridge=NAME",
+              ZONE,
+              USE,
+              card.index()));
     }
   }
 }

@@ -9,6 +9,7 @@ import org.quorate.api.Call;
 import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights.Use;
 import org.quorate.api.rights.VolumeRights.Written;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.StoredFile;
@@ -84,8 +85,12 @@ public record StorageRights(Storages storages) {
     for (Reference use : storages.usage().of(volume)) {
       if (!call.may("/vms/" + use.guest(), "VM.Config.CDROM")) {
         throw ApiException.denied(
-            "%s, %s: another guest uses '%s'. Choose another file name"
-                .formatted(path, VolumeRights.ALLOCATE, volume));
+            Message.of(
+                "permission.volume-in-use",
+                "{path}, {privilege}: another guest uses '{volume}'. Choose another file name",
+                path,
+                VolumeRights.ALLOCATE,
+                volume));
       }
     }
   }

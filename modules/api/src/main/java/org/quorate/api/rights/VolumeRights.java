@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.guest.config.Drive;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
@@ -66,7 +67,7 @@ public final class VolumeRights {
    * @throws ApiException status 403
    */
   public static void require(Call call, VolumeId volume, Use use) throws IOException {
-    Optional<String> refusal = refusal(call, volume, use);
+    Optional<Message> refusal = refusal(call, volume, use);
     if (refusal.isPresent()) {
       throw ApiException.denied(refusal.get());
     }
@@ -81,19 +82,21 @@ public final class VolumeRights {
     call.require("/storage/" + storage, SPACE);
   }
 
-  private static Optional<String> refusal(Call call, VolumeId volume, Use use) throws IOException {
+  private static Optional<Message> refusal(Call call, VolumeId volume, Use use) throws IOException {
     if (call.isRoot()) {
       return Optional.empty();
     }
-    Optional<String> expected = expectedKind(volume, use);
+    Optional<Message> expected = expectedKind(volume, use);
     if (expected.isPresent()) {
-      return Optional.of("'" + volume + "' is not " + expected.get());
+      return Optional.of(
+          Message.of(
+              "permission.wrong-volume", "'{volume}' is not {expected}", volume, expected.get()));
     }
     String storage = "/storage/" + volume.storage();
     if (call.may(storage, ALLOCATE)) {
       return Optional.empty();
     }
-    Optional<String> needsAllocate = Optional.of(storage + ", " + ALLOCATE);
+    Optional<Message> needsAllocate = Optional.of(privileges(storage, ALLOCATE));
     Content kind = volume.content();
     return switch (use) {
       case Use.Disk(VmId guest) -> belongs(volume, guest) ? Optional.empty() : needsAllocate;
@@ -118,31 +121,40 @@ public final class VolumeRights {
   }
 
   /** What the volume would have to be for the use; empty if it is that. */
-  private static Optional<String> expectedKind(VolumeId volume, Use use) {
+  private static Optional<Message> expectedKind(VolumeId volume, Use use) {
     Content kind = volume.content();
     return switch (use) {
-      case Use.Disk _ -> unless(kind == Content.IMAGES, "a disk");
+      case Use.Disk _ ->
+          unless(kind == Content.IMAGES, Message.of("permission.volume-kind.disk", "a disk"));
       case Use.Cd _ ->
           unless(
               kind == Content.ISO || (kind == Content.IMAGES && Drive.isSeedVolume(volume)),
-              "an ISO image or a cloud-init drive");
-      case Use.Template() -> unless(kind == Content.TEMPLATES, "a container template");
-      case Use.Snippet() -> unless(kind == Content.SNIPPETS, "a snippet");
+              Message.of("permission.volume-kind.cd", "an ISO image or a cloud-init drive"));
+      case Use.Template() ->
+          unless(
+              kind == Content.TEMPLATES,
+              Message.of("permission.volume-kind.template", "a container template"));
+      case Use.Snippet() ->
+          unless(
+              kind == Content.SNIPPETS, Message.of("permission.volume-kind.snippet", "a snippet"));
       case Use.Import() ->
-          unless(kind == Content.IMPORT || kind == Content.IMAGES, "an import volume or a disk");
-      case Use.Backup _ -> unless(kind == Content.BACKUP, "a backup");
+          unless(
+              kind == Content.IMPORT || kind == Content.IMAGES,
+              Message.of("permission.volume-kind.import", "an import volume or a disk"));
+      case Use.Backup _ ->
+          unless(kind == Content.BACKUP, Message.of("permission.volume-kind.backup", "a backup"));
       case Use.View _, Use.Removal _ -> Optional.empty();
     };
   }
 
-  private static Optional<String> backup(Call call, VolumeId volume, Written written)
+  private static Optional<Message> backup(Call call, VolumeId volume, Written written)
       throws IOException {
     String storage = "/storage/" + volume.storage();
     Optional<VmId> guest = BackupName.parse(volume.name()).map(BackupName::vmid);
     if (guest.isEmpty()) {
-      return Optional.of(storage + ", " + ALLOCATE);
+      return Optional.of(privileges(storage, ALLOCATE));
     }
-    Optional<String> lacking =
+    Optional<Message> lacking =
         lacks(call, storage, SPACE).or(() -> lacks(call, "/vms/" + guest.get(), "VM.Backup"));
     if (lacking.isPresent() || call.may("/vms", "VM.Backup")) {
       return lacking;
@@ -150,18 +162,27 @@ public final class VolumeRights {
     Optional<Long> claimed = call.claimed(guest.get());
     return unless(
         claimed.isEmpty() || written.seconds() >= claimed.get(),
-        storage + ", " + ALLOCATE + ": the backup belongs to a former guest with this VMID");
+        Message.of(
+            "permission.former-guest",
+            "{path}, {privilege}: the backup belongs to a former guest with this VMID",
+            storage,
+            ALLOCATE));
   }
 
   private static boolean belongs(VolumeId volume, VmId guest) {
     return volume.owner().filter(guest::equals).isPresent();
   }
 
-  private static Optional<String> lacks(Call call, String path, String... anyOf) {
-    return unless(call.may(path, anyOf), path + ", " + String.join("|", anyOf));
+  private static Optional<Message> lacks(Call call, String path, String... anyOf) {
+    return unless(call.may(path, anyOf), privileges(path, anyOf));
   }
 
-  private static Optional<String> unless(boolean fine, String refusal) {
+  private static Optional<Message> unless(boolean fine, Message refusal) {
     return fine ? Optional.empty() : Optional.of(refusal);
+  }
+
+  private static Message privileges(String path, String... anyOf) {
+    return Message.of(
+        "permission.privileges", "{path}, {privileges}", path, String.join("|", anyOf));
   }
 }

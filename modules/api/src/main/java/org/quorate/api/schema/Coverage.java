@@ -11,6 +11,7 @@ import org.quorate.api.KnownMethods;
 import org.quorate.api.KnownMethods.Known;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
+import org.quorate.model.Message;
 
 /**
  * How much of the API that Proxmox VE's clients know is implemented.
@@ -54,7 +55,7 @@ public record Coverage(List<Area> areas, List<String> own) {
                       new ArrayList<>(),
                       new LinkedHashMap<>(),
                       new ArrayList<>(),
-                      KnownMethods.elsewhere(name)));
+                      KnownMethods.elsewhere(name).map(Message::text)));
       String name = known.verb() + " " + known.path();
       Method method = answered.remove(shape(name));
       if (method == null) {

@@ -21,7 +21,12 @@ public record AcmeMethods(UnsupportedSettings settings) implements MethodSet {
     Settings accounts = call -> settings.acmeAccounts();
     to.list(ACME + "/account", "ACME accounts", plain, any, accounts);
     to.object(
-        ACME + "/account/{name}", "ACME account", "name", plain, Permission.rootOnly(), accounts);
+        ACME + "/account/{name}",
+        KindNames.ACME_ACCOUNT,
+        "name",
+        plain,
+        Permission.rootOnly(),
+        accounts);
     Settings plugins = call -> settings.acmePlugins();
     Permission modify = Permission.on("/", "Sys.Modify");
     to.list(
@@ -32,7 +37,7 @@ public record AcmeMethods(UnsupportedSettings settings) implements MethodSet {
             .build(),
         modify,
         plugins);
-    to.object(ACME + "/plugins/{id}", "ACME plugin", "id", plain, modify, plugins);
+    to.object(ACME + "/plugins/{id}", KindNames.ACME_PLUGIN, "id", plain, modify, plugins);
     to.list(ACME + "/directories", "known ACME directories", plain, any, EmptyMethods.NONE);
     to.list(
         ACME + "/challenge-schema",

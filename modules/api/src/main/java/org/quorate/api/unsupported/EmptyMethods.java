@@ -12,6 +12,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 
@@ -33,7 +34,7 @@ final class EmptyMethods implements MethodSet {
     Optional<String> file(Call call) throws IOException;
   }
 
-  private final String unsupported;
+  private final Message unsupported;
   private final List<Method> methods = new ArrayList<>();
 
   /**
@@ -80,7 +81,7 @@ final class EmptyMethods implements MethodSet {
    */
   void object(
       String path,
-      String kind,
+      Message kind,
       String variable,
       Parameters parameters,
       Permission may,
@@ -95,7 +96,11 @@ final class EmptyMethods implements MethodSet {
             call -> {
               requireNone(settings, call);
               throw Refused.missing(
-                  kind + " '" + Quoted.of(call.path(variable)) + "' does not exist");
+                  Message.of(
+                      "unsupported.no-such-object",
+                      "{kind} '{name}' does not exist",
+                      kind,
+                      Quoted.of(call.path(variable))));
             }));
   }
 
@@ -104,10 +109,11 @@ final class EmptyMethods implements MethodSet {
     if (file.isPresent()) {
       throw new ApiException(
           NOT_IMPLEMENTED,
-          "cannot show the settings in /etc/pve/"
-              + file.get()
-              + ", which have no effect: "
-              + unsupported);
+          Message.of(
+              "unsupported.settings",
+              "cannot show the settings in /etc/pve/{file}, which have no effect: {reason}",
+              file.get(),
+              unsupported));
     }
   }
 

@@ -51,7 +51,7 @@ public record FirewallMethods(UnsupportedSettings settings) implements MethodSet
     Settings groups = section(file, "group");
     to.list(base + "/groups", "security groups", PLAIN, Permission.anyUser(), groups);
     for (String path : List.of("/groups/{group}", "/groups/{group}/{pos}")) {
-      to.object(base + path, "security group", "group", PLAIN, may, groups);
+      to.object(base + path, KindNames.SECURITY_GROUP, "group", PLAIN, may, groups);
     }
     to.list(base + "/macros", "firewall macros", PLAIN, Permission.anyUser(), EmptyMethods.NONE);
   }
@@ -75,17 +75,17 @@ public record FirewallMethods(UnsupportedSettings settings) implements MethodSet
         Map.of());
     Settings rules = section(file, "rules");
     to.list(base + "/rules", "firewall rules", PLAIN, may, rules);
-    to.object(base + "/rules/{pos}", "firewall rule", "pos", PLAIN, may, rules);
+    to.object(base + "/rules/{pos}", KindNames.FIREWALL_RULE, "pos", PLAIN, may, rules);
   }
 
   private void addresses(EmptyMethods to, String base, Permission may, File file) {
     Settings aliases = section(file, "aliases");
     to.list(base + "/aliases", "firewall aliases", PLAIN, may, aliases);
-    to.object(base + "/aliases/{name}", "alias", "name", PLAIN, may, aliases);
+    to.object(base + "/aliases/{name}", KindNames.ALIAS, "name", PLAIN, may, aliases);
     Settings sets = section(file, "ipset");
     to.list(base + "/ipset", "IP sets", PLAIN, may, sets);
     for (String path : List.of("/ipset/{name}", "/ipset/{name}/{cidr}")) {
-      to.object(base + path, "IP set", "name", PLAIN, may, sets);
+      to.object(base + path, KindNames.IP_SET, "name", PLAIN, may, sets);
     }
     to.list(
         base + "/refs",

@@ -10,6 +10,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.unsupported.EmptyMethods.Settings;
 import org.quorate.cluster.unsupported.UnsupportedSettings;
+import org.quorate.model.Message;
 
 /** Software-defined networks; see {@link EmptyMethods}. */
 public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
@@ -38,11 +39,11 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
         "vnets",
         "zones");
     index(to, SDN + "fabrics", "all", "fabric", "node");
-    plugins(to, "zones", "zone", "SDN zone", true);
-    plugins(to, "controllers", "controller", "SDN controller", true);
-    plugins(to, "dns", "dns", "SDN DNS plugin", false);
-    plugins(to, "ipams", "ipam", "IPAM plugin", false);
-    to.object(SDN + "ipams/{ipam}/status", "IPAM plugin", "ipam", PLAIN, ANY, of("ipams"));
+    plugins(to, "zones", "zone", KindNames.SDN_ZONE, true);
+    plugins(to, "controllers", "controller", KindNames.SDN_CONTROLLER, true);
+    plugins(to, "dns", "dns", KindNames.SDN_DNS_PLUGIN, false);
+    plugins(to, "ipams", "ipam", KindNames.IPAM_PLUGIN, false);
+    to.object(SDN + "ipams/{ipam}/status", KindNames.IPAM_PLUGIN, "ipam", PLAIN, ANY, of("ipams"));
     vnets(to);
     fabrics(to);
     routing(to);
@@ -70,7 +71,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
 
   /** A kind whose objects have types. */
   private void plugins(
-      EmptyMethods to, String kind, String variable, String title, boolean staged) {
+      EmptyMethods to, String kind, String variable, Message title, boolean staged) {
     Parameters.Builder filter = staged ? staged() : Parameters.builder();
     to.list(
         SDN + kind,
@@ -93,11 +94,11 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     to.list(SDN + "vnets", "SDN vnets", STAGED, ANY, vnets);
     String one = SDN + "vnets/{vnet}";
     for (String below : List.of("", "/subnets", "/subnets/{subnet}")) {
-      to.object(one + below, "SDN vnet", "vnet", STAGED, ANY, vnets);
+      to.object(one + below, KindNames.SDN_VNET, "vnet", STAGED, ANY, vnets);
     }
-    to.object(one + "/firewall", "SDN vnet", "vnet", PLAIN, Permission.rootOnly(), vnets);
+    to.object(one + "/firewall", KindNames.SDN_VNET, "vnet", PLAIN, Permission.rootOnly(), vnets);
     for (String below : List.of("options", "rules", "rules/{pos}")) {
-      to.object(one + "/firewall/" + below, "SDN vnet", "vnet", PLAIN, ANY, vnets);
+      to.object(one + "/firewall/" + below, KindNames.SDN_VNET, "vnet", PLAIN, ANY, vnets);
     }
   }
 
@@ -115,7 +116,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     to.list(base + "node", "nodes of all SDN fabrics", STAGED, ANY, fabrics);
     to.object(
         base + "fabric/{id}",
-        "SDN fabric",
+        KindNames.SDN_FABRIC,
         "id",
         PLAIN,
         Permission.anyOn("/sdn/fabrics/{id}", AUDIT, ALLOCATE),
@@ -123,14 +124,14 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     String path = "/sdn/fabrics/{fabric_id}";
     to.object(
         base + "node/{fabric_id}",
-        "SDN fabric",
+        KindNames.SDN_FABRIC,
         "fabric_id",
         STAGED,
         Permission.on(path, AUDIT),
         fabrics);
     to.object(
         base + "node/{fabric_id}/{node_id}",
-        "SDN fabric",
+        KindNames.SDN_FABRIC,
         "fabric_id",
         PLAIN,
         Permission.anyOn(path, AUDIT, ALLOCATE)
@@ -149,7 +150,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     for (String below : List.of("", "/entries", "/entries/{url_seq}")) {
       to.object(
           SDN + "prefix-lists/{id}" + below,
-          "SDN prefix list",
+          KindNames.SDN_PREFIX_LIST,
           "id",
           PLAIN,
           Permission.on("/sdn/prefix-lists/{id}", AUDIT),
@@ -162,7 +163,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     for (String below : List.of("", "/entry/{order}")) {
       to.object(
           SDN + "route-maps/entries/{route-map-id}" + below,
-          "SDN route map",
+          KindNames.SDN_ROUTE_MAP,
           "route-map-id",
           STAGED,
           may,
@@ -176,7 +177,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     for (String below : List.of("", "/bridges", "/content", "/ip-vrf")) {
       to.object(
           ON_NODE + "zones/{zone}" + below,
-          "SDN zone",
+          KindNames.SDN_ZONE,
           "zone",
           PLAIN,
           Permission.on("/sdn/zones/{zone}", AUDIT),
@@ -185,7 +186,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     for (String below : List.of("", "/mac-vrf")) {
       to.object(
           ON_NODE + "vnets/{vnet}" + below,
-          "SDN vnet",
+          KindNames.SDN_VNET,
           "vnet",
           PLAIN,
           ANY,
@@ -194,7 +195,7 @@ public record SdnMethods(UnsupportedSettings settings) implements MethodSet {
     for (String below : List.of("", "/interfaces", "/neighbors", "/routes")) {
       to.object(
           ON_NODE + "fabrics/{fabric}" + below,
-          "SDN fabric",
+          KindNames.SDN_FABRIC,
           "fabric",
           PLAIN,
           Permission.on("/sdn/fabrics/{fabric}", AUDIT),

@@ -4,11 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.Verb;
+import org.quorate.api.access.LoginAnswer;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -139,12 +141,12 @@ public final class Pveum implements Program {
     if (!given.containsKey("password")) {
       parameters.put("password", session.secret("Enter password: "));
     }
-    if (session.calls().call(Verb.POST, path, parameters) instanceof Map<?, ?> login) {
-      if (login.containsKey("NeedTFA")) {
-        throw new InvalidInput("two-factor authentication is required: pass the code with --otp");
-      }
-      session.out().println(login.get("ticket"));
+    LoginAnswer login =
+        JsonData.read(session.calls().call(Verb.POST, path, parameters), LoginAnswer.class);
+    if (login.needsSecondFactor()) {
+      throw new InvalidInput("two-factor authentication is required: pass the code with --otp");
     }
+    session.out().println(login.ticket());
     return 0;
   }
 

@@ -7,14 +7,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.access.FactorRow;
+import org.quorate.api.access.UserFactors;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.PathText;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.config.Flag;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pveum user}, with the users' tokens. */
@@ -89,7 +91,8 @@ final class UserCommands {
       return session.calls().call(Verb.GET, path, Map.of());
     }
     Object entries = session.calls().call(Verb.GET, path + "/" + PathText.encode(user), Map.of());
-    return List.of(Map.of("userid", user, "entries", Rows.of(entries)));
+    return JsonData.of(
+        List.of(new UserFactors(user, JsonData.readList(entries, FactorRow.class), null)));
   }
 
   private static int deleteFactors(CommandSession session, Map<String, String> given, String path) {
@@ -102,8 +105,9 @@ final class UserCommands {
     }
     List<String> ids =
         named == null
-            ? Rows.of(session.calls().call(Verb.GET, path, Map.of())).stream()
-                .map(row -> Rows.text(row, "id"))
+            ? JsonData.readList(session.calls().call(Verb.GET, path, Map.of()), FactorRow.class)
+                .stream()
+                .map(FactorRow::id)
                 .toList()
             : List.of(Options.checked("id", Type.text(1, 256), named));
     for (String id : ids) {

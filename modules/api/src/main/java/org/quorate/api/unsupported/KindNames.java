@@ -1,0 +1,29 @@
+package org.quorate.api.unsupported;
+
+import org.quorate.model.Message;
+
+/** The kinds of objects that Proxmox VE has and Quorate lacks, as messages name them. */
+final class KindNames {
+  static final Message ACME_ACCOUNT = Message.of("unsupported.kind.acme-account", "ACME account");
+  static final Message ACME_PLUGIN = Message.of("unsupported.kind.acme-plugin", "ACME plugin");
+  static final Message SECURITY_GROUP =
+      Message.of("unsupported.kind.security-group", "security group");
+  static final Message FIREWALL_RULE =
+      Message.of("unsupported.kind.firewall-rule", "firewall rule");
+  static final Message ALIAS = Message.of("unsupported.kind.alias", "alias");
+  static final Message IP_SET = Message.of("unsupported.kind.ip-set", "IP set");
+  static final Message IPAM_PLUGIN = Message.of("unsupported.kind.ipam-plugin", "IPAM plugin");
+  static final Message SDN_ZONE = Message.of("unsupported.kind.sdn-zone", "SDN zone");
+  static final Message SDN_CONTROLLER =
+      Message.of("unsupported.kind.sdn-controller", "SDN controller");
+  static final Message SDN_DNS_PLUGIN =
+      Message.of("unsupported.kind.sdn-dns-plugin", "SDN DNS plugin");
+  static final Message SDN_VNET = Message.of("unsupported.kind.sdn-vnet", "SDN vnet");
+  static final Message SDN_FABRIC = Message.of("unsupported.kind.sdn-fabric", "SDN fabric");
+  static final Message SDN_PREFIX_LIST =
+      Message.of("unsupported.kind.sdn-prefix-list", "SDN prefix list");
+  static final Message SDN_ROUTE_MAP =
+      Message.of("unsupported.kind.sdn-route-map", "SDN route map");
+
+  private KindNames() {}
+}
