@@ -14,14 +14,13 @@ from mkdocs.config import load_config
 from mkdocs.exceptions import Abort
 
 import links
+import notices
 import sources
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 # Source maps, the search's other languages, and files that need the site's public address.
 UNUSED = shutil.ignore_patterns("*.map", "lunr", "sitemap.xml*", "404.html")
-# The theme, the search library in its worker, and the text of the Apache License, to which the theme's notice refers.
-LICENCES = [Path("/usr/share/doc/mkdocs-material/copyright"), Path("/usr/share/doc/libjs-lunr/copyright"), ROOT / "LICENSE"]
 
 
 def generate(staged, site):
@@ -29,7 +28,6 @@ def generate(staged, site):
     (staged / "assets").mkdir()
     for asset in (HERE / "manual.css", ROOT / "modules/web/public/mark.svg"):
         shutil.copy(asset, staged / "assets")
-    (staged / "licences.txt").write_text("\n\n".join(file.read_text() for file in LICENCES))
     config = load_config(
         str(HERE / "mkdocs.yml"), docs_dir=str(staged), site_dir=str(site), nav=sources.navigation(staged, staged)
     )
@@ -57,6 +55,7 @@ def main(site):
     logging.basicConfig(format="build-manual: %(message)s")
     with tempfile.TemporaryDirectory() as work:
         generate(Path(work, "docs"), Path(work, "site"))
+        notices.write(Path(work, "site"))
         shutil.rmtree(site, ignore_errors=True)
         shutil.copytree(Path(work, "site"), site, ignore=UNUSED)
     pages = list(site.rglob("*.html"))

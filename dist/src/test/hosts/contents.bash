@@ -25,11 +25,12 @@ packages_list_their_components_with_licences() {
     done
     while read -r library; do
       has_licence_text "$documents/third-party/java/$library.LICENSE"
-    done < <(jq -r '.components[] | "\(.name)/\(.components[]?.name)"' "$bill")
+    done < <(jq -r '.components[] | select(.purl | startswith("pkg:maven/")) | "\(.name)/\(.components[]?.name)"' "$bill")
     [ ! -e "$home/lib/handlebars.jar" ] || grep -F pkg:maven/org.antlr/antlr4-runtime@ "$bill"
     "$home/jdk/bin/java" --version | grep -F "(build $(jq -er '.components[] | select(.name == "openjdk").version' "$bill"))"
     has_licence_text "$documents/third-party/runtime/java.base"
     has_licence_text "$documents/third-party/manual"
+    jq -e '.components[] | select(.name == "mkdocs-material") | ["lunr", "rxjs"] - [.components[].name] == []' "$bill"
     [ -s "$documents/html/index.html" ]
     unzip -p "$home/lib/web.jar" console/licences.txt | grep -E '^[@a-z][a-z0-9/_.-]* [0-9]+\.[0-9]+\.[0-9]+$' | sort >"$work/bundled"
     grep '^svelte ' "$work/bundled"
