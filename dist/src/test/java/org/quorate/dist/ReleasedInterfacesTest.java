@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -29,7 +30,9 @@ import org.quorate.api.Type;
 import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.Programs;
+import org.quorate.cli.schema.ShortOptions;
 import org.quorate.cli.training.CapturedSession;
+import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -67,6 +70,9 @@ class ReleasedInterfacesTest {
   /** {@code integer[1,9]}, {@code string[0,64]~[a-z]+}: minimum, maximum and pattern. */
   private static final Pattern LIMITS =
       Pattern.compile("(?<kind>integer|string)\\[(?<min>\\d+),(?<max>\\d+)](?:~(?<pattern>.+))?");
+
+  /** docs/upgrading.md lists them. */
+  private static final Set<String> LOST_ABBREVIATIONS = Set.of("vzdump --stop");
 
   /** A path that each command of {@code pvesh} can call. */
   private static final Map<String, String> PVESH_PATHS =
@@ -209,6 +215,54 @@ class ReleasedInterfacesTest {
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  /** A new option must not take over a prefix that was unique in the last release. */
+  @Test
+  void everyAbbreviationKeepsItsMeaning() throws IOException {
+    Map<List<String>, Set<String>> commands = new HashMap<>();
+    for (String line : released(RELEASES.getLast() + "/commands.txt")) {
+      List<String> words = List.of(line.split(" "));
+      if (words.getLast().startsWith("--") && invocation(words).isEmpty()) {
+        commands
+            .computeIfAbsent(words.subList(0, words.size() - 1), _ -> new TreeSet<>())
+            .add(words.getLast().replace('_', '-'));
+      }
+    }
+    Map<String, CommandSpec> programs = new HashMap<>();
+    Set<String> changed = new TreeSet<>();
+    commands.forEach(
+        (command, options) -> {
+          CommandSpec program =
+              programs.computeIfAbsent(command.getFirst(), name -> spec(name, List.of()));
+          for (String option : options) {
+            // Numbered options, such as --net0, never had abbreviations.
+
+            for (int end = 3; end < option.length() && !option.matches(".*[a-z]0"); end++) {
+              String prefix = option.substring(0, end);
+              if (options.stream().filter(one -> one.startsWith(prefix)).count() == 1
+                  && !keepsMeaning(program, command, prefix, option)) {
+                changed.add(String.join(" ", command) + " " + prefix);
+              }
+            }
+          }
+        });
+    assertThat(changed).containsExactlyInAnyOrderElementsOf(LOST_ABBREVIATIONS);
+  }
+
+  private static boolean keepsMeaning(
+      CommandSpec program, List<String> command, String prefix, String option) {
+    List<String> words = new ArrayList<>(command.subList(1, command.size()));
+    words.add(prefix + "=0");
+    try {
+      List<String> expanded = ShortOptions.writtenOut(program, words);
+      // pvesh gets its options after a delimiter, and expands them itself.
+      return expanded.size() > words.size()
+          || expanded.getLast().replace('_', '-').equals(option + "=0");
+    } catch (InvalidInput ambiguous) {
+      // The list lacks --numa0, with which the prefixes of --numa were ambiguous before.
+      return option.equals("--numa");
+    }
   }
 
   /**

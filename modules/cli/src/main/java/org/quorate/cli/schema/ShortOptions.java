@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.config.Flag;
 import picocli.CommandLine;
@@ -23,6 +25,14 @@ public final class ShortOptions {
 
   /** Stands for {@code --}, which picocli would not take as a value. No argument contains NUL. */
   private static final String END_OF_OPTIONS = "\0--";
+
+  /**
+   * Prefixes that were unique in 0.3.0, and keep their meaning beside the option that was added.
+   */
+  private static final Map<String, Released> RELEASED =
+      Map.of("h", new Released("help", "human-readable"), "port", new Released("portal", "port"));
+
+  private record Released(String option, String added) {}
 
   private ShortOptions() {}
 
@@ -67,7 +77,7 @@ public final class ShortOptions {
         out.add(word);
         continue;
       }
-      String name = spec.optionsMap().containsKey(typed) ? typed : option.longestName();
+      String name = List.of(option.names()).contains(typed) ? typed : option.longestName();
       boolean last = i + 1 == arguments.size();
       String next = last ? "1" : arguments.get(i + 1);
       Options.requireSupported(option, equals < 0 ? next : word.substring(equals + 1));
@@ -88,6 +98,12 @@ public final class ShortOptions {
   }
 
   private static @Nullable OptionSpec option(CommandSpec spec, String typed) {
+    Released released = RELEASED.get(bare(typed));
+    if (released != null
+        && namesBeginningWith(spec, bare(typed))
+            .equals(Set.of(released.option(), released.added()))) {
+      return spec.findOption(released.option());
+    }
     OptionSpec exact = spec.optionsMap().get(typed);
     if (exact != null) {
       return exact;
@@ -100,6 +116,13 @@ public final class ShortOptions {
         Abbreviation.find(
             bare(typed), all, name -> names.containsKey(name) && names.get(name).hidden());
     return found.map(names::get).orElse(null);
+  }
+
+  private static Set<String> namesBeginningWith(CommandSpec spec, String prefix) {
+    return spec.options().stream()
+        .map(option -> bare(option.longestName()))
+        .filter(name -> name.startsWith(prefix))
+        .collect(Collectors.toSet());
   }
 
   private static String bare(String option) {
