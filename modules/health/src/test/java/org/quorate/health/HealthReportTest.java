@@ -59,4 +59,13 @@ class HealthReportTest {
         .doesNotContain("severe");
     assertThat(report.data(_ -> false).checks().getFirst().summary()).hasToString("2 problems");
   }
+
+  @Test
+  void theArgumentsOfATitleHaveNoControlCharacters() {
+    Message title =
+        Message.of("a.title", "{name}: {reasons}", "a\nb", List.of(Message.verbatim("c\td")));
+    assertThat(Finding.warning("a/1", title, Message.EMPTY).title())
+        .isEqualTo(
+            Message.of("a.title", "{name}: {reasons}", "a b", List.of(Message.verbatim("c d"))));
+  }
 }

@@ -242,7 +242,8 @@ class ImpairmentCheckTest {
         .containsExactly("node node3 is quarantined after repeated failures");
     assertThat(notifiedAfter(2)).hasSize(1);
     cluster.manager("started", "");
-    assertThat(notifiedAfter(2)).hasSize(1);
+    assertThat(notifiedAfter(2)).hasSize(2).endsWith("incident 1 is closed");
+    assertThat(notifiedAfter(2)).hasSize(2);
     assertThat(onlyIncident().text(_ -> true)).contains("HA only reports this", "Ended:");
   }
 

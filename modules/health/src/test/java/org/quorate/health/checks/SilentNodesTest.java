@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,10 @@ import org.quorate.health.CheckOutcome;
 import org.quorate.health.HealthStatus;
 import org.quorate.health.incident.IncidentText;
 import org.quorate.health.node.NodeReport;
+import org.quorate.health.run.HealthMonitor;
 import org.quorate.model.json.JsonData;
+import org.quorate.notifications.Notification;
+import org.quorate.notifications.queue.Delivery;
 
 /** What a node does not report is unknown, not down. */
 class SilentNodesTest {
@@ -123,5 +128,34 @@ class SilentNodesTest {
         .map(one -> one.notification())
         .map(one -> one.type() + " " + one.correlationId() + " " + one.sequence())
         .containsExactly("fencing incident-1 1", "node incident-1 2");
+  }
+
+  private List<Notification> notified(int seconds) throws Exception {
+    for (int passed = 0; passed < seconds; passed += 20) {
+      observe(20);
+      var unused = cluster.module.monitor().current(HealthMonitor.QUORUM);
+      cluster.module.alerts().run();
+    }
+    return cluster.module.queue().pending().stream()
+        .map(Delivery::notification)
+        .filter(one -> one.title().contains("no quorum"))
+        .sorted(Comparator.comparingLong(Notification::time).thenComparing(Notification::sequence))
+        .toList();
+  }
+
+  @Test
+  void theReturnOfQuorumIsNotifiedAfterItsIncident() throws Exception {
+    assertThat(notified(20)).isEmpty();
+    cluster.host(2).member = false;
+    cluster.host(3).member = false;
+    cluster.quorate = false;
+    assertThat(notified(120)).hasSize(1);
+    cluster.host(3).member = true;
+    cluster.quorate = true;
+    List<Notification> all = notified(240);
+    assertThat(all)
+        .map(one -> one.type() + " " + one.severity().word())
+        .containsExactly("health error", "fencing error", "health notice");
+    assertThat(all.getLast().follows(all.get(1))).as("also if a delivery is retried").isTrue();
   }
 }

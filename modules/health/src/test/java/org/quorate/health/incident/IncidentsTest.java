@@ -317,7 +317,7 @@ class IncidentsTest implements IncidentFacts {
     pass(200);
     holds.add(new Incident.Hold(GuestType.VM, 101, "node2", START_MS, 215_000, "it has ended"));
     pass(60);
-    assertThat(events).containsExactly("SETTLED", "SETTLED");
+    assertThat(events).containsExactly("SETTLED", "SETTLED", "ENDED");
     assertThat(state.confirmed()).extracting(Incident::harmless).containsExactly(true, false);
   }
 
@@ -378,7 +378,7 @@ class IncidentsTest implements IncidentFacts {
     pass(2);
     assertThat(text().title().text())
         .startsWith("the cluster had no quorum for 300.0 s: HA restarted 1");
-    assertThat(events).containsExactly("QUORUM_LOST", "FAILED_OVER 100", "SETTLED");
+    assertThat(events).containsExactly("QUORUM_LOST", "FAILED_OVER 100", "SETTLED", "ENDED");
   }
 
   @Test
@@ -502,7 +502,7 @@ class IncidentsTest implements IncidentFacts {
     pass(20);
     nodes.remove("node2"); // pvecm delnode
     pass(1);
-    assertThat(events).containsExactly("LOST node2", "SETTLED");
+    assertThat(events).containsExactly("LOST node2", "SETTLED", "ENDED");
     assertThat(text().incident().closed()).isTrue();
     assertThat(text().text(_ -> true))
         .contains(
