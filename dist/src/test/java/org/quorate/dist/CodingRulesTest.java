@@ -240,7 +240,7 @@ class CodingRulesTest {
   @Test
   void exceptionsAreDescribedInOnePlace() {
     assertThat(sourcesWith("[a-z]+", "(\\.|::)get(Localized)?Message\\b"))
-        .containsExactlyInAnyOrder("ErrorText", "SendFailure");
+        .containsExactlyInAnyOrder("ErrorText");
   }
 
   /** NullAway checks only the packages that are marked. */

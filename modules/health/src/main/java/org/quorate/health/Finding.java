@@ -42,9 +42,8 @@ public record Finding(
   public Finding {
     subject = Map.copyOf(subject);
     causes = List.copyOf(causes);
-    title =
-        new Message(
-            title.code(), title.arguments(), title.text().replaceAll("\\p{Cc}+", " ").strip());
+    Message line = title.replacing(text -> text.replaceAll("\\p{Cc}+", " "));
+    title = new Message(line.code(), line.arguments(), line.text().strip());
   }
 
   public static Finding warning(String id, Message title, Message remedy) {

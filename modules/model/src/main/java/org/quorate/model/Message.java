@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,22 @@ public record Message(String code, Map<String, Object> arguments, @JsonValue Str
   /** This message followed by another, as {@link #joined}. */
   public Message then(String separator, Message next) {
     return joined(separator, List.of(this, next));
+  }
+
+  /** With a change to its text and to that of all arguments, such as the masking of a secret. */
+  public Message replacing(UnaryOperator<String> change) {
+    Map<String, Object> changed = new LinkedHashMap<>(arguments);
+    changed.replaceAll((_, value) -> replacing(value, change));
+    return new Message(code, Collections.unmodifiableMap(changed), change.apply(text));
+  }
+
+  private static Object replacing(Object value, UnaryOperator<String> change) {
+    return switch (value) {
+      case String text -> change.apply(text);
+      case Message message -> message.replacing(change);
+      case List<?> items -> items.stream().map(item -> replacing(item, change)).toList();
+      default -> value;
+    };
   }
 
   public boolean isEmpty() {

@@ -44,6 +44,8 @@ public record Notification(
 
   public static final String SEQUENCE = "sequence";
 
+  private static final String AFTER = "after";
+
   private static final int TITLE_MAX = 250;
 
   /** Leaves room for hundreds of guests, and keeps a full queue within a few MiB. */
@@ -106,8 +108,16 @@ public record Notification(
     return data.get(SEQUENCE) instanceof Number number ? number.intValue() : 1;
   }
 
+  /** Each target gets it after the waiting messages with that correlation ID. */
+  public Notification after(String correlationId) {
+    Map<String, Object> more = new HashMap<>(data);
+    more.put(AFTER, correlationId);
+    return withData(more);
+  }
+
   public boolean follows(Notification other) {
-    return sequence() > other.sequence() && correlationId().equals(other.correlationId());
+    return (sequence() > other.sequence() && correlationId().equals(other.correlationId()))
+        || other.correlationId().equals(data.get(AFTER));
   }
 
   public Notification onlyTo(List<String> recipients) {

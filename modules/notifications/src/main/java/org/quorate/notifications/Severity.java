@@ -3,6 +3,7 @@ package org.quorate.notifications;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The severity of a notification, as matchers name it. */
@@ -39,7 +40,9 @@ public enum Severity {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "'%s' is not a severity: use info, notice, warning, error or unknown"
-                        .formatted(Quoted.of(text))));
+                    Message.of(
+                        "notification.invalid-severity",
+                        "'{value}' is not a severity: use info, notice, warning, error or unknown",
+                        Quoted.of(text))));
   }
 }

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.Message;
 import org.quorate.model.io.OsRelease;
 
 /**
@@ -22,7 +23,7 @@ public record AgentStatus(
     String bootId,
     String attemptId,
     NodeOrder done,
-    String error,
+    Message error,
     Map<String, String> packages,
     Map<String, String> kept,
     boolean rebootNeeded,
@@ -41,7 +42,7 @@ public record AgentStatus(
       String bootId,
       String attemptId,
       NodeOrder done,
-      String error,
+      Message error,
       Map<String, String> packages,
       Map<String, String> kept,
       boolean rebootNeeded) {
@@ -53,7 +54,7 @@ public record AgentStatus(
       String bootId,
       String attemptId,
       NodeOrder done,
-      String error,
+      Message error,
       Map<String, String> packages,
       boolean rebootNeeded) {
     this(bootId, attemptId, done, error, packages, Map.of(), rebootNeeded);

@@ -12,8 +12,9 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 
 /** Empties a node, and gives it its guests back. Used for one step of {@link UpdateMachine}. */
 final class GuestMoves {
@@ -33,7 +34,7 @@ final class GuestMoves {
    * @param waitingFor empty text when all guests are where they should be
    * @param errors the guests that cannot get there
    */
-  record Result(NodeProgress progress, String waitingFor, List<String> errors) {}
+  record Result(NodeProgress progress, Message waitingFor, List<Message> errors) {}
 
   private final UpdateFacts facts;
   private final List<UpdateCommand> commands;
@@ -56,8 +57,8 @@ final class GuestMoves {
     Set<Integer> migrated = new HashSet<>(node.migrated());
     Set<Integer> stopped = new HashSet<>(node.stopped());
     Map<Integer, Long> stopping = stillStopping(node);
-    List<String> errors = new ArrayList<>();
-    List<String> held = new ArrayList<>();
+    List<Message> errors = new ArrayList<>();
+    List<Message> held = new ArrayList<>();
     List<UpdateCommand> wanted = new ArrayList<>();
     long active = here.stream().filter(guest -> facts.isPending(guest.vmid())).count();
     for (UpdateFacts.GuestFacts guest : here) {
@@ -65,7 +66,11 @@ final class GuestMoves {
       UpdateFacts.Destination to = destinations.get(vmid);
       if (facts.failure(vmid).isPresent() && !guest.busy()) {
         errors.add(
-            guest.label() + " could not be migrated or shut down: " + facts.failure(vmid).get());
+            Message.of(
+                "update.guest.not-moved",
+                "{guest} could not be migrated or shut down: {reason}",
+                guest.label(),
+                facts.failure(vmid).get()));
       } else if (guest.busy() || facts.isPending(vmid) || to == null) {
         continue;
       } else if (to.obstacle().isEmpty()) {
@@ -75,32 +80,46 @@ final class GuestMoves {
         }
       } else if (migrated.contains(vmid)) {
         // It could migrate when the node's turn began, so the obstacle may pass.
-        held.add(guest.label() + " cannot migrate now: " + to.obstacle());
+        held.add(
+            Message.of(
+                "update.guest.delayed",
+                "{guest} cannot migrate now: {reason}",
+                guest.label(),
+                to.obstacle()));
       } else if (mayStop) {
         stopped.add(vmid);
         stopping.put(vmid, nowMs);
         wanted.add(new UpdateCommand.ShutDown(vmid, node.node()));
       } else {
-        errors.add(guest.label() + " cannot migrate: " + to.obstacle());
+        errors.add(
+            Message.of(
+                "update.guest.unmovable",
+                "{guest} cannot migrate: {reason}",
+                guest.label(),
+                to.obstacle()));
       }
     }
     List<Integer> hereIds = here.stream().map(UpdateFacts.GuestFacts::vmid).toList();
     List<Integer> leaving = new ArrayList<>(hereIds);
     leaving.addAll(restarting(node, guest -> !hereIds.contains(guest.vmid()), errors));
     if (!errors.isEmpty()) {
-      return new Result(node, "", errors);
+      return new Result(node, Message.EMPTY, errors);
     }
     commands.addAll(wanted);
     return new Result(
         node.withGuests(migrated, stopped).withStopping(stopping),
-        held.isEmpty() ? waiting(leaving, "to leave") : held.getFirst(),
+        held.isEmpty()
+            ? waiting(
+                leaving,
+                names -> Message.of("update.wait.guests-leave", "{guests} to leave", names))
+            : held.getFirst(),
         errors);
   }
 
   /** A guest that was stopped or removed meanwhile stays as it is. */
   Result bringBack(NodeProgress node) {
     List<Integer> away = new ArrayList<>();
-    List<String> errors = new ArrayList<>();
+    List<Message> errors = new ArrayList<>();
     long active = node.migrated().stream().filter(facts::isPending).count();
     for (UpdateFacts.GuestFacts guest : facts.guests()) {
       int vmid = guest.vmid();
@@ -110,8 +129,12 @@ final class GuestMoves {
       }
       if (!guest.busy() && facts.failure(vmid).isPresent()) {
         errors.add(
-            "%s stays on node %s: %s"
-                .formatted(guest.label(), guest.node(), facts.failure(vmid).get()));
+            Message.of(
+                "update.guest.stays",
+                "{guest} stays on node {node}: {reason}",
+                guest.label(),
+                guest.node(),
+                facts.failure(vmid).get()));
         continue;
       }
       away.add(vmid);
@@ -124,14 +147,18 @@ final class GuestMoves {
     }
     var unused =
         restarting(node, guest -> !guest.busy(), errors); // a busy one is in the list already
-    return new Result(node, waiting(away, "to return"), errors);
+    return new Result(
+        node,
+        waiting(
+            away, names -> Message.of("update.wait.guests-return", "{guests} to return", names)),
+        errors);
   }
 
   /** A guest leaves the list of stopped ones when it runs again, or its start has failed. */
   Result restart(NodeProgress node) {
     Map<Integer, Long> stopping = stillStopping(node);
     Set<Integer> stopped = new TreeSet<>(stopping.keySet());
-    List<String> errors = new ArrayList<>();
+    List<Message> errors = new ArrayList<>();
     for (UpdateFacts.GuestFacts guest :
         node.stopped().isEmpty() ? List.<UpdateFacts.GuestFacts>of() : facts.guests()) {
       int vmid = guest.vmid();
@@ -142,7 +169,11 @@ final class GuestMoves {
       }
       if (facts.failure(vmid).isPresent()) {
         errors.add(
-            "%s was not started again: %s".formatted(guest.label(), facts.failure(vmid).get()));
+            Message.of(
+                "update.guest.not-started",
+                "{guest} was not started again: {reason}",
+                guest.label(),
+                facts.failure(vmid).get()));
         continue;
       }
       stopped.add(vmid);
@@ -152,7 +183,8 @@ final class GuestMoves {
     }
     return new Result(
         node.withGuests(node.migrated(), stopped).withStopping(stopping),
-        waiting(stopped, "to start"),
+        waiting(
+            stopped, names -> Message.of("update.wait.guests-start", "{guests} to start", names)),
         errors);
   }
 
@@ -170,9 +202,9 @@ final class GuestMoves {
   }
 
   /** {@code VM 100, 101 and CT 200 to leave}; empty text without guests. */
-  private String waiting(Collection<Integer> guests, String action) {
+  private Message waiting(Collection<Integer> guests, UnaryOperator<Message> action) {
     if (guests.isEmpty()) {
-      return "";
+      return Message.EMPTY;
     }
     Map<Integer, GuestType> types = new HashMap<>();
     facts.guests().forEach(guest -> types.put(guest.vmid(), guest.type()));
@@ -186,9 +218,17 @@ final class GuestMoves {
                         types.getOrDefault(vmid, GuestType.VM),
                         type -> new StringJoiner(", ", type.label() + " ", ""))
                     .add(vmid.toString()));
-    return names.values().stream().map(String::valueOf).collect(Collectors.joining(" and "))
-        + (guests.size() > NAMED ? " and more " : " ")
-        + action;
+    Message named =
+        names.values().stream()
+            .map(ids -> Message.verbatim(ids.toString()))
+            .reduce(
+                (first, second) ->
+                    Message.of("update.guests.both", "{first} and {second}", first, second))
+            .orElseThrow();
+    return action.apply(
+        guests.size() > NAMED
+            ? Message.of("update.guests.more", "{guests} and more", named)
+            : named);
   }
 
   /**
@@ -199,7 +239,7 @@ final class GuestMoves {
    * @return those whose migration has not ended
    */
   private List<Integer> restarting(
-      NodeProgress node, Predicate<UpdateFacts.GuestFacts> unseen, List<String> errors) {
+      NodeProgress node, Predicate<UpdateFacts.GuestFacts> unseen, List<Message> errors) {
     List<Integer> restarting = new ArrayList<>();
     for (UpdateFacts.GuestFacts guest : facts.guests()) {
       int vmid = guest.vmid();
@@ -212,8 +252,12 @@ final class GuestMoves {
         restarting.add(vmid);
       } else if (!guest.running() && facts.failure(vmid).isPresent()) {
         errors.add(
-            "%s does not run on node %s after its migration: %s"
-                .formatted(guest.label(), guest.node(), facts.failure(vmid).get()));
+            Message.of(
+                "update.guest.down",
+                "{guest} does not run on node {node} after its migration: {reason}",
+                guest.label(),
+                guest.node(),
+                facts.failure(vmid).get()));
       }
     }
     return restarting;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorate.model.Message;
 
 /**
  * One node's part of a run.
@@ -29,7 +30,7 @@ public record NodeProgress(
     Set<Integer> migrated,
     Set<Integer> stopped,
     Map<Integer, Long> stopping,
-    String waitingFor) {
+    Message waitingFor) {
   /** In their order. */
   public enum Step {
     DOWNLOAD,
@@ -72,12 +73,12 @@ public record NodeProgress(
 
   public static NodeProgress of(String node, long nowMs) {
     return new NodeProgress(
-        node, Step.DOWNLOAD, nowMs, 0, false, "", Set.of(), Set.of(), Map.of(), "");
+        node, Step.DOWNLOAD, nowMs, 0, false, "", Set.of(), Set.of(), Map.of(), Message.EMPTY);
   }
 
   public NodeProgress in(Step next, long nowMs) {
     return new NodeProgress(
-        node, next, nowMs, packages, reboot, bootId, migrated, stopped, stopping, "");
+        node, next, nowMs, packages, reboot, bootId, migrated, stopped, stopping, Message.EMPTY);
   }
 
   NodeProgress planned(int count, boolean needsReboot) {
@@ -109,7 +110,7 @@ public record NodeProgress(
         node, step, sinceMs, packages, reboot, bootId, migrated, stopped, nowStopping, waitingFor);
   }
 
-  NodeProgress waiting(String reason) {
+  NodeProgress waiting(Message reason) {
     return new NodeProgress(
         node, step, sinceMs, packages, reboot, bootId, migrated, stopped, stopping, reason);
   }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.model.ByteSize;
+import org.quorate.model.Message;
 
 /** Chooses where the guests of a node go while it is updated. */
 public final class Placement {
@@ -24,10 +25,10 @@ public final class Placement {
       long memoryBytes,
       long requiredBytes,
       Set<String> targets,
-      String obstacle,
+      Message obstacle,
       Set<String> avoided) {
     public Candidate(
-        int vmid, long memoryBytes, long requiredBytes, Set<String> targets, String obstacle) {
+        int vmid, long memoryBytes, long requiredBytes, Set<String> targets, Message obstacle) {
       this(vmid, memoryBytes, requiredBytes, targets, obstacle, Set.of());
     }
 
@@ -59,15 +60,22 @@ public final class Placement {
         destinations.put(
             guest.vmid(),
             new UpdateFacts.Destination(
-                "", guest.obstacle().isEmpty() ? "no other node is available" : guest.obstacle()));
+                "",
+                guest.obstacle().isEmpty()
+                    ? Message.of("update.no-target", "no other node is available")
+                    : guest.obstacle()));
       } else if (best.get().getValue() < guest.requiredBytes()) {
         destinations.put(
             guest.vmid(),
             new UpdateFacts.Destination(
                 "",
-                "no other node has " + ByteSize.text(guest.requiredBytes()) + " of free memory"));
+                Message.of(
+                    "update.no-memory",
+                    "no other node has {size} of free memory",
+                    ByteSize.text(guest.requiredBytes()))));
       } else {
-        destinations.put(guest.vmid(), new UpdateFacts.Destination(best.get().getKey(), ""));
+        destinations.put(
+            guest.vmid(), new UpdateFacts.Destination(best.get().getKey(), Message.EMPTY));
         free.merge(best.get().getKey(), -guest.memoryBytes(), Long::sum);
       }
     }

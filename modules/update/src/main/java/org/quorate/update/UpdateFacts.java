@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 
 /** What {@link UpdateMachine} observes. It asks only for what it needs. */
 public interface UpdateFacts {
@@ -22,7 +23,7 @@ public interface UpdateFacts {
   }
 
   /** Where a running guest can go: exactly one of the two is not empty. */
-  record Destination(String node, String obstacle) {}
+  record Destination(String node, Message obstacle) {}
 
   /**
    * HA's maintenance mode.
@@ -50,16 +51,16 @@ public interface UpdateFacts {
   Map<Integer, Destination> destinations(String node);
 
   /** Why the cluster cannot do without the node now; unknown counts as an obstacle. */
-  List<String> obstacles(String node);
+  List<Message> obstacles(String node);
 
   /** Why the node is not yet back in service: membership, version, storages, Ceph. */
-  List<String> defects(String node);
+  List<Message> defects(String node);
 
   /** Whether this step has started an action on the guest that may not have shown its effect. */
   boolean isPending(int vmid);
 
   /** Why that action failed; empty if it has not. */
-  Optional<String> failure(int vmid);
+  Optional<Message> failure(int vmid);
 
   Maintenance maintenance();
 

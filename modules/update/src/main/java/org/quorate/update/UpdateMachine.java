@@ -2,14 +2,16 @@ package org.quorate.update;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorate.model.Message;
 import org.quorate.update.NodeProgress.Step;
 import org.quorate.update.UpdateRun.State;
 
@@ -51,10 +53,10 @@ public final class UpdateMachine {
   private final List<NodeProgress> nodes;
   private final Set<String> maintenance;
   private final Set<String> changed;
-  private final Set<String> warnings;
+  private final List<Message> warnings;
   private boolean noout;
   private State state;
-  private String reason;
+  private Message reason;
 
   private UpdateMachine(UpdateRun run, UpdateFacts facts, long nowMs) {
     this.run = run;
@@ -64,7 +66,7 @@ public final class UpdateMachine {
     nodes = new ArrayList<>(run.nodes());
     maintenance = new TreeSet<>(run.suspended().maintenance());
     changed = new TreeSet<>(run.suspended().changed());
-    warnings = new LinkedHashSet<>(run.warnings());
+    warnings = new ArrayList<>(run.warnings());
     noout = run.suspended().noout();
     state = run.state();
     reason = run.reason();
@@ -81,6 +83,9 @@ public final class UpdateMachine {
   }
 
   private Result result() {
+    // By their text, because a leader of release 0.3.0 drops the codes.
+    Map<String, Message> distinct = new LinkedHashMap<>();
+    warnings.forEach(warning -> distinct.putIfAbsent(warning.text(), warning));
     return new Result(
         new UpdateRun(
             run.id(),
@@ -92,7 +97,7 @@ public final class UpdateMachine {
             nodes,
             new UpdateRun.Suspended(maintenance, changed, noout),
             reason,
-            warnings.stream().limit(WARNINGS_MAX).toList()),
+            distinct.values().stream().limit(WARNINGS_MAX).toList()),
         List.copyOf(commands));
   }
 
@@ -137,12 +142,14 @@ public final class UpdateMachine {
         put(fail(node, answer.get().error()));
       } else if (answer.filter(status -> status.done() == NodeOrder.DOWNLOAD).isPresent()) {
         ready.put(node.node(), answer.get());
-        put(node.waiting("the other nodes' downloads"));
+        put(node.waiting(Message.of("update.wait.other-downloads", "the other nodes' downloads")));
       } else {
         put(
             await(
                 node,
-                facts.agent(node.node()).isPresent() ? "its download" : "the node to report"));
+                facts.agent(node.node()).isPresent()
+                    ? Message.of("update.wait.download", "its download")
+                    : Message.of("update.wait.report", "the node to report")));
       }
     }
     if (ready.size() == nodes.size() && haveSameVersions(ready)) {
@@ -196,9 +203,9 @@ public final class UpdateMachine {
 
   /** Guests that are to return are recorded before the maintenance mode moves them. */
   private NodeProgress check(NodeProgress node) {
-    List<String> obstacles = new ArrayList<>(facts.obstacles(node.node()));
+    List<Message> obstacles = new ArrayList<>(facts.obstacles(node.node()));
     if (!obstacles.isEmpty()) {
-      return await(node, String.join("; ", obstacles));
+      return await(node, Message.joined("; ", obstacles));
     }
     Set<Integer> migrated = new HashSet<>(node.migrated());
     new TreeMap<>(facts.destinations(node.node()))
@@ -210,7 +217,11 @@ public final class UpdateMachine {
                 migrated.remove(vmid);
               } else {
                 obstacles.add(
-                    facts.type(vmid).label() + " " + vmid + " cannot migrate: " + to.obstacle());
+                    Message.of(
+                        "update.guest.unmovable",
+                        "{guest} cannot migrate: {reason}",
+                        facts.type(vmid).label() + " " + vmid,
+                        to.obstacle()));
               }
             });
     facts.guests().stream()
@@ -218,25 +229,28 @@ public final class UpdateMachine {
         .forEach(
             guest ->
                 obstacles.add(
-                    guest.label() + " is locked, paused or migrating (see 'quorate update plan')"));
+                    Message.of(
+                        "update.guest.busy",
+                        "{guest} is locked, paused or migrating (see 'quorate update plan')",
+                        guest.label())));
     return obstacles.isEmpty()
         ? node.withGuests(migrated, node.stopped()).in(Step.EVACUATE, nowMs)
-        : await(node, String.join("; ", obstacles));
+        : await(node, Message.joined("; ", obstacles));
   }
 
   private NodeProgress evacuate(NodeProgress before, Step next) {
     Optional<AgentStatus> agent = facts.agent(before.node());
     if (agent.isEmpty()) {
-      return await(before, "the node to report");
+      return await(before, Message.of("update.wait.report", "the node to report"));
     }
     UpdateFacts.Maintenance ha = facts.maintenance();
     if (ha.needed() && !(ha.settled() && ha.nodes().contains(before.node()))) {
-      return await(before, "HA's maintenance mode");
+      return await(before, Message.of("update.wait.maintenance", "HA's maintenance mode"));
     }
     // While the cluster is disturbed, a guest may seem to have no place to go.
-    List<String> obstacles = facts.obstacles(before.node());
+    List<Message> obstacles = facts.obstacles(before.node());
     if (!obstacles.isEmpty()) {
-      return await(before, String.join("; ", obstacles));
+      return await(before, Message.joined("; ", obstacles));
     }
     GuestMoves.Result result = moves.evacuate(before, run.options().stopGuests());
     NodeProgress node = result.progress();
@@ -247,7 +261,7 @@ public final class UpdateMachine {
       return await(node, result.waitingFor());
     }
     if (facts.hasCeph() && !facts.noout().orElse(false)) {
-      return await(node, "Ceph's flag noout");
+      return await(node, Message.of("update.wait.noout", "Ceph's flag noout"));
     }
     return node.booted(agent.get().bootId()).in(next, nowMs);
   }
@@ -258,7 +272,8 @@ public final class UpdateMachine {
       return fail(node, answer.get().error());
     }
     if (answer.filter(status -> status.done() == NodeOrder.INSTALL).isEmpty()) {
-      return await(node, withGuests(node, "the installation"));
+      return await(
+          node, withGuests(node, Message.of("update.wait.installation", "the installation")));
     }
     boolean reboot = node.reboot() || run.options().reboots(answer.get().rebootNeeded());
     return node.planned(node.packages(), reboot)
@@ -283,7 +298,7 @@ public final class UpdateMachine {
     if (hasRebooted(node)) {
       return node.in(Step.VERIFY, nowMs);
     }
-    Optional<String> error = answer(node).map(AgentStatus::error).filter(text -> !text.isEmpty());
+    Optional<Message> error = answer(node).map(AgentStatus::error).filter(text -> !text.isEmpty());
     if (error.isPresent()) {
       return fail(node, error.get());
     }
@@ -294,41 +309,50 @@ public final class UpdateMachine {
       return node.in(Step.RECHECK, nowMs);
     }
     return await(
-        node, agent.isPresent() ? withGuests(node, "the node to shut down") : "the node to boot");
+        node,
+        agent.isPresent()
+            ? withGuests(node, Message.of("update.wait.shutdown", "the node to shut down"))
+            : Message.of("update.wait.boot", "the node to boot"));
   }
 
   /** A node does not obey while a guest runs on it that somebody has started meanwhile. */
-  private String withGuests(NodeProgress node, String awaited) {
+  private Message withGuests(NodeProgress node, Message awaited) {
     return facts.guests().stream()
         .filter(guest -> guest.running() && guest.node().equals(node.node()))
         .findFirst()
         .map(
             guest ->
-                guest.label()
-                    + ", which was started on the emptied node, to be migrated or stopped")
+                Message.of(
+                    "update.wait.started-guest",
+                    "{guest}, which was started on the emptied node, to be migrated or stopped",
+                    guest.label()))
         .orElse(awaited);
   }
 
   private NodeProgress verify(NodeProgress node) {
-    List<String> defects = facts.defects(node.node());
+    List<Message> defects = facts.defects(node.node());
     return defects.isEmpty()
         ? node.in(Step.RETURN, nowMs)
-        : await(node, String.join("; ", defects));
+        : await(node, Message.joined("; ", defects));
   }
 
   private NodeProgress giveBack(NodeProgress before) {
     if (facts.agent(before.node()).isEmpty()) {
       if (state == State.ABORTING) {
-        warnings.add("node " + before.node() + " is offline, so its guests stay where they are");
+        warnings.add(
+            Message.of(
+                "update.node-offline",
+                "node {node} is offline, so its guests stay where they are",
+                before.node()));
         return before.withGuests(Set.of(), before.stopped()).in(Step.DONE, nowMs);
       }
-      return await(before, "the node to report");
+      return await(before, Message.of("update.wait.report", "the node to report"));
     }
     if (maintenance.contains(before.node())) {
-      String end = "the end of HA's maintenance mode";
+      Message end = Message.of("update.wait.maintenance-end", "the end of HA's maintenance mode");
       if (state == State.ABORTING && hasExpired(before)) {
         // After a failure the run could be resumed, and this node would count as updated.
-        warnings.add("node " + before.node() + ": timed out waiting for " + end);
+        warnings.add(gaveUp(before, end));
         return before.withGuests(Set.of(), before.stopped()).in(Step.DONE, nowMs);
       }
       return await(before, end);
@@ -336,15 +360,21 @@ public final class UpdateMachine {
     GuestMoves.Result started = warned(moves.restart(before));
     GuestMoves.Result returned = moves.bringBack(started.progress());
     NodeProgress node = returned.progress();
-    String awaited = returned.waitingFor().isEmpty() ? started.waitingFor() : returned.waitingFor();
+    Message awaited =
+        returned.waitingFor().isEmpty() ? started.waitingFor() : returned.waitingFor();
     if (!awaited.isEmpty() && !hasExpired(node)) {
       return node.waiting(awaited);
     }
     warnings.addAll(returned.errors());
     if (!awaited.isEmpty()) {
-      warnings.add("node " + node.node() + ": timed out waiting for " + awaited);
+      warnings.add(gaveUp(node, awaited));
     }
     return node.withGuests(Set.of(), node.stopped()).in(Step.DONE, nowMs);
+  }
+
+  private static Message gaveUp(NodeProgress node, Message awaited) {
+    return Message.of(
+        "update.wait-ended", "node {node}: timed out waiting for {awaited}", node.node(), awaited);
   }
 
   private GuestMoves.Result warned(GuestMoves.Result result) {
@@ -352,8 +382,10 @@ public final class UpdateMachine {
     return result;
   }
 
-  private NodeProgress await(NodeProgress node, String what) {
-    return hasExpired(node) ? fail(node, "timed out waiting for: " + what) : node.waiting(what);
+  private NodeProgress await(NodeProgress node, Message what) {
+    return hasExpired(node)
+        ? fail(node, Message.of("update.timeout", "timed out waiting for: {awaited}", what))
+        : node.waiting(what);
   }
 
   private boolean hasExpired(NodeProgress node) {
@@ -363,12 +395,18 @@ public final class UpdateMachine {
     return nowMs - node.sinceMs() >= minutes * 60_000;
   }
 
-  private NodeProgress fail(NodeProgress node, String why) {
+  private NodeProgress fail(NodeProgress node, Message why) {
     if (state != State.FAILED) {
       state = State.FAILED;
-      reason = "node %s, step %s: %s".formatted(node.node(), node.step().word(), why);
+      reason =
+          Message.of(
+              "update.step-failed",
+              "node {node}, step {step}: {reason}",
+              node.node(),
+              node.step().word(),
+              why);
     }
-    return node.waiting("");
+    return node.waiting(Message.EMPTY);
   }
 
   /** After a failure, a node whose software may be half changed stays in maintenance mode. */

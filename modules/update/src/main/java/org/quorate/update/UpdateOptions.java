@@ -1,6 +1,7 @@
 package org.quorate.update;
 
 import java.util.Set;
+import org.quorate.model.Message;
 
 /**
  * What the administrator asked for.
@@ -30,8 +31,10 @@ public record UpdateOptions(
     ignoredChecks = Set.copyOf(ignoredChecks);
   }
 
-  public String noun() {
-    return packages ? "rolling update" : "rolling reboot";
+  public Message noun() {
+    return packages
+        ? Message.of("update.kind.update", "rolling update")
+        : Message.of("update.kind.reboot", "rolling reboot");
   }
 
   public boolean reboots(boolean needed) {

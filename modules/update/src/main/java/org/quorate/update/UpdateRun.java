@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /**
@@ -30,8 +31,8 @@ public record UpdateRun(
     long startMs,
     List<NodeProgress> nodes,
     Suspended suspended,
-    String reason,
-    List<String> warnings) {
+    Message reason,
+    List<Message> warnings) {
   /** The state of the whole run. */
   public enum State {
     RUNNING,
@@ -117,7 +118,16 @@ public record UpdateRun(
         previous.map(UpdateRun::suspended).orElse(Suspended.NOTHING).inheritedBy(nodes);
     progress.sort(Comparator.comparing(node -> !suspended.maintenance().contains(node.node())));
     return new UpdateRun(
-        id, 1, options, State.RUNNING, leader, startMs, progress, suspended, "", List.of());
+        id,
+        1,
+        options,
+        State.RUNNING,
+        leader,
+        startMs,
+        progress,
+        suspended,
+        Message.EMPTY,
+        List.of());
   }
 
   /** The node that is being worked on. */
@@ -146,7 +156,7 @@ public record UpdateRun(
    * @throws Refused unless it is running
    */
   public UpdateRun paused() {
-    require("pause", State.RUNNING, State.PAUSED);
+    require(Message.of("update.action.pause", "pause"), State.RUNNING, State.PAUSED);
     return in(State.PAUSED, attempt, nodes);
   }
 
@@ -156,7 +166,7 @@ public record UpdateRun(
    * @throws Refused in any other state
    */
   public UpdateRun resumed(long nowMs) {
-    require("resume", State.PAUSED, State.FAILED);
+    require(Message.of("update.action.resume", "resume"), State.PAUSED, State.FAILED);
     if (state == State.PAUSED) {
       return in(State.RUNNING, attempt, nodes);
     }
@@ -182,7 +192,12 @@ public record UpdateRun(
    * @throws Refused if it is already done or aborted
    */
   public UpdateRun aborted(long nowMs) {
-    require("abort", State.RUNNING, State.PAUSED, State.FAILED, State.ABORTING);
+    require(
+        Message.of("update.action.abort", "abort"),
+        State.RUNNING,
+        State.PAUSED,
+        State.FAILED,
+        State.ABORTING);
     return in(
         State.ABORTING,
         state == State.FAILED ? attempt + 1 : attempt,
@@ -195,16 +210,29 @@ public record UpdateRun(
             .toList());
   }
 
-  private void require(String action, State... allowed) {
+  private void require(Message action, State... allowed) {
     if (!List.of(allowed).contains(state)) {
       throw new Refused(
-          "cannot %s the %s: its state is '%s'. See 'quorate update status'"
-              .formatted(action, options.noun(), state.word()));
+          Message.of(
+              "update.wrong-state",
+              "cannot {action} the {kind}: its state is '{state}'. See 'quorate update status'",
+              action,
+              options.noun(),
+              state.word()));
     }
   }
 
   private UpdateRun in(State next, int nextAttempt, List<NodeProgress> nextNodes) {
     return new UpdateRun(
-        id, nextAttempt, options, next, leader, startMs, nextNodes, suspended, "", warnings);
+        id,
+        nextAttempt,
+        options,
+        next,
+        leader,
+        startMs,
+        nextNodes,
+        suspended,
+        Message.EMPTY,
+        warnings);
   }
 }

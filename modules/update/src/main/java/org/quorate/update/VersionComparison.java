@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.io.OsRelease;
 
 /**
@@ -18,7 +19,7 @@ import org.quorate.model.io.OsRelease;
  * @param conflict why the run must not go on
  * @param warnings the differences that cannot be judged, because a node's release is unknown
  */
-record VersionComparison(Optional<String> conflict, List<String> warnings) {
+record VersionComparison(Optional<Message> conflict, List<Message> warnings) {
   private static final String QUORATE = "quorate";
 
   /** A backport is built for the release that it names last: {@code 2+deb13u1~bpo12+1}. */
@@ -47,27 +48,41 @@ record VersionComparison(Optional<String> conflict, List<String> warnings) {
             }
             versions.forEach(expected::putIfAbsent);
           });
-      Optional<String> difference = difference(node.getValue(), expected);
+      Optional<Message> difference = difference(node.getValue(), expected);
       if (difference.isPresent()) {
-        String conflict =
-            "node %s would have %s: give all nodes of one Debian release the same repositories and held packages, and all nodes the same Quorate"
-                .formatted(node.getKey(), difference.get());
+        Message conflict =
+            Message.of(
+                "update.versions.conflict",
+                "node {node} would have {difference}: give all nodes of one Debian release the same repositories and held packages, and all nodes the same Quorate",
+                node.getKey(),
+                difference.get());
         return new VersionComparison(Optional.of(conflict), List.of());
       }
     }
-    String warning =
-        "node %s does not report its Debian release, so only its version of Quorate was compared; other packages differ between the nodes";
+
     return new VersionComparison(
-        Optional.empty(), unjudged.stream().map(warning::formatted).toList());
+        Optional.empty(),
+        unjudged.stream()
+            .map(
+                node ->
+                    Message.of(
+                        "update.versions.unknown-release",
+                        "node {node} does not report its Debian release, so only its version of Quorate was compared; other packages differ between the nodes",
+                        node))
+            .toList());
   }
 
-  private static Optional<String> difference(AgentStatus node, Map<String, String> others) {
+  private static Optional<Message> difference(AgentStatus node, Map<String, String> others) {
     return node.resultingVersions().entrySet().stream()
         .filter(own -> !others.getOrDefault(own.getKey(), own.getValue()).equals(own.getValue()))
         .map(
             own ->
-                "%s %s, and another node %s"
-                    .formatted(own.getKey(), own.getValue(), others.get(own.getKey())))
+                Message.of(
+                    "update.versions.difference",
+                    "{name} {version}, and another node {other}",
+                    own.getKey(),
+                    own.getValue(),
+                    others.get(own.getKey())))
         .findFirst();
   }
 

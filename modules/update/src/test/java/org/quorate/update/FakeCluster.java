@@ -25,6 +25,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.node.NodeReport;
 import org.quorate.health.node.ReportingNodes;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 import org.quorate.update.agent.RunFile;
@@ -90,7 +91,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
                 nowMs,
                 List.of(NodeProgress.of("node1", nowMs).planned(1, true).in(step, nowMs)),
                 UpdateRun.Suspended.NOTHING,
-                "",
+                Message.EMPTY,
                 List.of()));
   }
 
@@ -131,7 +132,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
   }
 
   public void agent(String node, NodeOrder done) {
-    AgentStatus status = new AgentStatus("boot", ATTEMPT_ID, done, "", Map.of(), false);
+    AgentStatus status = new AgentStatus("boot", ATTEMPT_ID, done, Message.EMPTY, Map.of(), false);
     publish(node, AgentStatus.KEY, CompressedJson.bytes(status));
   }
 

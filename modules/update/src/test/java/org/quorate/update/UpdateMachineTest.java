@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.update.apt.PackageChange;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -28,7 +29,7 @@ class UpdateMachineTest {
   private final Map<String, AgentStatus> agents = new HashMap<>();
   private final List<UpdateFacts.GuestFacts> guests = new ArrayList<>();
   private final Map<Integer, UpdateFacts.Destination> destinations = new HashMap<>();
-  private final List<String> obstacles = new ArrayList<>();
+  private final List<Message> obstacles = new ArrayList<>();
   private final Set<String> maintenance = new HashSet<>();
   private final List<UpdateCommand> commands = new ArrayList<>();
   private UpdateRun run =
@@ -55,12 +56,12 @@ class UpdateMachineTest {
     }
 
     @Override
-    public List<String> obstacles(String node) {
+    public List<Message> obstacles(String node) {
       return obstacles;
     }
 
     @Override
-    public List<String> defects(String node) {
+    public List<Message> defects(String node) {
       return obstacles;
     }
 
@@ -70,8 +71,8 @@ class UpdateMachineTest {
     }
 
     @Override
-    public Optional<String> failure(int vmid) {
-      return Optional.ofNullable(failures.get(vmid));
+    public Optional<Message> failure(int vmid) {
+      return Optional.ofNullable(failures.get(vmid)).map(Message::verbatim);
     }
 
     @Override
@@ -110,7 +111,7 @@ class UpdateMachineTest {
             "boot",
             run.attemptId(),
             NodeOrder.DOWNLOAD,
-            error,
+            Message.verbatim(error),
             packages,
             Map.of("quorate", "1"),
             false));
@@ -126,7 +127,7 @@ class UpdateMachineTest {
   void aNodeThatKeepsAnOldVersionFailsTheRunBeforeAnyChange() {
     answer("b", Map.of(), "");
     steps(5);
-    assertThat(run.reason()).startsWith("node b would have quorate 1, and another node 2");
+    assertThat(run.reason().text()).startsWith("node b would have quorate 1, and another node 2");
     assertThat(commands).isEmpty();
   }
 
@@ -177,7 +178,7 @@ class UpdateMachineTest {
     downloaded("b", release, qemu, quorate, tool);
     steps(1);
     assertThat(run.state()).isEqualTo(state);
-    String told = run.reason() + String.join("", run.warnings());
+    String told = run.reason().text() + Message.joined("", run.warnings());
     assertThat(told).startsWith(said);
     assertThat(told.isEmpty()).isEqualTo(said.isEmpty());
   }
@@ -185,12 +186,12 @@ class UpdateMachineTest {
   @Test
   void aGuestThatCouldMigrateIsNotShutDownForAPassingObstacle() {
     guests.add(new UpdateFacts.GuestFacts(GuestType.VM, 100, "a", true, false, false));
-    destinations.put(100, new UpdateFacts.Destination("b", ""));
+    destinations.put(100, new UpdateFacts.Destination("b", Message.EMPTY));
     steps(3);
-    destinations.put(100, new UpdateFacts.Destination("", "b is busy"));
+    destinations.put(100, new UpdateFacts.Destination("", Message.verbatim("b is busy")));
     steps(5);
-    assertThat(run.current().orElseThrow().waitingFor()).contains("b is busy");
-    destinations.put(100, new UpdateFacts.Destination("b", ""));
+    assertThat(run.current().orElseThrow().waitingFor().text()).contains("b is busy");
+    destinations.put(100, new UpdateFacts.Destination("b", Message.EMPTY));
     steps(1);
     assertThat(commands)
         .containsExactly(
@@ -201,27 +202,27 @@ class UpdateMachineTest {
   void aLockedGuestHoldsItsNodeUpBeforeItIsEmptied() {
     guests.add(new UpdateFacts.GuestFacts(GuestType.VM, 100, "a", false, true, false));
     steps(5);
-    assertThat(run.current().orElseThrow().waitingFor()).contains("VM 100 is locked");
+    assertThat(run.current().orElseThrow().waitingFor().text()).contains("VM 100 is locked");
     assertThat(commands).isEmpty();
   }
 
   @Test
   void aContainerThatDoesNotStartAfterItsRestartMigrationFailsTheRun() {
     guests.add(new UpdateFacts.GuestFacts(GuestType.CONTAINER, 200, "a", true, false, false));
-    destinations.put(200, new UpdateFacts.Destination("b", ""));
+    destinations.put(200, new UpdateFacts.Destination("b", Message.EMPTY));
     steps(5);
     assertThat(commands).contains(new UpdateCommand.Migrate(200, "a", "b"));
 
     guests.set(0, new UpdateFacts.GuestFacts(GuestType.CONTAINER, 200, "b", false, true, false));
     pending.add(200);
     steps(3);
-    assertThat(run.current().orElseThrow().waitingFor()).isEqualTo("CT 200 to leave");
+    assertThat(run.current().orElseThrow().waitingFor().text()).isEqualTo("CT 200 to leave");
 
     guests.set(0, new UpdateFacts.GuestFacts(GuestType.CONTAINER, 200, "b", false, false, false));
     pending.clear();
     failures.put(200, "no such bridge");
     steps(1);
-    assertThat(run.reason())
+    assertThat(run.reason().text())
         .endsWith("CT 200 does not run on node b after its migration: no such bridge");
   }
 
@@ -231,12 +232,12 @@ class UpdateMachineTest {
     steps(6);
     answer("a", Map.of(), "dpkg failed");
     steps(2);
-    assertThat(run.reason()).isEqualTo("node a, step install: dpkg failed");
+    assertThat(run.reason().text()).isEqualTo("node a, step install: dpkg failed");
     run =
         next.equals("resume")
             ? run.resumed(nowMs)
             : UpdateRun.begin("2", OPTIONS, "b", List.of(next.split(" ")), nowMs, Optional.of(run));
-    obstacles.add("a is broken");
+    obstacles.add(Message.verbatim("a is broken"));
     steps(2);
     nowMs += HOUR;
     steps(3);
@@ -258,7 +259,7 @@ class UpdateMachineTest {
     answer("a", Map.of(), "");
     answer("b", Map.of(), "");
     stepsUntil(NodeProgress.Step.RECHECK);
-    obstacles.add("the cluster is degraded");
+    obstacles.add(Message.verbatim("the cluster is degraded"));
     run = run.aborted(nowMs);
     steps(2);
     nowMs += HOUR;
@@ -282,6 +283,7 @@ class UpdateMachineTest {
     steps(2);
     assertThat(run.state()).isEqualTo(UpdateRun.State.ABORTED);
     assertThat(run.warnings())
+        .map(Message::text)
         .containsExactly("node a: timed out waiting for the end of HA's maintenance mode");
 
     haSettled = true;
@@ -315,8 +317,8 @@ class UpdateMachineTest {
     assertThat(
             Placement.of(
                     List.of(
-                        new Placement.Candidate(100, 1, 8, Set.of("b"), ""),
-                        new Placement.Candidate(101, 1, 8, Set.of("b"), "")),
+                        new Placement.Candidate(100, 1, 8, Set.of("b"), Message.EMPTY),
+                        new Placement.Candidate(101, 1, 8, Set.of("b"), Message.EMPTY)),
                     Map.of("b", 8L))
                 .values())
         .extracting(UpdateFacts.Destination::node)

@@ -3,8 +3,9 @@ package org.quorate.api.daemon;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Request;
@@ -76,7 +77,7 @@ final class BulkWiring {
   /**
    * @param emptied whether a rolling update keeps this node empty
    */
-  void schedule(BooleanSupplier emptied) {
+  void schedule(Supplier<Optional<Boolean>> emptied) {
     bootStart.skipIf(emptied);
     bootStart.schedule(node.scheduler(), node.tasks());
   }

@@ -2,6 +2,7 @@ package org.quorate.api.daemon;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.quorate.api.MethodSet;
 import org.quorate.api.update.AptMethods;
 import org.quorate.api.update.UpdateMethods;
@@ -65,7 +66,7 @@ final class UpdateWiring {
         new UpdateMethods(control));
   }
 
-  boolean isEmptied() {
+  Optional<Boolean> isEmptied() {
     return agent.isEmptied();
   }
 

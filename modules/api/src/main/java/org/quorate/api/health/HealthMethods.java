@@ -31,6 +31,7 @@ import org.quorate.health.incident.Incidents;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.run.HealthMonitor;
 import org.quorate.metrics.prometheus.Exposition;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 
@@ -80,8 +81,10 @@ public final class HealthMethods implements MethodSet {
                             () ->
                                 new Refused(
                                     Refused.Reason.NOT_FOUND,
-                                    "incident '%s' does not exist: see 'quorate incidents'"
-                                        .formatted(Quoted.of(call.path("number"))))))),
+                                    Message.of(
+                                        "incident.missing",
+                                        "incident '{number}' does not exist: see 'quorate incidents'",
+                                        Quoted.of(call.path("number"))))))),
         read(
             "/cluster/quorate/metrics",
             "Get the cluster's metrics in the text format of Prometheus; also served as /metrics.",

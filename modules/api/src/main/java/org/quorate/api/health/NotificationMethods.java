@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -19,6 +21,8 @@ import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.config.EntryType;
 import org.quorate.notifications.config.NotificationEditor;
+import org.quorate.notifications.config.NotificationEntry;
+import org.quorate.notifications.config.NotificationTarget;
 import org.quorate.notifications.send.TargetSender;
 
 /** {@code /cluster/notifications}: targets and matchers. */
@@ -37,6 +41,10 @@ public final class NotificationMethods implements MethodSet {
       MAY_MODIFY.and(
           Permission.on("/", "Sys.Audit", "Sys.Modify")
               .or(Permission.on("/", "Sys.AccessNetwork")));
+
+  record MatcherField(String name) {}
+
+  record MatcherFieldValue(String field, String value, @Nullable String comment) {}
 
   private final NotificationEditor editor;
   private final TargetSender sender;
@@ -68,7 +76,8 @@ public final class NotificationMethods implements MethodSet {
             "List the notification targets of all types.",
             Parameters.none(),
             MAY_USE,
-            call -> editor.targets()));
+            Answering.withList(
+                NotificationTarget.class, call -> editor.targets(sender::whyUnusable))));
     methods.add(
         new Method(
             Verb.POST,
@@ -87,16 +96,18 @@ public final class NotificationMethods implements MethodSet {
             "List the fields that matchers can select by.",
             Parameters.none(),
             MAY_READ,
-            call ->
-                Stream.of(
-                        Notification.TYPE,
-                        Notification.HOSTNAME,
-                        Notification.JOB_ID,
-                        Notification.CHECK,
-                        Finding.VMID,
-                        Finding.STORAGE)
-                    .map(name -> Map.of("name", name))
-                    .toList()));
+            Answering.withList(
+                MatcherField.class,
+                call ->
+                    Stream.of(
+                            Notification.TYPE,
+                            Notification.HOSTNAME,
+                            Notification.JOB_ID,
+                            Notification.CHECK,
+                            Finding.VMID,
+                            Finding.STORAGE)
+                        .map(MatcherField::new)
+                        .toList())));
     methods.add(
         new Method(
             Verb.GET,
@@ -104,28 +115,22 @@ public final class NotificationMethods implements MethodSet {
             "List the known values of those fields.",
             Parameters.none(),
             MAY_READ.and(Permission.partial("job IDs only if the caller has Sys.Audit on /")),
-            this::values));
+            Answering.withList(MatcherFieldValue.class, this::values)));
     return methods;
   }
 
-  private Object values(Call call) throws Exception {
-    List<Map<String, String>> rows = new ArrayList<>();
+  private List<MatcherFieldValue> values(Call call) throws Exception {
+    List<MatcherFieldValue> rows = new ArrayList<>();
     Stream.of(EventType.values())
         .forEach(
             type ->
                 rows.add(
-                    Map.of(
-                        "field",
-                        Notification.TYPE,
-                        "value",
-                        type.word(),
-                        "comment",
-                        type.description())));
+                    new MatcherFieldValue(Notification.TYPE, type.word(), type.description())));
     new TreeMap<>(fieldValues.call())
         .forEach(
             (field, values) -> {
               if (!field.equals(Notification.JOB_ID) || call.may("/", "Sys.Audit")) {
-                values.forEach(value -> rows.add(Map.of("field", field, "value", value)));
+                values.forEach(value -> rows.add(new MatcherFieldValue(field, value, null)));
               }
             });
     return rows;
@@ -150,14 +155,14 @@ public final class NotificationMethods implements MethodSet {
             "List each " + noun + ".",
             Parameters.none(),
             list,
-            call -> editor.list(type)),
+            Answering.withList(NotificationEntry.class, call -> editor.list(type))),
         new Method(
             Verb.GET,
             one,
             "Get a " + noun + ".",
             Parameters.none(),
             MAY_READ,
-            call -> editor.get(type, call.path("name"))),
+            Answering.with(NotificationEntry.class, call -> editor.get(type, call.path("name")))),
         new Method(
                 Verb.POST,
                 all,

@@ -1,11 +1,14 @@
 package org.quorate.api.metrics;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -17,6 +20,7 @@ import org.quorate.api.disclosure.OptionView;
 import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
+import org.quorate.model.json.OptionValue;
 
 /** {@code /cluster/metrics/server}: the servers to which every node sends its metrics. */
 public final class MetricMethods implements MethodSet {
@@ -41,14 +45,16 @@ public final class MetricMethods implements MethodSet {
             "List the metric servers.",
             Parameters.none(),
             MAY_LOOK,
-            call -> servers.all().stream().map(one -> row(call, one)).toList()),
+            Answering.withList(
+                MetricServerRow.class,
+                call -> servers.all().stream().map(one -> row(call, one)).toList())),
         new Method(
             Verb.GET,
             ONE,
             "Get a metric server's configuration.",
             Parameters.none(),
             MAY_LOOK,
-            call -> row(call, servers.get(call.path("id")))),
+            Answering.with(MetricServerRow.class, call -> row(call, servers.get(call.path("id"))))),
         new Method(
             Verb.POST,
             ONE,
@@ -144,18 +150,28 @@ public final class MetricMethods implements MethodSet {
             "Additional resource attributes: a JSON object, encoded in Base64");
   }
 
-  private static Map<String, Object> row(Call call, Section server) {
-    Map<String, Object> row =
-        new LinkedHashMap<>(OptionView.METRIC_SERVER.shown(call, server.properties()));
-    row.put("id", server.id());
-    row.put("type", server.type());
-    row.put("disable", MetricServers.isEnabled(server) ? 0 : 1);
-    server
-        .get("port")
-        .filter(p -> p.matches("[0-9]{1,5}"))
-        .map(Integer::valueOf)
-        .ifPresent(p -> row.put("port", p));
-    return row;
+  /**
+   * @param port a number, unless the file has something else
+   */
+  record MetricServerRow(
+      String id,
+      String type,
+      boolean disable,
+      Optional<String> server,
+      Optional<OptionValue> port,
+      @JsonAnyGetter Map<String, OptionValue> options) {}
+
+  private static MetricServerRow row(Call call, Section server) {
+    Map<String, OptionValue> options =
+        OptionValue.ofAll(OptionView.METRIC_SERVER.shown(call, server.properties()));
+    Optional<String> address = Optional.ofNullable(options.get("server")).map(String::valueOf);
+    Optional<OptionValue> port =
+        Optional.ofNullable(options.get("port"))
+            .map(String::valueOf)
+            .map(text -> OptionValue.of(text.matches("[0-9]{1,5}") ? Integer.valueOf(text) : text));
+    options.keySet().removeAll(Set.of("id", "type", "disable", "server", "port"));
+    return new MetricServerRow(
+        server.id(), server.type(), !MetricServers.isEnabled(server), address, port, options);
   }
 
   private @Nullable Object create(Call call) {

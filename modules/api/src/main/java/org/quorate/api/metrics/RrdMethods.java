@@ -1,8 +1,8 @@
 package org.quorate.api.metrics;
 
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
-import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -11,6 +11,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.metrics.query.GuestHistory;
 import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.metrics.store.MetricRow;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 
@@ -67,8 +68,18 @@ public final class RrdMethods implements MethodSet {
                 history.ofStorage(new StorageId(call.path("storage")), frame(call), peaks(call))));
   }
 
-  private static Method method(String of, String description, Permission may, Handler handler) {
-    return new Method(Verb.GET, of + "/rrddata", description, WHICH, may, handler);
+  private static Method method(
+      String of,
+      String description,
+      Permission may,
+      Answering.Source<List<? extends MetricRow>> rows) {
+    return new Method(
+        Verb.GET,
+        of + "/rrddata",
+        description,
+        WHICH,
+        may,
+        Answering.withList(MetricRow.class, rows));
   }
 
   private static Timeframe frame(Call call) {

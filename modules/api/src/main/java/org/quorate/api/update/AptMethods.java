@@ -3,6 +3,7 @@ package org.quorate.api.update;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -10,9 +11,12 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.update.apt.Apt;
+import org.quorate.update.apt.AptPackage;
 import org.quorate.update.apt.AptRefresh;
+import org.quorate.update.apt.AptRepositories;
 import org.quorate.update.apt.Repositories;
 
 /** {@code /nodes/{node}/apt}: a node's packages and repositories. No method installs anything. */
@@ -42,7 +46,7 @@ public final class AptMethods implements MethodSet {
             "List the available package updates.",
             Parameters.none(),
             MAY_MODIFY,
-            call -> apt.updates()),
+            Answering.withList(AptPackage.class, call -> apt.updates())),
         new Method(
             Verb.POST,
             APT + "/update",
@@ -67,7 +71,7 @@ public final class AptMethods implements MethodSet {
             "List the installed versions of Quorate and the packages that it depends on most.",
             Parameters.none(),
             MAY_AUDIT,
-            call -> apt.versions()),
+            Answering.withList(AptPackage.class, call -> apt.versions())),
         new Method(
             Verb.GET,
             APT + "/changelog",
@@ -87,7 +91,7 @@ public final class AptMethods implements MethodSet {
             "List the APT repositories.",
             Parameters.none(),
             MAY_AUDIT,
-            call -> repositories.data()),
+            Answering.with(AptRepositories.class, call -> repositories.data())),
         new Method(
             Verb.POST,
             APT + "/repositories",
@@ -112,7 +116,9 @@ public final class AptMethods implements MethodSet {
             call -> {
               throw Refused.parameter(
                   "handle",
-                  "Quorate has no standard repositories: add a file to /etc/apt/sources.list.d");
+                  Message.of(
+                      "apt.no-standard-repositories",
+                      "Quorate has no standard repositories: add a file to /etc/apt/sources.list.d"));
             }),
         new Method(
             Verb.GET,

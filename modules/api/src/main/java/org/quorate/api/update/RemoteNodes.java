@@ -8,6 +8,8 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.update.leader.NodeCalls;
 
 /**
@@ -34,7 +36,10 @@ public record RemoteNodes(Function<Request, @Nullable Object> api) implements No
       return api.apply(
           new Request(verb, "/nodes/" + node + "/" + path, parameters, Caller.LOCAL_ROOT));
     } catch (ApiException failed) {
-      throw new IOException(failed.sentence().strip(), failed);
+      throw new ExplainedIOException(
+          new Message(
+              failed.message().code(), failed.message().arguments(), failed.sentence().strip()),
+          failed);
     }
   }
 }

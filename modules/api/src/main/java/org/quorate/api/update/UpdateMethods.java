@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -14,7 +15,8 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.update.UpdateOptions;
 import org.quorate.update.leader.UpdateControl;
-import org.quorate.update.leader.UpdateStatus;
+import org.quorate.update.leader.UpdatePlan;
+import org.quorate.update.leader.UpdateProgress;
 
 /** {@code /cluster/quorate/update}: the rolling update and the rolling reboot. */
 public final class UpdateMethods implements MethodSet {
@@ -41,52 +43,51 @@ public final class UpdateMethods implements MethodSet {
             Parameters.none(),
             Permission.on("/", "Sys.Audit")
                 .and(Permission.partial("reasons and notes only with VM.Audit on /vms")),
-            call ->
-                call.may("/vms", "VM.Audit")
-                    ? control.status()
-                    : UpdateStatus.withoutDetails(control.status())),
+            Answering.with(
+                UpdateProgress.class, call -> control.status(call.may("/vms", "VM.Audit")))),
         new Method(
             Verb.GET,
             UPDATE + "/plan",
             "Show what a rolling update would do: the order of the nodes, their packages and reboots, and the guests that cannot migrate.",
             packages(common()).build(),
             root,
-            call -> control.plan(options(call, true), call.list("nodes"))),
+            Answering.with(
+                UpdatePlan.class, call -> control.plan(options(call, true), call.list("nodes")))),
         new Method(
             Verb.POST,
             UPDATE,
             "Start a rolling update: one node at a time is emptied, updated, rebooted if needed, and gets its guests back.",
             scheduled(packages(common())).build(),
             root,
-            call -> start(call, true)),
+            Answering.with(UpdateProgress.class, call -> start(call, true))),
         new Method(
             Verb.POST,
             UPDATE + "/reboot",
             "Start a rolling reboot: as a rolling update, without installing packages.",
             scheduled(common()).build(),
             root,
-            call -> start(call, false)),
+            Answering.with(UpdateProgress.class, call -> start(call, false))),
         new Method(
             Verb.POST,
             UPDATE + "/pause",
             "Pause the rolling update when the current node is done.",
             Parameters.none(),
             root,
-            call -> control.pause(call.user())),
+            Answering.with(UpdateProgress.class, call -> control.pause(call.user()))),
         new Method(
             Verb.POST,
             UPDATE + "/resume",
             "Continue a paused rolling update, or retry the step at which it failed.",
             Parameters.none(),
             root,
-            call -> control.resume(call.user())),
+            Answering.with(UpdateProgress.class, call -> control.resume(call.user()))),
         new Method(
             Verb.POST,
             UPDATE + "/abort",
             "End the rolling update. A running installation or reboot finishes, and the node gets its guests back.",
             Parameters.none(),
             root,
-            call -> control.abort(call.user())));
+            Answering.with(UpdateProgress.class, call -> control.abort(call.user()))));
   }
 
   private static Parameters.Builder common() {
@@ -132,7 +133,8 @@ public final class UpdateMethods implements MethodSet {
         call.integer("timeout", 30));
   }
 
-  private Object start(Call call, boolean packages) throws IOException, InterruptedException {
+  private UpdateProgress start(Call call, boolean packages)
+      throws IOException, InterruptedException {
     return control.start(
         options(call, packages), call.list("nodes"), call.optional("at"), call.user());
   }

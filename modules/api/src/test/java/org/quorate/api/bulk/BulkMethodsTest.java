@@ -245,21 +245,25 @@ class BulkMethodsTest {
 
   private final List<String> clusterLog = new CopyOnWriteArrayList<>();
 
+  private volatile Optional<Boolean> emptied = Optional.of(false);
+
   private void boot() throws IOException {
     boot(BootStart.HOLD);
   }
 
   private void boot(Duration hold) throws IOException {
     Path run = dir.resolve("run/quorate");
-    new BootStart(
+    BootStart start =
+        new BootStart(
             all,
             guests.bootQueue(),
             run,
             settings.locks(),
             dir.resolve("pve/nodes/node1/config"),
             clusterLog::add,
-            hold)
-        .schedule(new Scheduler(InstantSource.system()), this::run);
+            hold);
+    start.skipIf(() -> emptied);
+    start.schedule(new Scheduler(InstantSource.system()), this::run);
   }
 
   private List<Integer> running() throws IOException {
@@ -649,5 +653,17 @@ class BulkMethodsTest {
     assertThat(sent).extracting(Request::path).containsExactly("/nodes/node2/" + action);
     assertThat(sent.getFirst().parameters()).isEqualTo(parameters);
     assertThat(log).contains("WARN: node 'node2': Permission check failed (/vms/100)");
+  }
+
+  @Test
+  void aBootWaitsWhileItIsUnknownWhetherAnUpdateHasEmptiedTheNode() throws Exception {
+    create(100, "onboot", "1");
+    forgetLocks();
+    emptied = Optional.empty();
+    boot();
+    await().atMost(LIMIT).until(() -> log.toString().contains("waiting: cannot read whether"));
+    emptied = Optional.of(true);
+    await().atMost(LIMIT).until(() -> log.contains("startall ended"));
+    assertThat(running()).isEmpty();
   }
 }

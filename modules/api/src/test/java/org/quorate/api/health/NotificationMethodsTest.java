@@ -210,4 +210,16 @@ class NotificationMethodsTest {
         .content()
         .contains("Subject: Test notification", "To: root");
   }
+
+  @Test
+  void aTargetThatCanReachNobodySaysWhy() throws IOException {
+    assertThat(call(Verb.GET, "targets"))
+        .contains("unusable=none of its users has an email address");
+    call(Verb.PUT, "endpoints/sendmail/mail-to-root", "mailto=root");
+    assertThat(call(Verb.GET, "targets"))
+        .contains("unusable=node node1 has no mail transfer agent");
+    Files.setPosixFilePermissions(
+        Files.createFile(dir.resolve("sendmail")), PosixFilePermissions.fromString("rwx------"));
+    assertThat(call(Verb.GET, "targets")).doesNotContain("unusable");
+  }
 }

@@ -17,10 +17,12 @@ import org.quorate.api.ApiException;
 import org.quorate.api.NodeForwarder;
 import org.quorate.metrics.query.GuestHistory;
 import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.metrics.store.MetricRow;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.json.JsonData;
 
 /** A guest that ran on several nodes has one history. */
 class GuestHistoryTest {
@@ -58,15 +60,18 @@ class GuestHistoryTest {
             "nonsense");
       };
 
-  private List<Map<String, Object>> known(String meta) throws IOException {
+  private List<MetricRow> known(String meta) throws IOException {
     GuestHistory.Options options = (vmid, option) -> meta;
     return new GuestHistory(history, options, new RemoteMetrics(() -> OTHERS, NODES))
-        .everywhere(GUEST, Timeframe.HOUR, false).stream().filter(row -> row.size() > 1).toList();
+        .everywhere(GUEST, Timeframe.HOUR, false).stream()
+            .filter(row -> !row.values().isEmpty())
+            .toList();
   }
 
   @Test
   void theOtherNodesFillTheGaps() throws IOException {
     assertThat(known(""))
+        .map(JsonData::of)
         .containsExactly(
             Map.of("time", NOW - 600, "cpu", 0.5),
             Map.of("time", NOW - 60, "cpu", 0.5),
@@ -76,7 +81,7 @@ class GuestHistoryTest {
   @Test
   void whoHadTheNumberBeforeIsNotShown() throws IOException {
     assertThat(known("creation-qemu=10.0.7,ctime=" + (NOW - 90)))
-        .extracting(row -> row.get("time"))
+        .extracting(MetricRow::time)
         .containsExactly(NOW - 60, NOW);
   }
 

@@ -42,6 +42,7 @@ import org.quorate.health.backup.KeptArchive;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.incident.Incidents;
 import org.quorate.health.run.JsonFile;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -51,6 +52,7 @@ import org.quorate.model.tree.Tree;
 import org.quorate.notifications.Severity;
 import org.quorate.notifications.config.EntryType;
 import org.quorate.notifications.config.NotificationEditor;
+import org.quorate.notifications.config.NotificationEntry;
 import org.quorate.notifications.queue.Delivery;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.notifications.send.TargetSender;
@@ -293,9 +295,9 @@ class ReleasedRecordsTest {
                         Set.of(),
                         Set.of(),
                         Map.of(),
-                        "")),
+                        Message.EMPTY)),
                 UpdateRun.Suspended.NOTHING,
-                "",
+                Message.EMPTY,
                 List.of()));
   }
 
@@ -312,7 +314,7 @@ class ReleasedRecordsTest {
                 List.of(new PackageChange("sample-tool", "1.0", "2.0", "local-deb")),
                 "/var/lib/quorate/update/package.deb",
                 "1798580963125-1",
-                ""));
+                Message.EMPTY));
   }
 
   /**
@@ -363,12 +365,10 @@ class ReleasedRecordsTest {
 
   @Test
   void theWebhookKeepsItsCommentAndSecret() throws Exception {
-    Map<String, Object> hook = new NotificationEditor(tree, LOCK).get(EntryType.WEBHOOK, "hook");
-
-    assertThat(hook)
-        .containsEntry("comment", "Zürich: 100%")
-        .containsEntry("header", List.of("name=Content-Type,value=YXBwbGljYXRpb24vanNvbg=="))
-        .containsEntry("secret", List.of("name=key"));
+    NotificationEntry hook = new NotificationEditor(tree, LOCK).get(EntryType.WEBHOOK, "hook");
+    assertThat(hook.comment()).hasValue(Message.verbatim("Zürich: 100%"));
+    assertThat(hook.header()).hasValue(List.of("name=Content-Type,value=YXBwbGljYXRpb24vanNvbg=="));
+    assertThat(hook.secret()).hasValue(List.of("name=key"));
   }
 
   @Test

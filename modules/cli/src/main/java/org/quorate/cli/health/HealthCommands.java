@@ -19,6 +19,7 @@ import org.quorate.health.HealthAnswer;
 import org.quorate.health.HealthAnswer.HealthCheckRow;
 import org.quorate.health.HealthAnswer.HealthFinding;
 import org.quorate.health.HealthStatus;
+import org.quorate.health.incident.IncidentReport;
 import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -178,25 +179,24 @@ public final class HealthCommands {
       return format.renderer().show(session, answer, parsed);
     }
     if (answer instanceof Map<?, ?> incident) {
-      session.out().print(Rows.text(incident, "text"));
+      session.out().print(JsonData.read(incident, IncidentReport.class).text());
     } else if (Rows.of(answer).isEmpty()) {
       session.out().println("No incident is recorded.");
     } else {
       session
           .out()
           .println("%6s  %-19s  %-6s  %s".formatted("NUMBER", "TIME", "STATE", "INCIDENT"));
-      for (Map<?, ?> row : Rows.of(answer)) {
+      for (IncidentReport row : JsonData.readList(answer, IncidentReport.class)) {
         session
             .out()
             .println(
                 "%6d  %s  %-6s  %s"
                     .formatted(
-                        Rows.number(row, "number"),
+                        row.number(),
                         TIME.format(
-                            Instant.ofEpochSecond(Rows.number(row, "time"))
-                                .atZone(ZoneId.systemDefault())),
-                        Rows.number(row, "open") == 1 ? "open" : "closed",
-                        Rows.text(row, "title")));
+                            Instant.ofEpochSecond(row.time()).atZone(ZoneId.systemDefault())),
+                        row.open() ? "open" : "closed",
+                        row.title()));
       }
     }
     return 0;

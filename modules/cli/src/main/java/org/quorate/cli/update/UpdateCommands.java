@@ -13,12 +13,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.OutputFormat;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
+import org.quorate.model.json.JsonData;
+import org.quorate.update.leader.UpdatePlan;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanGuest;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanNode;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanPackage;
+import org.quorate.update.leader.UpdateProgress;
+import org.quorate.update.leader.UpdateProgress.UpdateProgressNode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -85,17 +92,18 @@ public final class UpdateCommands {
   }
 
   private static int plan(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    Map<?, ?> plan = (Map<?, ?>) Objects.requireNonNull(answer);
+    UpdatePlan plan = JsonData.read(answer, UpdatePlan.class);
     PrintStream out = session.out();
     int position = 0;
-    for (Map<?, ?> node : Rows.of(plan.get("nodes"))) {
-      List<Map<?, ?>> packages = Rows.of(node.get("packages"));
-      boolean reboot = Rows.number(node, "reboot") == 1;
+    for (UpdatePlanNode node :
+        Objects.requireNonNullElse(plan.nodes(), List.<UpdatePlanNode>of())) {
+      List<UpdatePlanPackage> packages = node.packages();
+      boolean reboot = node.reboot();
       out.println(
           "%d. %s: %s"
               .formatted(
                   ++position,
-                  Rows.text(node, "node"),
+                  node.node(),
                   packages.isEmpty() && !reboot
                       ? "nothing to do"
                       : packages.size()
@@ -106,28 +114,32 @@ public final class UpdateCommands {
               out.println(
                   "     %s %s"
                       .formatted(
-                          Rows.text(one, "name"),
-                          Rows.text(one, "new").isEmpty()
+                          one.name(),
+                          one.version().isEmpty()
                               ? "is removed"
-                              : (Rows.text(one, "old").isEmpty() ? "(new)" : Rows.text(one, "old"))
+                              : (one.old().isEmpty() ? "(new)" : one.old())
                                   + " -> "
-                                  + Rows.text(one, "new"))));
-      for (Map<?, ?> guest : Rows.of(node.get("guests"))) {
+                                  + one.version())));
+      for (UpdatePlanGuest guest : node.guests()) {
         out.println(
             "     "
-                + GuestType.ofRow(guest).label()
+                + (GuestType.CONTAINER.apiName().equals(guest.type())
+                        ? GuestType.CONTAINER
+                        : GuestType.VM)
+                    .label()
                 + " "
-                + Rows.text(guest, "vmid")
-                + switch (Rows.text(guest, "action")) {
-                  case "migrate" -> " migrates live, and returns";
-                  case "restart-migrate" ->
+                + guest.vmid()
+                + switch (guest.action()) {
+                  case MIGRATE -> " migrates live, and returns";
+                  case RESTART_MIGRATE ->
                       " needs a restart migration: it is down while it leaves, and again while it returns";
-                  case "stop" -> " is shut down and started again: " + Rows.text(guest, "reason");
-                  default -> " cannot migrate: " + Rows.text(guest, "reason");
+                  case STOP -> " is shut down and started again: " + guest.reason();
+                  case REFUSE -> " cannot migrate: " + guest.reason();
                 });
       }
     }
-    if (!(plan.get("obstacles") instanceof List<?> obstacles)) {
+    List<Message> obstacles = plan.obstacles();
+    if (obstacles == null) {
       out.println("\nIt is unknown whether the update can start: unexpected response.");
       return 1;
     }
@@ -140,20 +152,22 @@ public final class UpdateCommands {
   }
 
   private static int changed(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    print(session.out(), (Map<?, ?>) Objects.requireNonNull(answer));
+    print(session.out(), JsonData.read(answer, UpdateProgress.class));
     session.out().println("It continues in the background: see 'quorate update status --follow'.");
     return 0;
   }
 
   private static int status(CommandSession session, ParseResult parsed) throws Exception {
     OutputFormat format = Options.format(parsed).orElse(OutputFormat.TEXT);
-    Map<?, ?> run = read(session);
+    UpdateProgress run = read(session);
     Map<String, String> shown = new HashMap<>();
-    while (parsed.hasMatchedOption(FOLLOW) && Rows.number(run, "ended") == 0) {
-      for (Map<?, ?> node :
-          format == OutputFormat.TEXT ? Rows.of(run.get("nodes")) : List.<Map<?, ?>>of()) {
+    while (parsed.hasMatchedOption(FOLLOW) && !run.ended()) {
+      for (UpdateProgressNode node :
+          format == OutputFormat.TEXT
+              ? run.nodes().orElse(List.of())
+              : List.<UpdateProgressNode>of()) {
         String line = line(node);
-        if (!line.equals(shown.put(Rows.text(node, "node"), line))) {
+        if (!line.equals(shown.put(node.node(), line))) {
           session.out().println(line);
           session.out().flush();
         }
@@ -164,47 +178,40 @@ public final class UpdateCommands {
     if (format == OutputFormat.TEXT) {
       print(session.out(), run);
     } else {
-      format.renderer().show(session, run, parsed);
+      format.renderer().show(session, JsonData.of(run), parsed);
     }
-    return Rows.text(run, "state").equals("failed") ? 1 : 0;
+    return run.state().equals("failed") ? 1 : 0;
   }
 
-  private static Map<?, ?> read(CommandSession session) {
-    return (Map<?, ?>) Objects.requireNonNull(session.calls().call(Verb.GET, UPDATE, Map.of()));
+  private static UpdateProgress read(CommandSession session) {
+    return JsonData.read(session.calls().call(Verb.GET, UPDATE, Map.of()), UpdateProgress.class);
   }
 
-  private static void print(PrintStream out, Map<?, ?> run) {
-    Instant start = Instant.ofEpochSecond(Rows.number(run, "start"));
-    String summary = Rows.text(run, "summary");
+  private static void print(PrintStream out, UpdateProgress run) {
+    Instant start = Instant.ofEpochSecond(Objects.requireNonNullElse(run.start(), 0L));
+    String summary = run.summary().text();
     out.println(summary.substring(0, 1).toUpperCase(Locale.ROOT) + summary.substring(1) + ".");
-    if (Rows.number(run, "ended") == 0) {
+    if (!run.ended()) {
       out.println(
           "Start: %s. Leading node: %s."
               .formatted(
                   DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT)
                       .format(start.atZone(ZoneId.systemDefault())),
-                  Rows.text(run, "leader")));
+                  run.leader()));
     }
-    Rows.of(run.get("nodes")).forEach(node -> out.println(line(node)));
-    if (run.get("notes") instanceof List<?> notes) {
-      notes.forEach(note -> out.println("Note: " + note));
-    }
+    run.nodes().orElse(List.of()).forEach(node -> out.println(line(node)));
+    run.notes().orElse(List.of()).forEach(note -> out.println("Note: " + note));
   }
 
-  private static String line(Map<?, ?> node) {
-    String waiting = Rows.text(node, "waiting-for");
+  private static String line(UpdateProgressNode node) {
+    String waiting = node.waitingFor().text();
     String work =
-        Rows.text(node, "step").equals("download")
+        node.step().equals("download")
             ? ""
-            : "packages: "
-                + Rows.number(node, "packages")
-                + (Rows.number(node, "reboot") == 1 ? ", reboot" : "");
+            : "packages: " + node.packages() + (node.reboot() ? ", reboot" : "");
     return "%-16s %-9s %-22s %s"
         .formatted(
-            Rows.text(node, "node"),
-            Rows.text(node, "step"),
-            work,
-            waiting.isEmpty() ? "" : "waiting for: " + waiting)
+            node.node(), node.step(), work, waiting.isEmpty() ? "" : "waiting for: " + waiting)
         .stripTrailing();
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.health.alert;
 
 import java.util.Map;
+import java.util.Objects;
 import org.quorate.health.HealthStatus;
 
 /**
@@ -11,6 +12,8 @@ import org.quorate.health.HealthStatus;
  * @param goneMs since when the finding has been absent; 0 while it is present
  * @param resolved whether its end was notified
  * @param repeats how often it returned soon after it was resolved
+ * @param correlationId shared by the findings of its first message; empty before that, and from
+ *     release 0.3.0
  */
 public record Alert(
     String id,
@@ -20,8 +23,10 @@ public record Alert(
     HealthStatus notified,
     long goneMs,
     boolean resolved,
-    int repeats) {
+    int repeats,
+    String correlationId) {
   public Alert {
+    correlationId = Objects.requireNonNullElse(correlationId, "");
     subject = Map.copyOf(subject);
   }
 
@@ -30,6 +35,11 @@ public record Alert(
   }
 
   Alert gone(long timeMs) {
-    return new Alert(id, title, subject, sinceMs, notified, timeMs, resolved, repeats);
+    return new Alert(
+        id, title, subject, sinceMs, notified, timeMs, resolved, repeats, correlationId);
+  }
+
+  Alert correlated(String shared) {
+    return new Alert(id, title, subject, sinceMs, notified, goneMs, resolved, repeats, shared);
   }
 }

@@ -71,12 +71,15 @@ public record Alerts(List<Alert> alerts) {
                   finding.status(),
                   0,
                   false,
-                  alert.repeats());
+                  alert.repeats(),
+                  alert.correlationId());
           raised.add(new Raised(alert, finding));
         }
         next.put(alert.id(), alert);
       }
     }
+    raised = correlated(raised);
+    raised.forEach(one -> next.put(one.alert().id(), one.alert()));
     Set<String> present = report.all().stream().map(Finding::id).collect(Collectors.toSet());
     Set<String> causes = report.findings().stream().map(Finding::id).collect(Collectors.toSet());
     List<Alert> resolved = new ArrayList<>();
@@ -94,6 +97,15 @@ public record Alerts(List<Alert> alerts) {
     return new Step(new Alerts(List.copyOf(next.values())), raised, resolved);
   }
 
+  private static List<Raised> correlated(List<Raised> raised) {
+    List<Raised> all = new ArrayList<>();
+    for (List<Raised> group : AlertGroups.of(raised, Raised::alert)) {
+      String id = AlertGroups.correlationId(group.stream().map(Raised::alert).toList());
+      group.forEach(one -> all.add(new Raised(one.alert().correlated(id), one.finding())));
+    }
+    return all;
+  }
+
   private static Alert present(@Nullable Alert before, Finding finding, long nowMs) {
     if (before == null || before.resolved()) {
       int repeats =
@@ -109,7 +121,8 @@ public record Alerts(List<Alert> alerts) {
           HealthStatus.OK,
           0,
           false,
-          repeats);
+          repeats,
+          "");
     }
     // A clock that was set back must not postpone the message.
     return new Alert(
@@ -120,7 +133,8 @@ public record Alerts(List<Alert> alerts) {
         before.notified(),
         0,
         false,
-        before.repeats());
+        before.repeats(),
+        before.correlationId());
   }
 
   private static Optional<Alert> absent(Alert alert, long nowMs, List<Alert> resolved) {
@@ -149,7 +163,8 @@ public record Alerts(List<Alert> alerts) {
                 alert.notified(),
                 alert.goneMs(),
                 true,
-                alert.repeats()))
+                alert.repeats(),
+                ""))
         : Optional.empty();
   }
 

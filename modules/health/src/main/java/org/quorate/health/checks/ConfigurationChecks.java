@@ -73,7 +73,7 @@ public record ConfigurationChecks(
   }
 
   public CheckOutcome notifications() throws Exception {
-    SortedMap<String, List<String>> errors = new TreeMap<>();
+    SortedMap<String, List<Message>> errors = new TreeMap<>();
     for (Delivery delivery : pending.call()) {
       delivery
           .errors()
@@ -91,7 +91,7 @@ public record ConfigurationChecks(
                             "{count} {count|notification|notifications} could not be sent to target '{target}': {reason}",
                             reasons.size(),
                             target,
-                            Message.verbatim(reasons.getLast())),
+                            reasons.getLast()),
                         Message.of(
                             "remedy.notifications.undelivered",
                             "Delivery is retried for a day. Correct the target, or the mailto of the backup."))

@@ -17,6 +17,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
+import org.quorate.notifications.Notification;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -36,10 +37,14 @@ public final class AlertLoop {
   /** After a boot, the other nodes get this long to join. */
   private static final Duration FIRST_QUORUM = Duration.ofMinutes(5);
 
+  /** Longer than an incident takes to be notified, unless its node is stuck. */
+  private static final Duration INCIDENT_WAIT = Duration.ofMinutes(7);
+
   private final NodeName node;
   private final ClusterFacts cluster;
   private final HealthMonitor monitor;
   private final NotificationQueue queue;
+  private final IncidentLoop incidents;
   private final JsonFile<Alerts> shared;
   private final long startedMs;
 
@@ -55,7 +60,12 @@ public final class AlertLoop {
   private int postponed;
 
   public AlertLoop(
-      NodeName node, ClusterFacts cluster, HealthMonitor monitor, NotificationQueue queue) {
+      NodeName node,
+      ClusterFacts cluster,
+      HealthMonitor monitor,
+      NotificationQueue queue,
+      IncidentLoop incidents) {
+    this.incidents = incidents;
     this.node = node;
     this.cluster = cluster;
     this.monitor = monitor;
@@ -118,7 +128,7 @@ public final class AlertLoop {
     reportOwnQuorum(report, now);
   }
 
-  private void reportOwnQuorum(HealthReport report, Instant now) {
+  private void reportOwnQuorum(HealthReport report, Instant now) throws IOException {
     HealthReport.Entry quorum = report.check(HealthMonitor.QUORUM).orElseThrow();
     List<Finding> lost =
         quorum.outcome().findings().stream().filter(AlertLoop::isLostQuorum).toList();
@@ -132,8 +142,16 @@ public final class AlertLoop {
                 new HealthReport.Entry(
                     quorum.name(), CheckOutcome.of(Message.EMPTY, lost), quorum.age())));
     Alerts.Step step = own.step(only, now.toEpochMilli());
+    boolean afterIncident =
+        step.resolved().stream()
+            .anyMatch(alert -> now.toEpochMilli() - alert.goneMs() < INCIDENT_WAIT.toMillis());
+    if (afterIncident && incidents.isReporting()) {
+      return;
+    }
+    for (Notification message : new AlertMessages(node, only, now).of(step)) {
+      queue.post(afterIncident ? incidents.afterLatest(message) : message);
+    }
     own = step.state();
-    new AlertMessages(node, only, now).of(step).forEach(queue::post);
   }
 
   /** A member whose daemon is down cannot send the message. */

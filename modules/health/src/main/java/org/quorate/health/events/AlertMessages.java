@@ -4,49 +4,30 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
 import org.quorate.health.HealthStatus;
 import org.quorate.health.Words;
 import org.quorate.health.alert.Alert;
+import org.quorate.health.alert.AlertGroups;
 import org.quorate.health.alert.Alerts;
 import org.quorate.model.NodeName;
-import org.quorate.model.tree.TextDigest;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
 
-/** The notifications about findings. Many findings of one check make one message. */
+/** The notifications about findings. */
 record AlertMessages(NodeName node, HealthReport report, Instant now) {
-  private static final int SINGLE_MAX = 3;
 
   List<Notification> of(Alerts.Step step) {
     List<Notification> messages = new ArrayList<>();
-    groups(step.raised(), raised -> group(raised.alert()))
+    AlertGroups.of(step.raised(), Alerts.Raised::alert)
         .forEach(group -> messages.add(raised(group)));
-    groups(step.resolved(), AlertMessages::group).forEach(group -> messages.add(resolved(group)));
+    AlertGroups.of(step.resolved(), alert -> alert).forEach(group -> messages.add(resolved(group)));
     return messages;
-  }
-
-  /** A replication job has messages of its own, because matchers select them by its ID. */
-  private static String group(Alert alert) {
-    return type(alert) == EventType.REPLICATION ? alert.id() : alert.check();
-  }
-
-  private static <T> List<List<T>> groups(List<T> items, Function<T, String> check) {
-    return items.stream()
-        .collect(Collectors.groupingBy(check, LinkedHashMap::new, Collectors.toList()))
-        .values()
-        .stream()
-        .flatMap(
-            group -> group.size() > SINGLE_MAX ? Stream.of(group) : group.stream().map(List::of))
-        .toList();
   }
 
   private Notification raised(List<Alerts.Raised> group) {
@@ -115,18 +96,14 @@ record AlertMessages(NodeName node, HealthReport report, Instant now) {
             + alerts.stream()
                 .map(alert -> " " + alert.id() + " " + alert.sinceMs() + " " + alert.notified())
                 .collect(Collectors.joining());
-    String occurrence =
-        alerts.stream()
-            .map(alert -> alert.id() + " " + alert.sinceMs())
-            .sorted()
-            .collect(Collectors.joining(" "));
+
     boolean critical = alerts.stream().anyMatch(alert -> alert.notified() == HealthStatus.CRITICAL);
     int sequence = first.goneMs() != 0 ? 3 : critical ? 2 : 1;
     NodeName host = NodeName.of(subject.getOrDefault(Finding.NODE, "")).orElse(node);
     Notification notification =
         Notification.of(key, now, severity, type(first), host, title, text)
             .withField(Notification.CHECK, first.check())
-            .correlated("finding-" + TextDigest.of(occurrence), sequence);
+            .correlated(AlertGroups.correlationId(alerts), sequence);
     for (Map.Entry<String, String> label : subject.entrySet()) {
       notification =
           !Notification.FIELDS.contains(label.getKey())

@@ -5,12 +5,13 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.ha.explain.DecisionText;
 import org.quorate.ha.explain.PastDecision;
@@ -66,7 +67,7 @@ public final class IncidentLoop {
   private final HoldReports holds;
 
   /** Advanced by each run, on every node; reset once an outage is reported. */
-  private QuorumWatch quorum = new QuorumWatch.Joining();
+  private volatile QuorumWatch quorum = new QuorumWatch.Joining();
 
   public IncidentLoop(
       NodeName node,
@@ -93,6 +94,24 @@ public final class IncidentLoop {
   /** The incidents of all kinds. */
   public Incidents recorded() throws IOException {
     return file.read();
+  }
+
+  /**
+   * Whether an incident's message is still to be queued. It reads in the order in which an outage
+   * is handed on.
+   */
+  boolean isReporting() throws IOException {
+    QuorumWatch watch = quorum;
+    return watch instanceof QuorumWatch.Lost
+        || watch instanceof QuorumWatch.Ended
+        || !outages.all().isEmpty()
+        || incidents().stream().anyMatch(incident -> !incident.notified());
+  }
+
+  /** The message, to be delivered after those of the latest incident. */
+  Notification afterLatest(Notification message) throws IOException {
+    List<Incident> all = incidents();
+    return all.isEmpty() ? message : message.after(correlationId(all.getLast().number()));
   }
 
   public void schedule(Scheduler scheduler) {
@@ -153,27 +172,38 @@ public final class IncidentLoop {
       LOG.debug("cannot observe the impaired nodes: {}", ErrorText.describe(damaged));
       return before;
     }
-    Set<Integer> sent =
-        before.impairments().stream()
-            .filter(ImpairmentIncident::notified)
-            .map(ImpairmentIncident::number)
-            .collect(Collectors.toSet());
+    Map<Integer, ImpairmentIncident> known = new HashMap<>();
+    before.impairments().forEach(one -> known.put(one.number(), one));
     for (ImpairmentIncident one : after.impairments()) {
-      if (one.notified() && !sent.contains(one.number())) {
-        ImpairmentIncidentText text = new ImpairmentIncidentText(one, ZoneId.systemDefault());
-        queue.postShared(
-            Notification.of(
-                    "impairment %s %d %s".formatted(one.node(), one.beganMs(), one.fault()),
-                    now,
-                    one.complete() ? Severity.WARNING : Severity.ERROR,
-                    one.quarantine() ? EventType.NODE : EventType.FAILOVER,
-                    NodeName.of(one.node()).orElse(node),
-                    text.title().text(),
-                    text.text(_ -> true))
-                .correlated(correlationId(one.number()), 1));
+      ImpairmentIncident earlier = known.get(one.number());
+      if (earlier == null || !earlier.notified()) {
+        if (one.notified()) {
+          post(one, false, now);
+        }
+      } else if (earlier.open() && !one.open()) {
+        post(one, true, now);
       }
     }
     return after;
+  }
+
+  /**
+   * @param closing whether its first message has been sent
+   */
+  private void post(ImpairmentIncident one, boolean closing, Instant now) {
+    ImpairmentIncidentText text = new ImpairmentIncidentText(one, ZoneId.systemDefault());
+    Severity severity = one.complete() ? Severity.WARNING : Severity.ERROR;
+    queue.postShared(
+        Notification.of(
+                "impairment %s %d %s".formatted(one.node(), one.beganMs(), one.fault())
+                    + (closing ? " ended" : ""),
+                now,
+                closing ? Severity.NOTICE : severity,
+                closing || one.quarantine() ? EventType.NODE : EventType.FAILOVER,
+                NodeName.of(one.node()).orElse(node),
+                closing ? closed(one.number()) : text.title().text(),
+                text.text(_ -> true))
+            .correlated(correlationId(one.number()), one.open() ? 1 : 2));
   }
 
   private void watchQuorum() throws IOException {
@@ -226,6 +256,14 @@ public final class IncidentLoop {
               EventType.FENCING,
               text.title().text(),
               text.text(_ -> true));
+      case ENDED ->
+          post(
+              event,
+              now,
+              Severity.NOTICE,
+              EventType.NODE,
+              closed(incident.number()),
+              text.text(_ -> true));
       case RETURNED ->
           post(
               event,
@@ -260,7 +298,12 @@ public final class IncidentLoop {
                 title,
                 text)
             .correlated(
-                correlationId(incident.number()), event.kind() == Incidents.Kind.RETURNED ? 2 : 1));
+                correlationId(incident.number()),
+                event.kind() == Incidents.Kind.SETTLED && !incident.harmless() ? 1 : 2));
+  }
+
+  private static String closed(int incident) {
+    return "incident " + incident + " is closed";
   }
 
   private static String correlationId(int incident) {

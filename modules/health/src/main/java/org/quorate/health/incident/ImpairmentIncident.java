@@ -66,7 +66,7 @@ public record ImpairmentIncident(
     return moves.isEmpty();
   }
 
-  boolean open() {
+  public boolean open() {
     return endedMs == 0;
   }
 

@@ -26,7 +26,7 @@ import org.quorate.ha.explain.PastDecision;
  * | confirmed | another node is lost                       | confirmed | LOST
  * | confirmed | its HA guests run again, or 3 minutes pass | notified  | SETTLED
  * | notified  | its nodes are back                         | notified  | RETURNED
- * | notified  | its guests run too, or 10 more minutes     | closed    |
+ * | notified  | its guests run too, or 10 more minutes     | closed    | ENDED, unless RETURNED
  * </pre>
  *
  * @param incidents oldest first
@@ -63,7 +63,9 @@ public record Incidents(
     FENCED,
     FAILED_OVER,
     SETTLED,
-    RETURNED
+    RETURNED,
+    /** It was closed without the return of failed nodes. */
+    ENDED
   }
 
   /**
@@ -409,6 +411,7 @@ public record Incidents(
             happened(before).forEach(event -> known.add(List.of(event.kind(), event.subject()))));
     if (now.harmless() && stored.filter(Incident::notified).isEmpty()) {
       known.add(List.of(Kind.RETURNED, "")); // the first message says it all
+      known.add(List.of(Kind.ENDED, ""));
     }
     happened(now).stream()
         .filter(event -> !known.contains(List.of(event.kind(), event.subject())))
@@ -437,6 +440,8 @@ public record Incidents(
       if (!incident.nodes().isEmpty()
           && incident.nodes().stream().allMatch(node -> node.returnedMs() != 0)) {
         events.add(new Event(Kind.RETURNED, incident, ""));
+      } else if (incident.closed()) {
+        events.add(new Event(Kind.ENDED, incident, ""));
       }
     }
     return events;

@@ -81,7 +81,8 @@ public final class HealthMonitor {
   public HealthReport current(String name) throws InterruptedException {
     List<Monitored> named = checks.stream().filter(one -> one.check().name().equals(name)).toList();
     if (named.isEmpty()) {
-      throw new InvalidInput("unknown health check '%s'".formatted(Quoted.of(name)));
+      throw new InvalidInput(
+          Message.of("health.check.missing", "unknown health check '{name}'", Quoted.of(name)));
     }
     return current(named);
   }

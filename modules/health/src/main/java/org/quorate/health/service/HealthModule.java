@@ -159,7 +159,7 @@ public final class HealthModule {
             new HoldReports(node.name(), node.holds(), node.publisher()),
             queue,
             node.log());
-    alerts = new AlertLoop(node.name(), cluster, monitor, queue);
+    alerts = new AlertLoop(node.name(), cluster, monitor, queue, incidents);
     reporter =
         new NodeReporter(
             node.name(),

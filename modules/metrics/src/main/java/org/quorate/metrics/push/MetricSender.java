@@ -72,7 +72,7 @@ public final class MetricSender {
               .send(Measurement.of(resources), clock.instant().getEpochSecond(), http);
         }
       } catch (IOException | RuntimeException failed) {
-        problem = SendFailure.reason(failed);
+        problem = ErrorText.describe(failed);
       }
       if (!problem.equals(failing.getOrDefault(server.id(), ""))) {
         LOG.warn(

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -80,7 +81,9 @@ public final class MetricServers {
         Optional.empty(),
         config -> {
           if (config.section(server.id()).isPresent()) {
-            throw new Refused("metric server '" + server.id() + "' already exists");
+            throw new Refused(
+                Message.of(
+                    "metrics.server.exists", "metric server '{id}' already exists", server.id()));
           }
           return config.with(server);
         });
@@ -113,7 +116,8 @@ public final class MetricServers {
   /** The ID is also used as a file name. */
   private static String validId(String id) {
     if (!id.matches("[A-Za-z][A-Za-z0-9_-]{1,63}")) {
-      throw Refused.parameter("id", "use letters, digits, '-' and '_'");
+      throw Refused.parameter(
+          "id", Message.of("metrics.server.invalid-id", "use letters, digits, '-' and '_'"));
     }
     return id;
   }
@@ -136,7 +140,8 @@ public final class MetricServers {
     }
     for (String key : List.of("server", "port")) {
       if (out.get(key).isEmpty()) {
-        throw Refused.parameter(key, "required for a metric server");
+        throw Refused.parameter(
+            key, Message.of("metrics.server.required", "required for a metric server"));
       }
     }
     for (String key : OpenTelemetryServer.OBJECT_OPTIONS) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.Section;
 import org.quorate.model.tls.UnverifiedTls;
 import tools.jackson.core.JacksonException;
@@ -50,7 +51,11 @@ public record OpenTelemetryServer(Section settings) {
     } catch (IllegalArgumentException | JacksonException invalid) {
       // Reported below.
     }
-    throw new InvalidInput(key + " must be a JSON object of texts, encoded in Base64");
+    throw new InvalidInput(
+        Message.of(
+            "metrics.server.not-an-object",
+            "{key} must be a JSON object of texts, encoded in Base64",
+            key));
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Timeframe;
+import org.quorate.metrics.store.MetricRow;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
@@ -44,39 +45,39 @@ public final class GuestHistory {
   }
 
   /** The history stored on this node. */
-  public List<Map<String, Object>> here(VmId vmid, Timeframe frame, boolean peaks)
-      throws IOException {
+  public List<MetricRow> here(VmId vmid, Timeframe frame, boolean peaks) throws IOException {
     return history.ofGuest(vmid, frame, peaks);
   }
 
   /** The guest's history from all nodes, excluding that of an earlier guest with the same VMID. */
-  public List<Map<String, Object>> everywhere(VmId vmid, Timeframe frame, boolean peaks)
-      throws IOException {
+  public List<MetricRow> everywhere(VmId vmid, Timeframe frame, boolean peaks) throws IOException {
     long created = created(vmid);
-    List<Map<String, Object>> rows = here(vmid, frame, peaks);
+    List<MetricRow> rows = here(vmid, frame, peaks);
     long firstRow = created - frame.archive().seconds();
-    if (rows.stream().anyMatch(row -> row.size() == 1 && time(row) > firstRow)) {
+    if (rows.stream().anyMatch(row -> row.values().isEmpty() && row.time() > firstRow)) {
       fill(rows, vmid, frame, peaks);
     }
-    for (Map<String, Object> row : rows) {
-      if (time(row) <= firstRow) {
-        row.keySet().retainAll(List.of("time"));
+    for (MetricRow row : rows) {
+      if (row.time() <= firstRow) {
+        row.values().clear();
       }
-      Pressure.addAliases(row);
+      Pressure.addAliases(row.values());
     }
     return rows;
   }
 
-  private void fill(List<Map<String, Object>> rows, VmId vmid, Timeframe frame, boolean peaks) {
+  private void fill(List<MetricRow> rows, VmId vmid, Timeframe frame, boolean peaks) {
     List<CompletableFuture<Object>> answers =
         members().stream().map(node -> ask(node, vmid, frame, peaks)).toList();
-    Map<Long, Map<String, Object>> unknown = new LinkedHashMap<>();
-    rows.stream().filter(row -> row.size() == 1).forEach(row -> unknown.put(time(row), row));
+    Map<Long, Map<String, Number>> unknown = new LinkedHashMap<>();
+    rows.stream()
+        .filter(row -> row.values().isEmpty())
+        .forEach(row -> unknown.put(row.time(), row.values()));
     for (CompletableFuture<Object> answer : answers) {
       if (answer.join() instanceof List<?> theirs) {
         for (Object row : theirs) {
           if (row instanceof Map<?, ?> told && told.get("time") instanceof Number time) {
-            Map<String, Object> ours =
+            Map<String, Number> ours =
                 unknown.getOrDefault(time.longValue(), new LinkedHashMap<>());
             for (String metric : MetricKind.GUEST.metrics()) {
               if (told.get(metric) instanceof Number value) {
@@ -110,9 +111,5 @@ public final class GuestHistory {
   private long created(VmId vmid) throws IOException {
     Matcher meta = CREATED.matcher(options.of(vmid, "meta"));
     return meta.find() ? Long.parseLong(meta.group(1)) : 0;
-  }
-
-  private static long time(Map<String, Object> row) {
-    return row.get("time") instanceof Number time ? time.longValue() : 0;
   }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.quorate.metrics.rrd.MetricKind;
 import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
@@ -96,9 +97,8 @@ public final class MetricExport {
               (id, hour) ->
                   hour.forEach(
                       row -> {
-                        long time = ((Number) row.getOrDefault("time", 0L)).longValue();
-                        if (time > start) {
-                          add(points, id, time, row, Set.of());
+                        if (row.time() > start) {
+                          add(points, id, row.time(), row.values(), Set.of());
                         }
                       }));
     }
@@ -118,8 +118,11 @@ public final class MetricExport {
             Math.ceilDiv(clock.instant().getEpochSecond() - start, 60), 0, Timeframe.HOUR.rows());
     if (perMinute * minutes > POINTS_MAX) {
       throw new Refused(
-          "cannot export %d minutes of metric history: one response holds %d for these nodes. Request a later start-time, or fewer nodes with node-list or local-only"
-              .formatted(minutes, POINTS_MAX / perMinute));
+          Message.of(
+              "metrics.export.too-long",
+              "cannot export {minutes} minutes of metric history: one response holds {limit} for these nodes. Request a later start-time, or fewer nodes with node-list or local-only",
+              minutes,
+              POINTS_MAX / perMinute));
     }
   }
 
@@ -128,7 +131,7 @@ public final class MetricExport {
   }
 
   private static void add(
-      List<Object> points, String id, long time, Map<String, Object> row, Set<String> counters) {
+      List<Object> points, String id, long time, Map<String, ?> row, Set<String> counters) {
     row.forEach(
         (name, value) -> {
           if (value instanceof Number && !name.equals("time") && !NOT_METRICS.contains(name)) {

@@ -110,25 +110,24 @@ public final class MetricStore implements AutoCloseable {
   }
 
   /** The node's rows for {@code rrddata}. */
-  public List<Map<String, Object>> ofNode(Timeframe frame, boolean peaks) throws IOException {
-    List<Map<String, Object>> rows = rows(MetricKind.NODE, "node", frame, peaks);
-    rows.forEach(Pressure::addAliases);
+  public List<MetricRow> ofNode(Timeframe frame, boolean peaks) throws IOException {
+    List<MetricRow> rows = rows(MetricKind.NODE, "node", frame, peaks);
+    rows.forEach(row -> Pressure.addAliases(row.values()));
     return rows;
   }
 
-  public List<Map<String, Object>> ofGuest(VmId vmid, Timeframe frame, boolean peaks)
-      throws IOException {
+  public List<MetricRow> ofGuest(VmId vmid, Timeframe frame, boolean peaks) throws IOException {
     return rows(MetricKind.GUEST, guestFile(vmid), frame, peaks);
   }
 
-  public List<Map<String, Object>> ofStorage(StorageId storage, Timeframe frame, boolean peaks)
+  public List<MetricRow> ofStorage(StorageId storage, Timeframe frame, boolean peaks)
       throws IOException {
     return rows(MetricKind.STORAGE, storageFile(storage), frame, peaks);
   }
 
   /** The last hour of every object sampled here, by its ID in {@code /cluster/resources}. */
-  public Map<String, List<Map<String, Object>>> lastHour(NodeName node) throws IOException {
-    Map<String, List<Map<String, Object>>> hours = new TreeMap<>();
+  public Map<String, List<MetricRow>> lastHour(NodeName node) throws IOException {
+    Map<String, List<MetricRow>> hours = new TreeMap<>();
     for (String name : all.keySet()) {
       if (name.startsWith(GUEST)) {
         hours.put(
@@ -158,18 +157,18 @@ public final class MetricStore implements AutoCloseable {
   }
 
   /** One row for each step of the time frame; unknown values have no key. */
-  private List<Map<String, Object>> rows(
-      MetricKind kind, String name, Timeframe frame, boolean peaks) throws IOException {
+  private List<MetricRow> rows(MetricKind kind, String name, Timeframe frame, boolean peaks)
+      throws IOException {
     Series kept = all.getOrDefault(name, new Series(directory.resolve(name), kind));
     write(kept::write);
     int step = frame.archive().seconds();
     long last = frame.archive().start(clock.instant().getEpochSecond());
     long first = last - (frame.rows() - 1L) * step;
     Map<Long, Row> known = kept.rows(frame, first);
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<MetricRow> rows = new ArrayList<>();
     for (long time = first; time <= last; time += step) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("time", time);
+      Map<String, Number> row = new LinkedHashMap<>();
+
       Row metrics = known.get(time);
       for (int i = 0; metrics != null && i < kind.metrics().size(); i++) {
         float value = peaks ? metrics.peak(i) : metrics.mean(i);
@@ -177,7 +176,7 @@ public final class MetricStore implements AutoCloseable {
           row.put(kind.metrics().get(i), number(value));
         }
       }
-      rows.add(row);
+      rows.add(new MetricRow(time, row));
     }
     return rows;
   }

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
+import org.quorate.model.io.ErrorText;
 
 class SendFailureTest {
   /** Enough for many datagrams: the kernel reports a closed UDP port at a later one. */
@@ -48,7 +49,7 @@ class SendFailureTest {
                   new MetricServer(server, Secret.of("")).send(Measurement.of(ROWS), 0, () -> http);
                 }
               });
-      assertThat(SendFailure.reason(failure)).contains(why);
+      assertThat(ErrorText.describe(failure)).contains(why);
     }
   }
 }

@@ -23,7 +23,10 @@ import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
+import org.quorate.model.json.JsonData;
 import org.quorate.testing.Seeds;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Samples are stored and returned as chart rows, across restarts and damaged files. */
 class MetricStoreTest {
@@ -47,8 +50,9 @@ class MetricStoreTest {
     }
   }
 
-  private static Map<String, Object> last(List<Map<String, Object>> rows, int before) {
-    return rows.get(rows.size() - 1 - before);
+  private static Map<String, Object> last(List<MetricRow> rows, int before) {
+    return JsonMapper.shared()
+        .convertValue(JsonData.of(rows.get(rows.size() - 1 - before)), new TypeReference<>() {});
   }
 
   @Test
@@ -57,13 +61,13 @@ class MetricStoreTest {
       fill(history, 180, 250);
       var rows = history.ofStorage(LOCAL, Timeframe.HOUR, false);
       assertThat(rows).hasSize(60);
-      assertThat(rows.getFirst()).isEqualTo(Map.of("time", START + 180 - 59 * 60));
+      assertThat(last(rows, 59)).isEqualTo(Map.of("time", START + 180 - 59 * 60));
       assertThat(last(rows, 1))
           .isEqualTo(Map.of("time", START + 120, "total", 1000L, "used", 250L));
       assertThat(last(rows, 0)).isEqualTo(Map.of("time", START + 180));
       assertThat(history.ofGuest(new VmId(100), Timeframe.DAY, true))
           .hasSize(1440)
-          .allMatch(row -> row.size() == 1);
+          .allMatch(row -> row.values().isEmpty());
     }
   }
 
@@ -115,8 +119,8 @@ class MetricStoreTest {
     Files.write(file, bytes);
     try (MetricStore history = open()) {
       assertThat(history.ofStorage(LOCAL, Timeframe.HOUR, false))
-          .filteredOn(row -> row.containsKey("used"))
-          .extracting(row -> row.get("time"))
+          .filteredOn(row -> row.values().containsKey("used"))
+          .extracting(MetricRow::time)
           .containsExactly(START, START + 120, START + 180, START + 240);
     }
     Files.writeString(file, "not a history");

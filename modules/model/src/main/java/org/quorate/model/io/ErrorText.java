@@ -2,9 +2,11 @@ package org.quorate.model.io;
 
 import java.io.EOFException;
 import java.net.ConnectException;
+import java.net.PortUnreachableException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -66,10 +68,22 @@ public final class ErrorText {
       case InterruptedException _ -> "interrupted";
       case TimeoutException _ -> "timed out";
       case EOFException _ -> "unexpected end of data";
-      case ConnectException _ -> "cannot connect";
+      case PortUnreachableException _ -> "nothing listens on its UDP port";
+      case ConnectException _ when innermost(failure) instanceof UnresolvedAddressException ->
+          "the name cannot be resolved";
+      case ConnectException _ -> "cannot connect: refused or unreachable";
       case ClosedChannelException _ -> "the file or connection was closed";
       default -> failure.toString();
     };
+  }
+
+  /** The first cause, which a network library wraps. Its text may quote a secret. */
+  public static Throwable innermost(Throwable failure) {
+    Throwable inner = failure;
+    for (int depth = 0; depth < CAUSES_MAX && inner.getCause() != null; depth++) {
+      inner = inner.getCause();
+    }
+    return inner;
   }
 
   private static String withObject(Throwable failure) {

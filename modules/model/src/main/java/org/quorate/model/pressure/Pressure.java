@@ -90,9 +90,9 @@ public record Pressure(Map<String, Double> percentages) {
   }
 
   /** Repeats a row's I/O pressure as {@code pressuredisk…}, which is where ProxLB looks for it. */
-  public static void addAliases(Map<String, Object> row) {
+  public static void addAliases(Map<String, Number> row) {
     for (String extent : List.of("some", "full")) {
-      Object value = row.get("pressureio" + extent);
+      Number value = row.get("pressureio" + extent);
       if (value != null) {
         row.put("pressuredisk" + extent, value);
       }

@@ -2,6 +2,7 @@ package org.quorate.notifications.config;
 
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 import org.quorate.model.config.Section;
 import org.quorate.notifications.match.NotificationMatcher;
@@ -18,7 +19,8 @@ final class EntryCheck {
     var disabled = entry.flag("disable", false);
     for (String key : type.requiredKeys()) {
       if (entry.get(key).isEmpty()) {
-        throw new InvalidInput("'" + key + "' is required");
+        throw new InvalidInput(
+            Message.of("notification.option-required", "'{key}' is required", key));
       }
     }
     switch (type) {
@@ -32,7 +34,10 @@ final class EntryCheck {
 
   private static void mail(Section entry) {
     if (entry.all("mailto").isEmpty() && entry.all("mailto-user").isEmpty()) {
-      throw new InvalidInput("at least one recipient is required: set mailto or mailto-user");
+      throw new InvalidInput(
+          Message.of(
+              "notification.recipient-required",
+              "at least one recipient is required: set mailto or mailto-user"));
     }
     entry.all("mailto").forEach(MailAddress::parse);
     entry.all("mailto-user").forEach(UserId::parse);
@@ -43,11 +48,14 @@ final class EntryCheck {
     mail(entry);
     oneOf(entry, "mode", "insecure", "starttls", "tls");
     if (!entry.get("server").orElse("").matches("[A-Za-z0-9._:\\[\\]-]{1,255}")) {
-      throw new InvalidInput("'server' must be a host name or an IP address");
+      throw new InvalidInput(
+          Message.of(
+              "notification.invalid-server", "'server' must be a host name or an IP address"));
     }
     String port = entry.get("port").orElse("25");
     if (!port.matches("[1-9][0-9]{0,4}") || Integer.parseInt(port) > 65_535) {
-      throw new InvalidInput("'port' must be a number from 1 to 65535");
+      throw new InvalidInput(
+          Message.of("notification.invalid-port", "'port' must be a number from 1 to 65535"));
     }
   }
 
@@ -64,13 +72,22 @@ final class EntryCheck {
   /** The message omits the URL, which may contain a secret. */
   private static void url(Section entry, String key) {
     if (!entry.get(key).orElse("").matches("(?i)https?://[^/?#\\s].*")) {
-      throw new InvalidInput("'" + key + "' must be a URL that begins with http:// or https://");
+      throw new InvalidInput(
+          Message.of(
+              "notification.invalid-url",
+              "'{key}' must be a URL that begins with http:// or https://",
+              key));
     }
   }
 
   private static void oneOf(Section entry, String key, String... values) {
     if (entry.get(key).filter(value -> !List.of(values).contains(value)).isPresent()) {
-      throw new InvalidInput("'%s' must be one of: %s".formatted(key, String.join(", ", values)));
+      throw new InvalidInput(
+          Message.of(
+              "notification.invalid-choice",
+              "'{key}' must be one of: {values}",
+              key,
+              String.join(", ", values)));
     }
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.notifications.config;
 import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** Validates mail addresses, which also become arguments of {@code sendmail}. */
@@ -27,6 +28,10 @@ public final class MailAddress {
   }
 
   private static InvalidInput invalid(String text) {
-    return new InvalidInput("'%s' is not a valid email address".formatted(Quoted.of(text)));
+    return new InvalidInput(
+        Message.of(
+            "notification.invalid-address",
+            "'{value}' is not a valid email address",
+            Quoted.of(text)));
   }
 }

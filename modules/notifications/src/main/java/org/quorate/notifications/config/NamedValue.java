@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 
 /**
@@ -50,12 +51,18 @@ public record NamedValue(String name, Optional<Secret> value) {
     try {
       return new String(Base64.getDecoder().decode(base64), UTF_8);
     } catch (IllegalArgumentException invalid) {
-      throw new InvalidInput("a value is not valid Base64: encode it with 'base64 -w0'");
+      throw new InvalidInput(
+          Message.of(
+              "notification.invalid-base64",
+              "a value is not valid Base64: encode it with 'base64 -w0'"));
     }
   }
 
   private static InvalidInput invalid() {
-    return new InvalidInput("a header or secret must have the form name=NAME,value=BASE64");
+    return new InvalidInput(
+        Message.of(
+            "notification.invalid-header",
+            "a header or secret must have the form name=NAME,value=BASE64"));
   }
 
   public String text() {

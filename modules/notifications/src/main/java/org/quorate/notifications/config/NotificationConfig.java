@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Flag;
@@ -32,18 +33,24 @@ public final class NotificationConfig {
   public static final String FILE = "notifications.cfg";
   public static final String PRIVATE_FILE = "priv/" + FILE;
 
+  private static final Message TARGET_COMMENT =
+      Message.of("notification.built-in.target", "Send mail to the email address of root@pam");
+  private static final Message MATCHER_COMMENT =
+      Message.of("notification.built-in.matcher", "Send all notifications to mail-to-root");
+
   private static final SectionConfig BUILT_IN =
       SectionConfig.parse(
           """
           sendmail: mail-to-root
-          \tcomment Send mail to the email address of root@pam
+          \tcomment %s
           \tmailto-user root@pam
 
           matcher: default-matcher
-          \tcomment Send all notifications to mail-to-root
+          \tcomment %s
           \tmode all
           \ttarget mail-to-root
-          """);
+          """
+              .formatted(TARGET_COMMENT, MATCHER_COMMENT));
 
   private final SectionConfig file;
 
@@ -85,6 +92,18 @@ public final class NotificationConfig {
             builtIn ->
                 builtIn.equals(entry) && sameLists(builtIn, entry) ? "builtin" : "modified-builtin")
         .orElse("user-created");
+  }
+
+  /** The comments of the built-in entries have codes. */
+  static Optional<Message> comment(Section entry) {
+    return entry
+        .get("comment")
+        .map(
+            text ->
+                Stream.of(TARGET_COMMENT, MATCHER_COMMENT)
+                    .filter(known -> known.text().equals(text))
+                    .findFirst()
+                    .orElse(Message.verbatim(text)));
   }
 
   private static boolean sameLists(Section first, Section second) {
@@ -164,14 +183,19 @@ public final class NotificationConfig {
   }
 
   /** Why a section cannot be used; empty if it is valid. */
-  public static Optional<String> error(Section entry) {
+  public static Optional<Message> error(Section entry) {
     try {
       EntryCheck.require(
-          EntryType.of(entry).orElseThrow(() -> new InvalidInput("its type is not supported")),
+          EntryType.of(entry)
+              .orElseThrow(
+                  () ->
+                      new InvalidInput(
+                          Message.of(
+                              "notification.unsupported-type", "its type is not supported"))),
           entry);
       return Optional.empty();
     } catch (InvalidInput invalid) {
-      return Optional.of(ErrorText.describe(invalid));
+      return Optional.of(ErrorText.message(invalid));
     }
   }
 

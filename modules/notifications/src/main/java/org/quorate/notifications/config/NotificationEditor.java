@@ -3,14 +3,14 @@ package org.quorate.notifications.config;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
@@ -47,78 +47,75 @@ public final class NotificationEditor {
     this.lock = lock;
   }
 
-  public List<Map<String, Object>> list(EntryType type) throws IOException {
+  public List<NotificationEntry> list(EntryType type) throws IOException {
     NotificationConfig config = NotificationConfig.read(tree);
     SectionConfig secrets = parse(NotificationConfig.PRIVATE_FILE);
-    return config.entries(type).stream().map(entry -> row(config, type, entry, secrets)).toList();
+    return config.entries(type).stream()
+        .map(
+            entry ->
+                NotificationEntry.of(
+                    config, entry, secretNames(secrets, entry.id()), Optional.empty()))
+        .toList();
   }
 
   /** The targets of all types, without their settings. */
-  public List<Map<String, Object>> targets() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (EntryType type : EnumSet.complementOf(EnumSet.of(EntryType.MATCHER))) {
-      for (Map<String, Object> row : list(type)) {
-        row.keySet().retainAll(Set.of("name", "comment", "disable", "origin"));
-        row.put("type", type.word());
-        rows.add(row);
-      }
-    }
-    return rows;
+  public List<NotificationTarget> targets(Function<Section, Optional<Message>> whyUnusable)
+      throws IOException {
+    NotificationConfig config = NotificationConfig.read(tree);
+    return EnumSet.complementOf(EnumSet.of(EntryType.MATCHER)).stream()
+        .flatMap(type -> config.entries(type).stream())
+        .map(
+            entry ->
+                new NotificationTarget(
+                    entry.id(),
+                    config.origin(entry),
+                    NotificationConfig.comment(entry),
+                    entry.get("disable").map(Flag::isOn),
+                    entry.type(),
+                    whyUnusable.apply(entry)))
+        .toList();
   }
 
-  public Map<String, Object> get(EntryType type, String name) throws IOException {
+  public NotificationEntry get(EntryType type, String name) throws IOException {
     String text = tree.read(NotificationConfig.FILE).orElse("");
     NotificationConfig config = new NotificationConfig(SectionConfig.parse(text));
-    Map<String, Object> row =
-        row(config, type, existing(config, type, name), parse(NotificationConfig.PRIVATE_FILE));
-    row.put("digest", TextDigest.of(text));
-    return row;
+    return NotificationEntry.of(
+        config,
+        existing(config, type, name),
+        secretNames(parse(NotificationConfig.PRIVATE_FILE), name),
+        Optional.of(TextDigest.of(text)));
   }
 
-  private static Map<String, Object> row(
-      NotificationConfig config, EntryType type, Section entry, SectionConfig secrets) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("name", entry.id());
-    row.put("origin", config.origin(entry));
-    type.singleKeys()
-        .forEach(key -> entry.get(key).ifPresent(value -> row.put(key, typed(key, value))));
-    type.listKeys().stream()
-        .filter(key -> !entry.all(key).isEmpty())
-        .forEach(key -> row.put(key, entry.all(key)));
-    List<String> names =
-        secrets.section(entry.id()).stream()
-            .flatMap(own -> own.all("secret").stream())
-            .map(
-                secret ->
-                    Stream.of(secret.split(",", -1))
-                        .filter(part -> part.startsWith("name="))
-                        .findFirst()
-                        .orElse("name="))
-            .toList();
-    if (type == EntryType.WEBHOOK && !names.isEmpty()) {
-      row.put("secret", names);
-    }
-    return row;
-  }
-
-  private static Object typed(String key, String value) {
-    if (key.equals("disable") || key.equals("invert-match")) {
-      return Flag.isOn(value) ? 1 : 0;
-    }
-    return key.equals("port") && value.matches("[0-9]{1,5}") ? Integer.valueOf(value) : value;
+  private static List<String> secretNames(SectionConfig secrets, String target) {
+    return secrets.section(target).stream()
+        .flatMap(own -> own.all("secret").stream())
+        .map(
+            secret ->
+                Stream.of(secret.split(",", -1))
+                    .filter(part -> part.startsWith("name="))
+                    .findFirst()
+                    .orElse("name="))
+        .toList();
   }
 
   public void create(EntryType type, String name, Change change) {
     if (!NAME.matcher(name).matches()) {
       throw Refused.parameter(
-          "name", "use a letter followed by up to 63 letters, digits, '.', '-' or '_'");
+          "name",
+          Message.of(
+              "notification.invalid-name",
+              "use a letter followed by up to 63 letters, digits, '.', '-' or '_'"));
     }
     edit(
         Optional.empty(),
         file -> {
           if (file.section(name).isPresent() || NotificationConfig.isBuiltIn(name)) {
             throw Refused.parameter(
-                "name", "a target or matcher named '" + name + "' already exists");
+                "name",
+                Message.of(
+                    "notification.name-taken",
+                    "a target or matcher named '{name}' already exists",
+                    name));
           }
           Section empty = Section.of(type.word(), name);
           return apply(type, file, empty, empty, change);
@@ -154,8 +151,11 @@ public final class NotificationEditor {
                   .toList();
           if (!users.isEmpty() && !NotificationConfig.isBuiltIn(name)) {
             throw new Refused(
-                "cannot remove target '%s': remove it from these matchers first: %s"
-                    .formatted(name, String.join(", ", users)));
+                Message.of(
+                    "notification.target.in-use",
+                    "cannot remove target '{name}': remove it from these matchers first: {matchers}",
+                    name,
+                    String.join(", ", users)));
           }
           store(NotificationConfig.FILE, file.without(name));
           store(
@@ -192,7 +192,9 @@ public final class NotificationEditor {
         if (!type.singleKeys().contains(key)
             && !type.listKeys().contains(key)
             && !key.equals(type.privateKey())) {
-          throw Refused.parameter("delete", "unknown option '" + Quoted.of(key) + "'");
+          throw Refused.parameter(
+              "delete",
+              Message.of("notification.unknown-option", "unknown option '{key}'", Quoted.of(key)));
         }
         entry = entry.without(key);
         secrets = secrets.without(key);
@@ -208,11 +210,12 @@ public final class NotificationEditor {
       }
       EntryCheck.require(type, entry);
     } catch (InvalidInput invalid) {
-      throw Refused.parameter(type.word(), ErrorText.describe(invalid));
+      throw Refused.parameter(type.word(), ErrorText.message(invalid));
     }
     requireTargets(new NotificationConfig(file), entry);
     if (type == EntryType.GOTIFY && secrets.get("token").isEmpty()) {
-      throw Refused.parameter("token", "a Gotify target requires a token");
+      throw Refused.parameter(
+          "token", Message.of("notification.token-required", "a Gotify target requires a token"));
     }
     SectionConfig all = parse(NotificationConfig.PRIVATE_FILE);
     store(
@@ -224,7 +227,9 @@ public final class NotificationEditor {
   /** A webhook's secret that is given by name only keeps its stored value. */
   private static List<String> secretValues(EntryType type, Section stored, List<String> given) {
     if (given.stream().anyMatch(value -> value.chars().anyMatch(Character::isISOControl))) {
-      throw Refused.parameter(type.privateKey(), "must not contain control characters");
+      throw Refused.parameter(
+          type.privateKey(),
+          Message.of("notification.control-characters", "must not contain control characters"));
     }
     if (type != EntryType.WEBHOOK) {
       return given;
@@ -241,7 +246,11 @@ public final class NotificationEditor {
                   .orElseThrow(
                       () ->
                           Refused.parameter(
-                              "secret", "the new secret '" + secret.name() + "' needs a value")));
+                              "secret",
+                              Message.of(
+                                  "notification.secret-required",
+                                  "the new secret '{name}' needs a value",
+                                  secret.name()))));
     }
     return values;
   }
@@ -249,7 +258,10 @@ public final class NotificationEditor {
   private static void requireTargets(NotificationConfig config, Section entry) {
     for (String name : entry.all("target")) {
       if (config.target(name).isEmpty()) {
-        throw Refused.parameter("target", "target '" + Quoted.of(name) + "' does not exist");
+        throw Refused.parameter(
+            "target",
+            Message.of(
+                "notification.target.missing", "target '{name}' does not exist", Quoted.of(name)));
       }
     }
   }
@@ -262,9 +274,15 @@ public final class NotificationEditor {
             () ->
                 new Refused(
                     Refused.Reason.NOT_FOUND,
-                    "%s '%s' does not exist"
-                        .formatted(
-                            type == EntryType.MATCHER ? "matcher" : type.word() + " target",
+                    type == EntryType.MATCHER
+                        ? Message.of(
+                            "notification.matcher.missing",
+                            "matcher '{name}' does not exist",
+                            Quoted.of(name))
+                        : Message.of(
+                            "notification.target.missing-of-type",
+                            "{type} target '{name}' does not exist",
+                            type.word(),
                             Quoted.of(name))));
   }
 

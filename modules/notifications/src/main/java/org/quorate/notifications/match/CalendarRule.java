@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -75,8 +76,10 @@ public record CalendarRule(Set<DayOfWeek> days, int fromMinute, int toMinute) {
 
   private static InvalidInput invalid(String text) {
     return new InvalidInput(
-        "'%s' is not a time span: use a form such as 8-12, 8:00-15:30 or 'mon-fri 9-17'"
-            .formatted(Quoted.of(text)));
+        Message.of(
+            "notification.invalid-time-span",
+            "'{value}' is not a time span: use a form such as 8-12, 8:00-15:30 or 'mon-fri 9-17'",
+            Quoted.of(text)));
   }
 
   public boolean matches(LocalDateTime time) {

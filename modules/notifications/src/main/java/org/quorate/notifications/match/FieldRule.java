@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** A value of {@code match-field}: {@code exact:FIELD=a,b} or {@code regex:FIELD=EXPRESSION}. */
@@ -32,8 +33,10 @@ public final class FieldRule {
     Matcher rule = RULE.matcher(text.strip());
     if (!rule.matches()) {
       throw new InvalidInput(
-          "'%s' is not a field rule: use exact:FIELD=VALUE,VALUE or regex:FIELD=EXPRESSION"
-              .formatted(Quoted.of(text)));
+          Message.of(
+              "notification.invalid-field-rule",
+              "'{value}' is not a field rule: use exact:FIELD=VALUE,VALUE or regex:FIELD=EXPRESSION",
+              Quoted.of(text)));
     }
     if (rule.group(1).equals("exact")) {
       List<String> values = Stream.of(rule.group(3).split(",", -1)).map(String::strip).toList();
@@ -44,8 +47,11 @@ public final class FieldRule {
       return new FieldRule(rule.group(2), value -> finds(pattern, value), List.of());
     } catch (java.util.regex.PatternSyntaxException invalid) {
       throw new InvalidInput(
-          "'%s' is not a valid regular expression: %s"
-              .formatted(Quoted.of(rule.group(3)), invalid.getDescription()));
+          Message.of(
+              "notification.invalid-regex",
+              "'{value}' is not a valid regular expression: {description}",
+              Quoted.of(rule.group(3)),
+              invalid.getDescription()));
     }
   }
 

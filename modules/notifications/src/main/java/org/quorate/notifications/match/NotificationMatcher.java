@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 import org.quorate.notifications.EventType;
@@ -31,7 +32,11 @@ public record NotificationMatcher(
   public static NotificationMatcher of(Section section) {
     String mode = section.get("mode").orElse("all");
     if (!Set.of("all", "any").contains(mode)) {
-      throw new InvalidInput("'%s' is not a mode: use all or any".formatted(Quoted.of(mode)));
+      throw new InvalidInput(
+          Message.of(
+              "notification.invalid-mode",
+              "'{mode}' is not a mode: use all or any",
+              Quoted.of(mode)));
     }
     return new NotificationMatcher(
         section.all("target"),

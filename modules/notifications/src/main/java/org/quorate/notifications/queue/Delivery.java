@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.notifications.Notification;
 
@@ -22,7 +23,7 @@ import org.quorate.notifications.Notification;
 public record Delivery(
     Notification notification,
     Set<String> delivered,
-    Map<String, String> errors,
+    Map<String, Message> errors,
     int attempts,
     String sender,
     boolean sending,
@@ -79,7 +80,7 @@ public record Delivery(
     return new Delivery(notification, more, errors, attempts, sender, sending, changedMs);
   }
 
-  Delivery failed(Map<String, String> reasons, long nowMs) {
+  Delivery failed(Map<String, Message> reasons, long nowMs) {
     return new Delivery(notification, delivered, reasons, attempts, sender, false, nowMs);
   }
 

@@ -2,11 +2,11 @@ package org.quorate.notifications.queue;
 
 import java.util.Comparator;
 import java.util.Optional;
+import org.quorate.model.json.StoredJson;
 import org.quorate.notifications.Notification;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The stored form of a {@link Delivery}. Fields of later releases are ignored. */
 final class DeliveryJson {
@@ -20,13 +20,13 @@ final class DeliveryJson {
   private DeliveryJson() {}
 
   static String text(Delivery delivery) {
-    return JsonMapper.shared().writeValueAsString(delivery);
+    return StoredJson.text(delivery);
   }
 
   /** Empty if the text is damaged. */
   static Optional<Delivery> parse(String file, String text) {
     try {
-      return Optional.ofNullable(JsonMapper.shared().readValue(text, Delivery.class));
+      return Optional.ofNullable(StoredJson.read(text, Delivery.class));
     } catch (JacksonException damaged) {
       LOG.warn("dropping the damaged notification {}", file);
       return Optional.empty();

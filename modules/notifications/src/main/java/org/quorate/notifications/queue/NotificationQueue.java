@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
@@ -162,7 +163,7 @@ public final class NotificationQueue implements Notifier {
   private void deliver(DeliveryStore store, List<NodeName> senders, Predicate<Delivery> chosen)
       throws IOException, InterruptedException {
     // A target that has failed is not tried again in this pass: each try may take a full timeout.
-    Map<String, String> failing = new HashMap<>();
+    Map<String, Message> failing = new HashMap<>();
     List<Delivery> all = store.all();
     for (Delivery delivery : all) {
       if (chosen.test(delivery) && delivery.isDue(node, senders, clock.millis())) {
@@ -200,13 +201,16 @@ public final class NotificationQueue implements Notifier {
       DeliveryStore store,
       Delivery queued,
       List<Notification> predecessors,
-      Map<String, String> failing)
+      Map<String, Message> failing)
       throws IOException, InterruptedException {
     Notification notification = queued.notification();
     if (notification.mailto().isEmpty() && !isConfigurationReadable()) {
       Delivery waiting = queued.begun(node, clock.millis());
       if (store.replace(queued, waiting)) {
-        end(store, waiting, Map.of("(all)", "/etc/pve is not mounted"));
+        end(
+            store,
+            waiting,
+            Map.of("(all)", Message.of("notification.send.unmounted", "/etc/pve is not mounted")));
       }
       return;
     }
@@ -227,9 +231,9 @@ public final class NotificationQueue implements Notifier {
     if (!targets.isEmpty() && !store.replace(queued, delivery)) {
       return;
     }
-    Map<String, String> errors = new TreeMap<>();
+    Map<String, Message> errors = new TreeMap<>();
     for (Section target : ready) {
-      Optional<String> error = Optional.ofNullable(failing.get(target.id()));
+      Optional<Message> error = Optional.ofNullable(failing.get(target.id()));
       if (error.isEmpty()) {
         error = send(target, notification);
       }
@@ -259,7 +263,7 @@ public final class NotificationQueue implements Notifier {
         || Files.exists(tree.root().resolve(NotificationConfig.FILE));
   }
 
-  private Optional<String> send(Section target, Notification notification)
+  private Optional<Message> send(Section target, Notification notification)
       throws InterruptedException {
     try {
       sender.send(target, notification);
@@ -267,16 +271,20 @@ public final class NotificationQueue implements Notifier {
     } catch (IOException failed) {
       LOG.warn(
           "cannot send a notification to target '{}': {}", target.id(), ErrorText.describe(failed));
-      return Optional.of(ErrorText.describe(failed));
+      return Optional.of(ErrorText.message(failed));
     } catch (RuntimeException unexpected) {
       // It must not stop the other targets. A library's message may contain a secret.
-      String reason = "unexpected " + unexpected.getClass().getName();
+      Message reason =
+          Message.of(
+              "notification.send.unexpected",
+              "unexpected {exception}",
+              unexpected.getClass().getName());
       LOG.warn("cannot send a notification to target '{}': {}", target.id(), reason);
       return Optional.of(reason);
     }
   }
 
-  private void end(DeliveryStore store, Delivery delivery, Map<String, String> errors)
+  private void end(DeliveryStore store, Delivery delivery, Map<String, Message> errors)
       throws IOException {
     if (errors.isEmpty()) {
       store.finish(delivery.notification());

@@ -2,10 +2,11 @@ package org.quorate.notifications.send;
 
 import java.util.Collection;
 import java.util.List;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
 
-/** Describes the failures of the mail and HTTP libraries in one line. */
+/** Keeps a target's secrets out of the description of its failure. */
 final class Failures {
   private static final int REASON_MAX = 200;
 
@@ -25,19 +26,18 @@ final class Failures {
   }
 
   /** The innermost cause, which names what went wrong on the connection. */
-  static String reason(Throwable failure, String... secrets) {
-    Throwable cause = failure;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+  static Message reason(Throwable failure, String... secrets) {
+    Throwable cause = ErrorText.innermost(failure);
     if (cause instanceof java.net.UnknownHostException) {
-      return "cannot resolve the host name";
+      return Message.of("notification.send.unresolved", "cannot resolve the host name");
     }
     if (cause instanceof java.security.GeneralSecurityException) {
-      return "the server's certificate is not trusted for this host name: add its CA with update-ca-certificates";
+      return Message.of(
+          "notification.send.untrusted",
+          "the server's certificate is not trusted for this host name: add its CA with update-ca-certificates");
     }
     String text =
         masked(ErrorText.describe(cause), List.of(secrets)).replaceAll("\\p{Cntrl}+", " ").strip();
-    return text.substring(0, Math.min(text.length(), REASON_MAX));
+    return Message.verbatim(text.substring(0, Math.min(text.length(), REASON_MAX)));
   }
 }

@@ -30,9 +30,11 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.util.Timeout;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.tls.HttpProxy;
 import org.quorate.notifications.config.NamedValue;
 import org.quorate.notifications.template.RenderedMessage;
@@ -76,7 +78,8 @@ final class HttpSender {
       deliver(text -> webhookRequest(target, values, text), proxy, message);
     } catch (IOException failed) {
       // A secret may be part of the host name.
-      throw new IOException(Failures.masked(ErrorText.describe(failed), values.values()));
+      throw new ExplainedIOException(
+          ErrorText.message(failed).replacing(text -> Failures.masked(text, values.values())));
     }
   }
 
@@ -139,8 +142,12 @@ final class HttpSender {
       }
     }
     if (status / 100 != 2) {
-      throw new IOException(
-          "%s returned HTTP status %d".formatted(whole.getAuthority().getHostName(), status));
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.http-status",
+              "{host} returned HTTP status {status}",
+              whole.getAuthority().getHostName(),
+              status));
     }
   }
 
@@ -156,18 +163,23 @@ final class HttpSender {
     try {
       return new HttpUriRequestBase(method, new URI(new URI(url).toASCIIString()));
     } catch (IllegalArgumentException invalid) {
-      throw new IOException("the URL has an invalid host or port");
+      throw new ExplainedIOException(
+          Message.of("notification.send.url-host", "the URL has an invalid host or port"));
     } catch (java.net.URISyntaxException invalid) {
-      throw new IOException(
-          "the URL is invalid at position %d: use {{ url-encode NAME }} for variables"
-              .formatted(invalid.getIndex()));
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.url-invalid",
+              "the URL is invalid at position {position}: use {helper} for variables",
+              invalid.getIndex(),
+              "{{ url-encode NAME }}"));
     }
   }
 
   /** Returns the HTTP status. */
   private int send(HttpUriRequestBase request, Optional<HttpProxy> proxy) throws IOException {
     if (request.getAuthority() == null) {
-      throw new IOException("the URL has an invalid host or port");
+      throw new ExplainedIOException(
+          Message.of("notification.send.url-host", "the URL has an invalid host or port"));
     }
     String host = request.getAuthority().getHostName();
     moveCredentialsToHeader(request);
@@ -182,10 +194,13 @@ final class HttpSender {
       status = response.getCode();
       request.cancel(); // the body is not needed, and may be endless
     } catch (IOException | IllegalArgumentException | IllegalStateException failed) {
-      throw new IOException(
-          host
-              + ": "
-              + (request.isCancelled() ? "the request timed out" : Failures.reason(failed)));
+      throw new ExplainedIOException(
+          Message.verbatim(host)
+              .then(
+                  ": ",
+                  request.isCancelled()
+                      ? Message.of("notification.send.timeout", "the request timed out")
+                      : Failures.reason(failed)));
     } finally {
       deadline.cancel(false);
     }

@@ -2,7 +2,6 @@ package org.quorate.notifications.send;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
 import jakarta.mail.Transport;
@@ -24,11 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.config.MailAddress;
@@ -59,24 +60,35 @@ final class MailSender {
   void bySendmail(Envelope envelope, RenderedMessage message)
       throws IOException, InterruptedException {
     if (!Files.isExecutable(sendmail)) {
-      throw new IOException(
-          "%s is not installed on node %s: install a mail transfer agent such as postfix, or use an SMTP target"
-              .formatted(sendmail, node));
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.no-sendmail",
+              "{program} is not installed on node {node}: install a mail transfer agent such as postfix, or use an SMTP target",
+              sendmail,
+              node));
     }
     ByteArrayOutputStream mail = new ByteArrayOutputStream();
     try {
       compose(Session.getInstance(new Properties()), envelope, message).writeTo(mail);
     } catch (MessagingException invalid) {
-      throw new IOException("cannot compose the mail: " + ErrorText.describe(invalid), invalid);
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.compose",
+              "cannot compose the mail: {cause}",
+              ErrorText.message(invalid)),
+          invalid);
     }
     List<String> argv =
         new ArrayList<>(List.of(sendmail.toString(), "-i", "-f", envelope.from(), "--"));
     argv.addAll(envelope.recipients());
     Program.Result result = Program.run(argv, mail.toString(UTF_8).replace("\r\n", "\n"), timeout);
     if (result.exitCode() != 0) {
-      throw new IOException(
-          "sendmail exited with code %d: %s"
-              .formatted(result.exitCode(), Quoted.of(result.errors())));
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.sendmail-failed",
+              "sendmail exited with code {code}: {output}",
+              result.exitCode(),
+              Quoted.of(result.errors())));
     }
   }
 
@@ -118,14 +130,14 @@ final class MailSender {
             Failures.reason(partly));
       }
     } catch (MessagingException failed) {
-      throw new IOException(
-          "SMTP server %s port %d: %s"
-              .formatted(
-                  server,
-                  port,
-                  Failures.reason(
-                      failed,
-                      loginForms(user.orElse(""), password.map(Secret::reveal).orElse("")))));
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.smtp",
+              "SMTP server {server} port {port}: {cause}",
+              server,
+              port,
+              Failures.reason(
+                  failed, loginForms(user.orElse(""), password.map(Secret::reveal).orElse("")))));
     }
   }
 
@@ -177,7 +189,7 @@ final class MailSender {
     from.setPersonal(envelope.author(), CHARSET);
     mail.setFrom(from);
     for (String recipient : envelope.recipients()) {
-      mail.addRecipient(Message.RecipientType.TO, MailAddress.parse(recipient));
+      mail.addRecipient(MimeMessage.RecipientType.TO, MailAddress.parse(recipient));
     }
     mail.setSubject(message.title(), CHARSET);
     mail.setHeader(

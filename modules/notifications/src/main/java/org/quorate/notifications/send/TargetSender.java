@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -20,6 +21,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.tls.HostTrust;
 import org.quorate.model.tls.HttpProxy;
 import org.quorate.model.tree.Tree;
@@ -43,6 +45,10 @@ public final class TargetSender {
   public static final String DIRECT_MAIL = "(mailto)";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Message NO_ADDRESS =
+      Message.of(
+          "notification.send.no-address",
+          "none of its users has an email address: set one with 'pveum user modify USER --email ADDRESS'");
   private static final String AUTHOR = "Quorate";
 
   /** Finds the email addresses of users. */
@@ -107,15 +113,24 @@ public final class TargetSender {
    */
   public boolean canAlert(EventType type) throws IOException {
     return NotificationConfig.read(tree).possibleRoutes(type, Severity.ERROR).stream()
-        .filter(target -> NotificationConfig.error(target).isEmpty())
-        .anyMatch(
-            target ->
-                switch (EntryType.of(target).orElseThrow()) {
-                  case SENDMAIL -> hasSendmail() && !recipients(target).isEmpty();
-                  case SMTP -> !recipients(target).isEmpty();
-                  case GOTIFY, WEBHOOK -> true;
-                  case MATCHER -> false;
-                });
+        .anyMatch(target -> whyUnusable(target).isEmpty());
+  }
+
+  /** Why a target can reach nobody from this node. It quotes none of the target's settings. */
+  public Optional<Message> whyUnusable(Section target) {
+    if (NotificationConfig.error(target).isPresent()) {
+      return Optional.of(Message.of("notification.target.invalid", "its configuration is invalid"));
+    }
+    EntryType type = EntryType.of(target).orElseThrow();
+    if ((type == EntryType.SENDMAIL || type == EntryType.SMTP) && recipients(target).isEmpty()) {
+      return Optional.of(
+          Message.of("notification.target.no-address", "none of its users has an email address"));
+    }
+    return type == EntryType.SENDMAIL && !hasSendmail()
+        ? Optional.of(
+            Message.of(
+                "notification.target.no-sendmail", "node {node} has no mail transfer agent", node))
+        : Optional.empty();
   }
 
   /** Whether this node has a mail transfer agent. */
@@ -133,9 +148,11 @@ public final class TargetSender {
    */
   public void send(Section target, Notification notification)
       throws IOException, InterruptedException {
-    Optional<String> error = NotificationConfig.error(target);
+    Optional<Message> error = NotificationConfig.error(target);
     if (error.isPresent()) {
-      throw new IOException("its configuration is invalid: " + error.get());
+      throw new ExplainedIOException(
+          Message.of(
+              "notification.send.invalid", "its configuration is invalid: {cause}", error.get()));
     }
     RenderedMessage message = RenderedMessage.of(notification, tree);
     try {
@@ -158,7 +175,10 @@ public final class TargetSender {
                 secrets
                     .get("token")
                     .map(Secret::of)
-                    .orElseThrow(() -> new IOException("it has no token")),
+                    .orElseThrow(
+                        () ->
+                            new ExplainedIOException(
+                                Message.of("notification.send.no-token", "it has no token"))),
                 HttpProxy.of(datacenter),
                 message);
         case WEBHOOK ->
@@ -166,7 +186,7 @@ public final class TargetSender {
         case MATCHER -> throw new IOException("it is a matcher");
       }
     } catch (InvalidInput invalid) {
-      throw new IOException(ErrorText.describe(invalid), invalid);
+      throw new ExplainedIOException(ErrorText.message(invalid), invalid);
     }
   }
 
@@ -191,8 +211,7 @@ public final class TargetSender {
   private MailSender.Envelope envelope(Section target, String datacenter) throws IOException {
     List<String> recipients = recipients(target);
     if (recipients.isEmpty()) {
-      throw new IOException(
-          "none of its users has an email address: set one with 'pveum user modify USER --email ADDRESS'");
+      throw new ExplainedIOException(NO_ADDRESS);
     }
     String from =
         target
@@ -218,7 +237,10 @@ public final class TargetSender {
                 () ->
                     new Refused(
                         Refused.Reason.NOT_FOUND,
-                        "target '" + Quoted.of(name) + "' does not exist"));
+                        Message.of(
+                            "notification.target.missing",
+                            "target '{name}' does not exist",
+                            Quoted.of(name))));
     try {
       send(
           target,
@@ -234,7 +256,11 @@ public final class TargetSender {
               .withData(Map.of("target", name)));
     } catch (IOException failed) {
       throw new Refused(
-          "cannot send to target '%s': %s".formatted(name, ErrorText.describe(failed)));
+          Message.of(
+              "notification.test-failed",
+              "cannot send to target '{name}': {cause}",
+              name,
+              ErrorText.message(failed)));
     }
   }
 }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 
 /** Renders Handlebars templates. They can read their variables and nothing else. */
 public final class Templates {
@@ -74,7 +76,9 @@ public final class Templates {
     try {
       var compiled = TEXT.compileInline(separateBraces(template));
     } catch (IOException | RuntimeException | StackOverflowError invalid) {
-      throw new InvalidInput("the template of '" + what + "' is invalid" + where(invalid));
+      throw new InvalidInput(
+          Message.of("notification.template.invalid", "the template of '{option}' is invalid", what)
+              .then(" ", where(invalid)));
     }
   }
 
@@ -101,7 +105,9 @@ public final class Templates {
           .apply(Context.newBuilder(variables).resolver(MapValueResolver.INSTANCE).build(), out);
       return out.text.toString();
     } catch (IOException | RuntimeException | StackOverflowError failed) {
-      throw new IOException("cannot render the template" + where(failed));
+      throw new ExplainedIOException(
+          Message.of("notification.template.failed", "cannot render the template")
+              .then(" ", where(failed)));
     }
   }
 
@@ -110,10 +116,14 @@ public final class Templates {
     return TAG_BEFORE_BRACE.matcher(template).replaceAll("$0{{! }}");
   }
 
-  private static String where(Throwable failure) {
+  private static Message where(Throwable failure) {
     return failure instanceof HandlebarsException known && known.getError() != null
-        ? " at line %d, column %d".formatted(known.getError().line, known.getError().column)
-        : "";
+        ? Message.of(
+            "notification.template.position",
+            "at line {line}, column {column}",
+            known.getError().line,
+            known.getError().column)
+        : Message.EMPTY;
   }
 
   private static final class NoFiles extends AbstractTemplateLoader {

@@ -10,12 +10,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.node.HostReadings;
 import org.quorate.health.node.NodeReporter;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.CommandRunner;
 import org.quorate.operations.schedule.Scheduler;
 import org.quorate.update.AgentStatus;
@@ -46,7 +50,8 @@ public final class UpdateAgent {
   private final LongSupplier nanos;
 
   /** The answer to the current attempt; replaced when an order ends or another attempt begins. */
-  private AgentStatus status = new AgentStatus("", "", NodeOrder.NONE, "", Map.of(), false);
+  private AgentStatus status =
+      new AgentStatus("", "", NodeOrder.NONE, Message.EMPTY, Map.of(), false);
 
   /** Since when it was published in every round, by the monotonic clock; empty after a gap. */
   private OptionalLong reportingSinceNanos = OptionalLong.empty();
@@ -72,16 +77,24 @@ public final class UpdateAgent {
     scheduler.after("update-agent", INTERVAL, INTERVAL, this::run);
   }
 
-  /** Whether a run has emptied this node, so that a boot must not start its guests. */
-  public boolean isEmptied() {
+  /**
+   * Whether a run has emptied this node, so that a boot must not start its guests; empty while that
+   * is unknown.
+   */
+  public Optional<Boolean> isEmptied() {
     try {
-      return file.read()
-          .filter(run -> !run.state().hasEnded())
-          .flatMap(UpdateRun::current)
-          .filter(node -> node.node().equals(host.name().value()) && node.step().isEmptied())
-          .isPresent();
-    } catch (IOException unreadable) {
-      return false;
+      boolean emptied =
+          file.read()
+              .filter(run -> !run.state().hasEnded())
+              .flatMap(UpdateRun::current)
+              .filter(node -> node.node().equals(host.name().value()) && node.step().isEmptied())
+              .isPresent();
+      // An unmounted or outdated /etc/pve shows no run.
+      ClusterInfo info = cluster.info();
+      return Optional.of(emptied).filter(_ -> !info.clustered() || info.quorate());
+    } catch (IOException | Refused unreadable) {
+      LOG.debug("cannot read the rolling update: {}", ErrorText.describe(unreadable));
+      return Optional.empty();
     }
   }
 
@@ -100,7 +113,12 @@ public final class UpdateAgent {
     if (!status.attemptId().equals(run.attemptId())) {
       status =
           new AgentStatus(
-              host.readings().bootId(), run.attemptId(), NodeOrder.NONE, "", Map.of(), false);
+              host.readings().bootId(),
+              run.attemptId(),
+              NodeOrder.NONE,
+              Message.EMPTY,
+              Map.of(),
+              false);
       sinceNanos = nanos.getAsLong();
     }
     publish();
@@ -120,7 +138,7 @@ public final class UpdateAgent {
                 status.bootId(),
                 status.attemptId(),
                 status.done(),
-                ErrorText.describe(failed),
+                ErrorText.message(failed),
                 Map.of(),
                 false);
       }
@@ -149,15 +167,17 @@ public final class UpdateAgent {
   private void install(UpdateRun run) throws IOException, InterruptedException {
     PackageInstaller.Staged staged = installer.staged();
     if (!staged.runId().equals(run.id())) {
-      throw new IOException(
-          "its list of downloaded packages is gone: abort this run, and start another");
+      throw new ExplainedIOException(
+          Message.of(
+              "update.downloads-gone",
+              "its list of downloaded packages is gone: abort this run, and start another"));
     }
     if (!staged.finished().equals(run.attemptId())) {
       installer.begin(run.attemptId());
     } else if (staged.error().isEmpty()) {
       done(NodeOrder.INSTALL, List.of());
     } else {
-      throw new IOException(staged.error());
+      throw new ExplainedIOException(staged.error());
     }
   }
 
@@ -173,7 +193,7 @@ public final class UpdateAgent {
             status.bootId(),
             status.attemptId(),
             order,
-            "",
+            Message.EMPTY,
             versions,
             order == NodeOrder.DOWNLOAD ? installer.clusterVersions() : Map.of(),
             reboot,
@@ -182,7 +202,7 @@ public final class UpdateAgent {
 
   /** Repeated, because quorate-clusterfs forgets status values when it restarts. */
   private void publish() throws IOException {
-    byte[] value = CompressedJson.bytes(status);
+    byte[] value = CompressedJson.codedBytes(status);
     if (!Arrays.equals(
         value, cluster.view().published(host.name(), AgentStatus.KEY).orElse(null))) {
       host.publisher().publish(AgentStatus.KEY, value);

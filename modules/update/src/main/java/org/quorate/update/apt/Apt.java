@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.CommandRunner;
 import org.quorate.model.process.Program;
 
@@ -46,10 +47,12 @@ public record Apt(CommandRunner host) {
           if (result.exitCode() != 0) {
             String errors =
                 reason(result).replaceAll("://[^/\\s]*@", "://").replaceAll("\\s+", " ");
-            throw new IOException(
-                argv.getFirst()
-                    + " failed: "
-                    + errors.substring(Math.max(0, errors.length() - 500)));
+            throw new ExplainedIOException(
+                Message.of(
+                    "apt.program-failed",
+                    "{program} failed: {output}",
+                    argv.getFirst(),
+                    errors.substring(Math.max(0, errors.length() - 500))));
           }
           return result.output();
         });
@@ -74,16 +77,16 @@ public record Apt(CommandRunner host) {
    */
   public List<PackageChange> changes(String file) throws IOException, InterruptedException {
     if (!file.isEmpty() && !Files.isRegularFile(Path.of(file))) {
-      throw new IOException(
-          file + " does not exist on this node: copy it to every node, or to a shared storage");
+      throw new ExplainedIOException(missingFile(file));
     }
     List<PackageChange> changes = simulate(file);
     for (PackageChange change : changes) {
       if (change.version().isEmpty() && ESSENTIAL.matcher(change.name()).matches()) {
-        throw new IOException(
-            "the upgrade would remove the package "
-                + change.name()
-                + ": check the repositories of this node");
+        throw new ExplainedIOException(
+            Message.of(
+                "apt.removes-essential",
+                "the upgrade would remove the package {name}: check the repositories of this node",
+                change.name()));
       }
     }
     return changes;
@@ -149,7 +152,7 @@ public record Apt(CommandRunner host) {
   }
 
   /** The rows of {@code GET /nodes/{node}/apt/update}. */
-  public List<Map<String, Object>> updates() throws IOException, InterruptedException {
+  public List<AptPackage> updates() throws IOException, InterruptedException {
     List<PackageChange> changes =
         simulate("").stream()
             .filter(
@@ -167,53 +170,51 @@ public record Apt(CommandRunner host) {
           .forEach(fields -> records.put(fields.get("Package"), fields));
     }
     return changes.stream()
-        .map(change -> row(change, records.getOrDefault(change.name().split(":", 2)[0], Map.of())))
+        .map(
+            change ->
+                row(change, records.getOrDefault(change.name().split(":", 2)[0], Map.of()), false))
         .toList();
   }
 
   /** The rows of {@code GET /nodes/{node}/apt/versions}. */
-  public List<Map<String, Object>> versions() throws IOException, InterruptedException {
+  public List<AptPackage> versions() throws IOException, InterruptedException {
     Map<String, PackageChange> upgrades =
         simulate("").stream()
             .filter(change -> !change.version().isEmpty())
             .collect(Collectors.toMap(PackageChange::name, change -> change, (first, _) -> first));
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<AptPackage> rows = new ArrayList<>();
     for (Map<String, String> fields : status()) {
       String name = fields.getOrDefault("Package", "");
       String version = fields.getOrDefault("Version", "");
       if (IMPORTANT.matcher(name).matches()) {
-        Map<String, Object> row =
+        rows.add(
             row(
                 upgrades.getOrDefault(name, new PackageChange(name, version, version, "unknown")),
-                fields);
-        row.put("CurrentState", "Installed");
-        if (name.equals("quorate")) {
-          row.put("RunningKernel", System.getProperty("os.version"));
-        }
-        rows.add(row);
+                fields,
+                true));
       }
     }
     return rows;
   }
 
-  private static Map<String, Object> row(PackageChange change, Map<String, String> fields) {
+  private static AptPackage row(
+      PackageChange change, Map<String, String> fields, boolean withState) {
     String[] description =
         fields
             .getOrDefault("Description", fields.getOrDefault("Description-en", ""))
             .split("\n", 2);
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("Package", change.name());
-    row.put("Title", description[0]);
-    row.put("Description", description[description.length - 1]);
-    if (!change.oldVersion().isEmpty()) {
-      row.put("OldVersion", change.oldVersion());
-    }
-    row.put("Version", change.version());
-    row.put("Origin", change.origin());
-    row.put("Arch", fields.getOrDefault("Architecture", ""));
-    row.put("Priority", fields.getOrDefault("Priority", ""));
-    row.put("Section", fields.getOrDefault("Section", ""));
-    return row;
+    return new AptPackage(
+        change.name(),
+        description[0],
+        description[description.length - 1],
+        Optional.of(change.oldVersion()).filter(version -> !version.isEmpty()),
+        change.version(),
+        change.origin(),
+        fields.getOrDefault("Architecture", ""),
+        fields.getOrDefault("Priority", ""),
+        fields.getOrDefault("Section", ""),
+        withState ? "Installed" : null,
+        withState && change.name().equals("quorate") ? System.getProperty("os.version") : null);
   }
 
   public String changelog(String name, Optional<String> version)
@@ -225,5 +226,12 @@ public record Apt(CommandRunner host) {
             "changelog",
             "--",
             name + version.map(text -> "=" + text).orElse("")));
+  }
+
+  static Message missingFile(String file) {
+    return Message.of(
+        "apt.file-missing",
+        "{file} does not exist on this node: copy it to every node, or to a shared storage",
+        file);
   }
 }

@@ -27,11 +27,7 @@ public record AptRefresh(NodeName node, Apt apt, Notifier notifier, InstantSourc
     }
     List<List<String>> rows =
         apt.updates().stream()
-            .map(
-                row ->
-                    Stream.of("Package", "OldVersion", "Version")
-                        .map(key -> String.valueOf(row.getOrDefault(key, "")))
-                        .toList())
+            .map(row -> List.of(row.name(), row.oldVersion().orElse(""), row.version()))
             .toList();
     log.line(Words.count(rows.size(), "package") + " can be updated");
     if (notify && !rows.isEmpty()) {

@@ -1,6 +1,7 @@
 package org.quorate.update.apt;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,15 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.health.Words;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.json.StoredJson;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Installs downloaded packages. dpkg runs in a systemd unit of its own, because upgrading Quorate
@@ -34,7 +37,8 @@ public final class PackageInstaller {
           .retriedEvery(Duration.ofSeconds(2));
 
   private static final String UNIT = "quorate-package-install.service";
-  private static final String LOG_HINT = "see 'journalctl -u quorate-package-install' on that node";
+  private static final Message LOG_HINT =
+      Message.of("apt.see-log", "see 'journalctl -u quorate-package-install' on that node");
   private static final List<String> KEEP_CONFIGURATION =
       List.of("--force-confdef", "--force-confold");
 
@@ -46,8 +50,8 @@ public final class PackageInstaller {
    * @param error why it failed; empty text otherwise
    */
   public record Staged(
-      String runId, List<PackageChange> changes, String file, String finished, String error) {
-    static final Staged NONE = new Staged("", List.of(), "", "", "");
+      String runId, List<PackageChange> changes, String file, String finished, Message error) {
+    static final Staged NONE = new Staged("", List.of(), "", "", Message.EMPTY);
   }
 
   private final Apt apt;
@@ -71,8 +75,11 @@ public final class PackageInstaller {
 
   public Staged staged() throws IOException {
     try {
-      return JsonMapper.shared()
-          .readValue(ReadLimit.DEFAULT.readBytes(directory.resolve("staged.json")), Staged.class);
+      return StoredJson.read(
+          new String(
+              ReadLimit.DEFAULT.readBytes(directory.resolve("staged.json")),
+              StandardCharsets.UTF_8),
+          Staged.class);
     } catch (NoSuchFileException | JacksonException none) {
       return Staged.NONE;
     }
@@ -82,7 +89,7 @@ public final class PackageInstaller {
   public void store(Staged staged) throws IOException {
     Files.createDirectories(directory);
     DurableFile.write(
-        directory.resolve("staged.json"), JsonMapper.shared().writeValueAsBytes(staged));
+        directory.resolve("staged.json"), StoredJson.text(staged).getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -107,16 +114,14 @@ public final class PackageInstaller {
         DurableFile.sync(path);
         copy = path.toString();
       } catch (NoSuchFileException missing) {
-        throw new IOException(
-            file + " does not exist on this node: copy it to every node, or to a shared storage",
-            missing);
+        throw new ExplainedIOException(Apt.missingFile(file), missing);
       }
     }
     List<PackageChange> changes = apt.changes(copy);
     if (!changes.isEmpty()) {
       apt.download(Apt.arguments(changes, copy));
     }
-    store(new Staged(runId, changes, copy, "", ""));
+    store(new Staged(runId, changes, copy, "", Message.EMPTY));
     return changes;
   }
 
@@ -171,13 +176,24 @@ public final class PackageInstaller {
   private void finish(Operation operation, Staged staged, boolean succeeded, Progress log)
       throws IOException, InterruptedException {
     List<String> missing = apt.missing(staged.changes()).stream().map(PackageChange::name).toList();
-    String error =
+    Message error =
         !succeeded
-            ? "apt-get failed: " + LOG_HINT + ". If it no longer finds a version, start a new run"
-            : missing.isEmpty() ? "" : "not installed: " + Words.list(missing) + "; " + LOG_HINT;
+            ? Message.of(
+                "apt.install-failed",
+                "apt-get failed: {hint}. If it no longer finds a version, start a new run",
+                LOG_HINT)
+            : missing.isEmpty()
+                ? Message.EMPTY
+                : Message.of(
+                    "apt.not-installed",
+                    "not installed: {packages}; {hint}",
+                    Words.listed(missing),
+                    LOG_HINT);
     store(new Staged(staged.runId(), staged.changes(), staged.file(), operation.subject(), error));
     log.line(
-        error.isEmpty() ? "installed " + Words.count(staged.changes().size(), "package") : error);
+        error.isEmpty()
+            ? "installed " + Words.count(staged.changes().size(), "package")
+            : error.text());
     removeUnit();
   }
 

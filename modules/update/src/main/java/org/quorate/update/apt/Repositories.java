@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -24,6 +25,9 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.tree.TextDigest;
+import org.quorate.update.apt.AptRepositories.AptFile;
+import org.quorate.update.apt.AptRepositories.AptOption;
+import org.quorate.update.apt.AptRepositories.AptRepository;
 
 /**
  * The repositories of sources.list(5), in both of its formats.
@@ -59,18 +63,15 @@ public record Repositories(Path directory) {
   }
 
   /** The answer of {@code GET /nodes/{node}/apt/repositories}. Credentials in URLs are masked. */
-  public Map<String, Object> data() throws IOException {
+  public AptRepositories data() throws IOException {
     SortedMap<Path, String> files = files();
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<AptFile> rows = new ArrayList<>();
     files.forEach(
         (path, text) ->
             rows.add(
-                Map.of(
-                    "path",
+                new AptFile(
                     path.toString(),
-                    "file-type",
                     isDeb822(path) ? "sources" : "list",
-                    "repositories",
                     isDeb822(path)
                         ? Stanzas.parse(text).stream().map(Repositories::stanza).toList()
                         : text.lines()
@@ -78,17 +79,8 @@ public record Repositories(Path directory) {
                             .filter(Matcher::matches)
                             .map(Repositories::line)
                             .toList())));
-    return Map.of(
-        "digest",
-        TextDigest.of(files.toString()),
-        "files",
-        rows,
-        "errors",
-        List.of(),
-        "infos",
-        List.of(),
-        "standard-repos",
-        List.of());
+    return new AptRepositories(
+        TextDigest.of(files.toString()), rows, List.of(), List.of(), List.of());
   }
 
   private static List<String> words(@Nullable String text) {
@@ -97,46 +89,31 @@ public record Repositories(Path directory) {
         : List.of(text.strip().replaceAll("://[^/\\s]*@", "://" + Secret.MASK + "@").split("\\s+"));
   }
 
-  private static Map<String, Object> line(Matcher line) {
-    return Map.of(
-        "FileType",
+  private static AptRepository line(Matcher line) {
+    return new AptRepository(
         "list",
-        "Enabled",
-        line.group(1) == null ? 1 : 0,
-        "Types",
+        line.group(1) == null,
         words(line.group(2)),
-        "URIs",
         words(line.group(4)),
-        "Suites",
         words(line.group(5)),
-        "Components",
         words(line.group(6)),
-        "Options",
         words(line.group(3)).stream()
             .map(option -> option.split("=", 2))
-            .map(
-                pair -> Map.of("Key", pair[0], "Values", List.of(pair[pair.length - 1].split(","))))
+            .map(pair -> new AptOption(pair[0], List.of(pair[pair.length - 1].split(","))))
             .toList());
   }
 
-  private static Map<String, Object> stanza(Map<String, String> fields) {
-    return Map.of(
-        "FileType",
+  private static AptRepository stanza(Map<String, String> fields) {
+    return new AptRepository(
         "sources",
-        "Enabled",
-        Flag.isOff(fields.getOrDefault("Enabled", "yes")) ? 0 : 1,
-        "Types",
+        !Flag.isOff(fields.getOrDefault("Enabled", "yes")),
         words(fields.get("Types")),
-        "URIs",
         words(fields.get("URIs")),
-        "Suites",
         words(fields.get("Suites")),
-        "Components",
         words(fields.get("Components")),
-        "Options",
         fields.entrySet().stream()
             .filter(field -> !MAIN_FIELDS.contains(field.getKey().toLowerCase(Locale.ROOT)))
-            .map(field -> Map.of("Key", field.getKey(), "Values", words(field.getValue())))
+            .map(field -> new AptOption(field.getKey(), words(field.getValue())))
             .toList());
   }
 
@@ -152,7 +129,11 @@ public record Repositories(Path directory) {
             .orElseThrow(
                 () ->
                     Refused.parameter(
-                        "path", "'" + Quoted.of(file) + "' is not a repository file of this node"));
+                        "path",
+                        Message.of(
+                            "apt.unknown-file",
+                            "'{file}' is not a repository file of this node",
+                            Quoted.of(file))));
     List<String> parts =
         new ArrayList<>(
             List.of(
@@ -169,7 +150,12 @@ public record Repositories(Path directory) {
             .skip(index)
             .findFirst()
             .orElseThrow(
-                () -> Refused.parameter("index", "the file has no repository with this index"));
+                () ->
+                    Refused.parameter(
+                        "index",
+                        Message.of(
+                            "apt.unknown-repository",
+                            "the file has no repository with this index")));
     String part = parts.get(at);
     parts.set(
         at,

@@ -16,8 +16,11 @@ import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.json.JsonData;
 import org.quorate.update.Placement;
 import org.quorate.update.UpdateFacts;
 
@@ -32,8 +35,11 @@ final class Destinations {
       String node,
       GuestType type,
       Placement.Candidate candidate,
-      Set<String> unknown,
+      Set<Message> unknown,
       long timeMs) {}
+
+  /** The part of a node's verdict that VMs and containers have in common. */
+  private record Objections(List<Message> reasons) {}
 
   private final UpdateContext context;
 
@@ -58,26 +64,44 @@ final class Destinations {
             .contains(String.valueOf(row.get("hastate")));
   }
 
-  static String whyBusy(Map<String, Object> row) {
+  static Message whyBusy(Map<String, Object> row) {
     VmId vmid = new VmId((int) number(row, "vmid"));
     GuestType type = GuestType.ofRow(row);
     Object state = row.getOrDefault(GuestState.QMP_STATUS, "running");
     if ("held".equals(row.get("hastate"))) {
-      return type.label(vmid) + " is held: wait until its node has renewed its HA lease";
+      return Message.of(
+          "update.guest.held",
+          "{guest} is held: wait until its node has renewed its HA lease",
+          type.label(vmid));
     }
     if (row.containsKey(GuestState.LOCK_TASK)) {
-      return "%s is locked (%s) by the task '%s': wait until it has finished"
-          .formatted(type.label(vmid), row.get("lock"), row.get(GuestState.LOCK_TASK));
+      return Message.of(
+          "update.guest.task",
+          "{guest} is locked ({lock}) by the task '{task}': wait until it has finished",
+          type.label(vmid),
+          row.get("lock"),
+          row.get(GuestState.LOCK_TASK));
     }
     if (row.containsKey("lock")) {
-      return "%s is locked (%s): wait for its task, or remove a stale lock with '%s'"
-          .formatted(type.label(vmid), row.get("lock"), type.command("unlock", vmid));
+      return Message.of(
+          "update.guest.locked",
+          "{guest} is locked ({lock}): wait for its task, or remove a stale lock with '{command}'",
+          type.label(vmid),
+          row.get("lock"),
+          type.command("unlock", vmid));
     }
     return "running".equals(row.get("status")) && !canMigrate(row)
-        ? "%s is in state '%s': run '%s', or stop it"
-            .formatted(type.label(vmid), state, type.command("resume", vmid))
-        : "%s is in HA state '%s': wait until that has ended"
-            .formatted(type.label(vmid), row.get("hastate"));
+        ? Message.of(
+            "update.guest.halted",
+            "{guest} is in state '{state}': run '{command}', or stop it",
+            type.label(vmid),
+            state,
+            type.command("resume", vmid))
+        : Message.of(
+            "update.guest.ha-state",
+            "{guest} is in HA state '{state}': wait until that has ended",
+            type.label(vmid),
+            row.get("hastate"));
   }
 
   static long number(Map<String, Object> row, String key) {
@@ -101,10 +125,10 @@ final class Destinations {
         free.put(name, number(row, "maxmem") - number(row, "mem"));
       }
     }
-    Map<String, String> held = new HashMap<>();
+    Map<String, Message> held = new HashMap<>();
     context.evacuation().left(new NodeName(node)).stream()
         .filter(guest -> guest.managed() && guest.stays())
-        .forEach(guest -> held.put(guest.sid().name(), guest.why()));
+        .forEach(guest -> held.put(guest.sid().name(), Message.verbatim(guest.why())));
     LiveImpairments impairments = new LiveImpairments(cluster.ha(), cluster.view());
     List<Placement.Candidate> candidates = new ArrayList<>();
     for (Map<String, Object> row : cluster.resources().guestRows()) {
@@ -112,7 +136,7 @@ final class Destinations {
         int vmid = (int) number(row, "vmid");
         long memory = number(row, "mem") > 0 ? number(row, "mem") : number(row, "maxmem");
         long required = number(row, "maxmem");
-        String why = held.get(Integer.toString(vmid));
+        Message why = held.get(Integer.toString(vmid));
         Optional<Placement.Candidate> candidate =
             why == null
                 ? ask(node, GuestType.ofRow(row), vmid, memory, required)
@@ -142,7 +166,7 @@ final class Destinations {
       Placement.Candidate guest, GuestType type, LiveImpairments impairments) throws IOException {
     Set<String> targets = new HashSet<>(guest.targets());
     Set<String> avoided = new HashSet<>();
-    String obstacle = guest.obstacle();
+    Message obstacle = guest.obstacle();
     for (String target : guest.targets()) {
       LiveImpairments.Objection objection =
           impairments
@@ -150,7 +174,7 @@ final class Destinations {
               .orElse(null);
       if (objection != null && objection.barred()) {
         targets.remove(target);
-        obstacle = objection.text();
+        obstacle = Message.verbatim(objection.text());
       } else if (objection != null && objection.avoided()) {
         avoided.add(target);
       }
@@ -163,11 +187,12 @@ final class Destinations {
   private void requireCertain(List<Asked> unplaced) throws IOException {
     for (Asked asked : unplaced) {
       if (!asked.unknown().isEmpty()) {
-        throw new IOException(
-            "cannot tell where %s can migrate: %s"
-                .formatted(
-                    asked.type().label(new VmId(asked.candidate().vmid())),
-                    String.join("; ", asked.unknown())));
+        throw new ExplainedIOException(
+            Message.of(
+                "update.guest.targets-unknown",
+                "cannot tell where {guest} can migrate: {reasons}",
+                asked.type().label(new VmId(asked.candidate().vmid())),
+                Message.joined("; ", asked.unknown())));
       }
     }
     if (!unplaced.isEmpty()) {
@@ -203,20 +228,20 @@ final class Destinations {
         field(told, "allowed_nodes") instanceof List<?> names
             ? names.stream().map(String::valueOf).collect(Collectors.toSet())
             : Set.of();
-    Set<String> reasons = targets.isEmpty() ? reasons(told, "not_allowed_nodes") : Set.of();
-    Set<String> unknown = reasons(told, "unknown_nodes");
+    Set<Message> reasons = targets.isEmpty() ? reasons(told, "not_allowed_nodes") : Set.of();
+    Set<Message> unknown = reasons(told, "unknown_nodes");
     Placement.Candidate candidate =
-        new Placement.Candidate(vmid, memory, required, targets, String.join("; ", reasons));
+        new Placement.Candidate(vmid, memory, required, targets, Message.joined("; ", reasons));
     answers.put(vmid, new Asked(node, type, candidate, unknown, nowMs));
     return Optional.of(candidate).filter(_ -> !targets.isEmpty() || isSettledOn(node, vmid));
   }
 
-  private static Set<String> reasons(Map<?, ?> answer, String key) {
-    Set<String> reasons = new LinkedHashSet<>();
+  private static Set<Message> reasons(Map<?, ?> answer, String key) {
+    Set<Message> reasons = new LinkedHashSet<>();
     if (field(answer, key) instanceof Map<?, ?> nodes) {
       for (Object node : nodes.values()) {
-        if (node instanceof Map<?, ?> why && why.get("reasons") instanceof List<?> texts) {
-          texts.forEach(text -> reasons.add(String.valueOf(text)));
+        if (node instanceof Map<?, ?> why && why.get("reasons") instanceof List<?>) {
+          reasons.addAll(JsonData.read(why, Objections.class).reasons());
         }
       }
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
 import org.quorate.model.io.ErrorText;
 
@@ -19,7 +20,7 @@ final class GuestActions {
    * @param upid empty text once the task has ended
    * @param error empty text unless it failed
    */
-  private record Action(String node, String upid, long changedMs, String error) {}
+  private record Action(String node, String upid, long changedMs, Message error) {}
 
   private final NodeCalls nodes;
   private final InstantSource clock;
@@ -54,7 +55,9 @@ final class GuestActions {
             action.node(),
             "",
             clock.millis(),
-            result.equals("OK") || result.startsWith("WARNINGS") ? "" : result);
+            result.equals("OK") || result.startsWith("WARNINGS")
+                ? Message.EMPTY
+                : Message.verbatim(result));
       }
     } catch (IOException unreachable) {
       // The step's time limit applies.
@@ -74,14 +77,14 @@ final class GuestActions {
     return action != null && !action.upid().isEmpty();
   }
 
-  Optional<String> failure(int vmid) {
+  Optional<Message> failure(int vmid) {
     return Optional.ofNullable(actions.get(vmid))
         .map(Action::error)
         .filter(error -> !error.isEmpty());
   }
 
   /** Records that the guest's action is not attempted. */
-  void refuse(int vmid, String node, String why) {
+  void refuse(int vmid, String node, Message why) {
     actions.put(vmid, new Action(node, "", clock.millis(), why));
   }
 
@@ -96,7 +99,12 @@ final class GuestActions {
     if (actions.containsKey(vmid)) {
       actions.put(
           vmid,
-          new Action(node, "", clock.millis(), "the request had no effect; see the guest's tasks"));
+          new Action(
+              node,
+              "",
+              clock.millis(),
+              Message.of(
+                  "update.guest.no-effect", "the request had no effect; see the guest's tasks")));
       return;
     }
     try {
@@ -107,9 +115,9 @@ final class GuestActions {
               String.valueOf(
                   nodes.post(node, type.apiName() + "/" + vmid + "/" + method, parameters)),
               clock.millis(),
-              ""));
+              Message.EMPTY));
     } catch (IOException refused) {
-      actions.put(vmid, new Action(node, "", clock.millis(), ErrorText.describe(refused)));
+      actions.put(vmid, new Action(node, "", clock.millis(), ErrorText.message(refused)));
     }
   }
 }

@@ -12,6 +12,7 @@ import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import org.quorate.update.AgentStatus;
@@ -79,28 +80,32 @@ final class LiveFacts implements UpdateFacts {
   }
 
   @Override
-  public List<String> obstacles(String node) {
+  public List<Message> obstacles(String node) {
     return orProblem(
         () -> {
-          List<String> obstacles = readiness.obstacles(new NodeName(node));
+          List<Message> obstacles = readiness.obstacles(new NodeName(node));
           found = obstacles.isEmpty() ? destinations.of(node) : Map.of();
           return obstacles;
         });
   }
 
   @Override
-  public List<String> defects(String node) {
+  public List<Message> defects(String node) {
     return orProblem(() -> readiness.defects(new NodeName(node)));
   }
 
-  private static List<String> orProblem(Callable<List<String>> problems) {
+  private static List<Message> orProblem(Callable<List<Message>> problems) {
     try {
       return problems.call();
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      return List.of("quorate-api to restart");
+      return List.of(Message.of("update.wait.restart", "quorate-api to restart"));
     } catch (Exception unknown) {
-      return List.of("the state of the cluster is unknown: " + ErrorText.describe(unknown));
+      return List.of(
+          Message.of(
+              "update.cluster-unknown",
+              "the state of the cluster is unknown: {cause}",
+              ErrorText.message(unknown)));
     }
   }
 
@@ -110,7 +115,7 @@ final class LiveFacts implements UpdateFacts {
   }
 
   @Override
-  public Optional<String> failure(int vmid) {
+  public Optional<Message> failure(int vmid) {
     return actions.failure(vmid);
   }
 

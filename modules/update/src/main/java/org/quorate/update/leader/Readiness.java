@@ -19,6 +19,7 @@ import org.quorate.health.checks.ClusterFacts;
 import org.quorate.health.checks.LinkCheck;
 import org.quorate.health.checks.QuorumChecks;
 import org.quorate.health.node.NodeReport;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /** Decides from the health checks whether a node can be taken out of service, and is back in it. */
@@ -44,9 +45,9 @@ record Readiness(UpdateContext context, Set<String> ignoredChecks) {
   /** The checks that {@code --ignore} can name: the others guard quorum. */
   static final Set<String> IGNORABLE = Set.of("ceph", "links", "space", "storages");
 
-  private List<String> unhealthy() throws InterruptedException {
+  private List<Message> unhealthy() throws InterruptedException {
     HealthReport report = context.health().current();
-    List<String> problems = new ArrayList<>();
+    List<Message> problems = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     REQUIRED.forEach(
         (name, blocks) ->
@@ -58,48 +59,65 @@ record Readiness(UpdateContext context, Set<String> ignoredChecks) {
                     outcome -> {
                       outcome.findings().stream()
                           .filter(blocks)
-                          .forEach(finding -> problems.add(finding.title().text()));
+                          .forEach(finding -> problems.add(finding.title()));
                       if (outcome.failed() || !outcome.unchecked().isEmpty()) {
                         unknown.add(name);
                       }
                     }));
     return problems.isEmpty() && !unknown.isEmpty()
-        ? List.of("health checks without a result: " + Words.list(unknown))
+        ? List.of(
+            Message.of(
+                "update.checks-unknown",
+                "health checks without a result: {checks}",
+                Words.listed(unknown)))
         : problems;
   }
 
-  List<String> obstacles(NodeName node) throws IOException, InterruptedException {
-    List<String> obstacles = new ArrayList<>(unhealthy());
+  List<Message> obstacles(NodeName node) throws IOException, InterruptedException {
+    List<Message> obstacles = new ArrayList<>(unhealthy());
     ClusterFacts cluster = context.cluster();
     if (!obstacles.isEmpty()) {
       return obstacles;
     }
     if (cluster.nodes().size() > 1 && !new QuorumChecks(cluster).canSpare(node)) {
       obstacles.add(
-          "the other nodes have no quorum without node " + node + ": add a node or a QDevice");
+          Message.of(
+              "update.needed-for-quorum",
+              "the other nodes have no quorum without node {node}: add a node or a QDevice",
+              node));
     }
     if (!ignoredChecks.contains("ceph")) {
       new DaemonSafetyCheck(context.ceph())
           .withoutNode(node)
-          .ifPresent(why -> obstacles.add("Ceph needs node " + node + ": " + why));
+          .ifPresent(
+              why ->
+                  obstacles.add(
+                      Message.of(
+                          "update.needed-for-ceph",
+                          "Ceph needs node {node}: {reason}",
+                          node,
+                          why)));
     }
     PublishedStatus published = new PublishedStatus(cluster.view());
     for (NodeName any : cluster.members()) {
       if (published.tasks(any).stream()
           .anyMatch(task -> "vzdump".equals(task.get("type")) && !task.containsKey("endtime"))) {
-        obstacles.add("a backup is running on node " + any);
+        obstacles.add(
+            Message.of("update.backup-running", "a backup is running on node {node}", any));
       }
     }
     return obstacles;
   }
 
-  List<String> defects(NodeName node) throws InterruptedException {
+  List<Message> defects(NodeName node) throws InterruptedException {
     NodeReport report = context.cluster().reporting().reports().get(node);
     if (report == null) {
-      return List.of("the node to report");
+      return List.of(Message.of("update.wait.report", "the node to report"));
     }
     if (!report.installedVersion().equals(Optional.of(report.runningVersion()))) {
-      return List.of("quorate-api to restart with the installed version");
+      return List.of(
+          Message.of(
+              "update.wait.new-version", "quorate-api to restart with the installed version"));
     }
     return unhealthy();
   }

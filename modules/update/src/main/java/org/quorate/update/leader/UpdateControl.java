@@ -6,7 +6,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.quorate.health.Words;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -29,6 +29,10 @@ import org.quorate.update.UpdateOptions;
 import org.quorate.update.UpdateRun;
 import org.quorate.update.agent.RunFile;
 import org.quorate.update.apt.PackageChange;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanAction;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanGuest;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanNode;
+import org.quorate.update.leader.UpdatePlan.UpdatePlanPackage;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Plans, starts, pauses, resumes and aborts runs. */
@@ -38,7 +42,10 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
     List<String> all = context.cluster().nodes().stream().map(NodeName::value).toList();
     for (String node : chosen) {
       if (!all.contains(node)) {
-        throw Refused.parameter("nodes", "node '" + Quoted.of(node) + "' is not in this cluster");
+        throw Refused.parameter(
+            "nodes",
+            Message.of(
+                "update.unknown-node", "node '{node}' is not in this cluster", Quoted.of(node)));
       }
     }
     return all.stream()
@@ -52,22 +59,25 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
    *
    * @param chosen the nodes; empty for all
    */
-  public Map<String, Object> plan(UpdateOptions options, List<String> chosen)
+  public UpdatePlan plan(UpdateOptions options, List<String> chosen)
       throws IOException, InterruptedException {
-    Set<String> obstacles = new LinkedHashSet<>();
-    List<Map<String, Object>> nodes = nodes(options, chosen, obstacles);
-    return Map.of("nodes", nodes, "obstacles", List.copyOf(obstacles));
+    Set<Message> obstacles = new LinkedHashSet<>();
+    List<UpdatePlanNode> nodes = nodes(options, chosen, obstacles);
+    return new UpdatePlan(nodes, List.copyOf(obstacles));
   }
 
-  private List<Map<String, Object>> nodes(
-      UpdateOptions options, List<String> chosen, Set<String> obstacles)
+  private List<UpdatePlanNode> nodes(
+      UpdateOptions options, List<String> chosen, Set<Message> obstacles)
       throws IOException, InterruptedException {
     if (!Readiness.IGNORABLE.containsAll(options.ignoredChecks())) {
       throw Refused.parameter(
           "ignore",
-          "only these checks can be ignored: " + Words.list(new TreeSet<>(Readiness.IGNORABLE)));
+          Message.of(
+              "update.not-ignorable",
+              "only these checks can be ignored: {checks}",
+              Words.list(new TreeSet<>(Readiness.IGNORABLE))));
     }
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<UpdatePlanNode> rows = new ArrayList<>();
     for (String node : order(chosen)) {
       obstacles.addAll(
           new Readiness(context, options.ignoredChecks()).obstacles(new NodeName(node)));
@@ -79,8 +89,8 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
     return rows;
   }
 
-  private Map<String, Object> node(
-      String node, NodeReport report, UpdateOptions options, Set<String> obstacles)
+  private UpdatePlanNode node(
+      String node, NodeReport report, UpdateOptions options, Set<Message> obstacles)
       throws IOException {
     List<PackageChange> changes = List.of();
     if (options.packages()) {
@@ -94,14 +104,14 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                     options.file().isEmpty() ? Map.of() : Map.of("file", options.file()));
         changes = List.of(JsonMapper.shared().convertValue(answer, PackageChange[].class));
       } catch (IOException failed) {
-        obstacles.add("node " + node + ": " + ErrorText.describe(failed));
+        obstacles.add(failure(node, failed));
       }
     }
     boolean reboot =
         options.reboots(
             !report.rebootReason().orElse("").isEmpty()
                 || changes.stream().anyMatch(PackageChange::needsReboot));
-    List<Map<String, Object>> guests = new ArrayList<>();
+    List<UpdatePlanGuest> guests = new ArrayList<>();
     if (reboot || !changes.isEmpty()) {
       List<Map<String, Object>> rows = context.cluster().resources().guestRows();
       Map<Long, GuestType> types = new HashMap<>();
@@ -113,44 +123,50 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
       try {
         destinations = new Destinations(context).of(node);
       } catch (IOException unknown) {
-        obstacles.add("node " + node + ": " + ErrorText.describe(unknown));
+        obstacles.add(failure(node, unknown));
       }
       destinations.forEach(
           (vmid, to) -> {
             boolean moves = to.obstacle().isEmpty();
             GuestType type = types.getOrDefault((long) vmid, GuestType.VM);
-            String migration = type == GuestType.VM ? "migrate" : "restart-migrate";
+            UpdatePlanAction migration =
+                type == GuestType.VM ? UpdatePlanAction.MIGRATE : UpdatePlanAction.RESTART_MIGRATE;
+            UpdatePlanAction otherwise =
+                options.stopGuests() ? UpdatePlanAction.STOP : UpdatePlanAction.REFUSE;
             guests.add(
-                Map.of(
-                    "vmid",
-                    vmid,
-                    "type",
-                    type.apiName(),
-                    "action",
-                    moves ? migration : options.stopGuests() ? "stop" : "refuse",
-                    "reason",
-                    to.obstacle()));
+                new UpdatePlanGuest(
+                    vmid, type.apiName(), moves ? migration : otherwise, to.obstacle()));
             if (!moves && !options.stopGuests()) {
-              obstacles.add(
-                  "%s %d cannot migrate from node %s: %s. Add '--unmovable stop' to shut it down meanwhile"
-                      .formatted(type.label(), vmid, node, to.obstacle()));
+              obstacles.add(unmovable(type.label() + " " + vmid, node, to.obstacle()));
             }
           });
     }
-    return Map.of(
-        "node",
+    return new UpdatePlanNode(
         node,
-        "reboot",
-        reboot ? 1 : 0,
-        "guests",
+        reboot,
         guests,
-        "packages",
         changes.stream()
             .map(
                 change ->
-                    Map.of(
-                        "name", change.name(), "old", change.oldVersion(), "new", change.version()))
+                    new UpdatePlanPackage(change.name(), change.oldVersion(), change.version()))
             .toList());
+  }
+
+  private static Message unmovable(String guest, String node, Message reason) {
+    return Message.of(
+        "update.plan.needs-stop",
+        "{problem}. Add '--unmovable stop' to shut it down meanwhile",
+        Message.of(
+            "update.plan.unmovable",
+            "{guest} cannot migrate from node {node}: {reason}",
+            guest,
+            node,
+            reason));
+  }
+
+  private static Message failure(String node, IOException failed) {
+    return Message.of(
+        "update.plan.node-failed", "node {node}: {cause}", node, ErrorText.message(failed));
   }
 
   /**
@@ -159,7 +175,7 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
    * @param at a calendar event at whose next occurrence it begins; empty for now
    * @throws Refused if a run is in progress, or the plan of an immediate run has an obstacle
    */
-  public Map<String, Object> start(
+  public UpdateProgress start(
       UpdateOptions options, List<String> chosen, Optional<String> at, UserId user)
       throws IOException, InterruptedException {
     requireNoRun(file.read());
@@ -170,13 +186,21 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                 text ->
                     CalendarEvent.parse(text)
                         .after(now, zone)
-                        .orElseThrow(() -> Refused.parameter("at", "this time has passed")))
+                        .orElseThrow(
+                            () ->
+                                Refused.parameter(
+                                    "at",
+                                    Message.of("update.time-passed", "this time has passed"))))
             .orElse(now);
-    Set<String> obstacles = new LinkedHashSet<>();
+    Set<Message> obstacles = new LinkedHashSet<>();
     var plan = nodes(options, chosen, obstacles);
     if (!obstacles.isEmpty() && at.isEmpty()) {
       throw new Refused(
-          "cannot start the %s: %s".formatted(options.noun(), String.join("; ", obstacles)));
+          Message.of(
+              "update.cannot-start",
+              "cannot start the {kind}: {obstacles}",
+              options.noun(),
+              Message.joined("; ", obstacles)));
     }
     UpdateRun run =
         file.edit(
@@ -198,15 +222,20 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                     ? "scheduled for " + Words.time(start.toEpochMilli(), zone)
                     : "started",
                 user));
-    Map<String, Object> data = new LinkedHashMap<>(data(run));
-    data.put(
-        "notes",
-        obstacles.stream().map(obstacle -> "the run could not begin now: " + obstacle).toList());
-    return data;
+    return data(run, true)
+        .withNotes(
+            obstacles.stream()
+                .map(
+                    obstacle ->
+                        Message.of(
+                            "update.note.obstacle",
+                            "the run could not begin now: {obstacle}",
+                            obstacle))
+                .toList());
   }
 
-  private Map<String, Object> data(UpdateRun run) {
-    return UpdateStatus.data(run, context.cluster().clock().instant());
+  private UpdateProgress data(UpdateRun run, boolean details) {
+    return UpdateStatus.data(run, context.cluster().clock().instant(), details);
   }
 
   private static void requireNoRun(Optional<UpdateRun> stored) {
@@ -215,38 +244,40 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
         .ifPresent(
             run -> {
               throw new Refused(
-                  "a %s is in progress: see 'quorate update status', or end it with 'quorate update abort'"
-                      .formatted(run.options().noun()));
+                  Message.of(
+                      "update.in-progress",
+                      "a {kind} is in progress: see 'quorate update status', or end it with 'quorate update abort'",
+                      run.options().noun()));
             });
   }
 
-  /** Only the state {@code none} if there has been no run. */
-  public Map<String, Object> status() throws IOException {
-    return file.read()
-        .map(this::data)
-        .orElse(
-            Map.of("state", "none", "ended", 1, "summary", "no rolling update has been started"));
+  /**
+   * Only the state {@code none} if there has been no run.
+   *
+   * @param details whether to include the texts that can name guests and volumes
+   */
+  public UpdateProgress status(boolean details) throws IOException {
+    return file.read().map(run -> data(run, details)).orElse(UpdateProgress.NONE);
   }
 
-  public Map<String, Object> pause(UserId user) {
+  public UpdateProgress pause(UserId user) {
     return change("paused", user, UpdateRun::paused);
   }
 
-  public Map<String, Object> resume(UserId user) {
+  public UpdateProgress resume(UserId user) {
     return change("resumed", user, run -> run.resumed(context.cluster().clock().millis()));
   }
 
-  public Map<String, Object> abort(UserId user) {
+  public UpdateProgress abort(UserId user) {
     return change("aborted", user, run -> run.aborted(context.cluster().clock().millis()));
   }
 
-  private Map<String, Object> change(String verb, UserId user, UnaryOperator<UpdateRun> change) {
+  private UpdateProgress change(String verb, UserId user, UnaryOperator<UpdateRun> change) {
     UpdateRun run =
         file.edit(
             stored ->
-                change.apply(
-                    stored.orElseThrow(() -> new Refused("no rolling update has been started"))));
+                change.apply(stored.orElseThrow(() -> new Refused(UpdateProgress.NONE.summary()))));
     clusterLog.accept("%s %s by %s".formatted(run.options().noun(), verb, user));
-    return data(run);
+    return data(run, true);
   }
 }

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.quorate.ceph.OsdFlags;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -128,7 +129,7 @@ public final class UpdateLeader {
         .objection(type.service(new VmId(vmid)), new NodeName(to))
         .filter(LiveImpairments.Objection::barred)
         .ifPresentOrElse(
-            objection -> actions.refuse(vmid, from, objection.text()),
+            objection -> actions.refuse(vmid, from, Message.verbatim(objection.text())),
             () -> actions.migrate(type, vmid, from, to));
   }
 

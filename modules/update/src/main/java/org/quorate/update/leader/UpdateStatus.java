@@ -3,108 +3,108 @@ package org.quorate.update.leader;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorate.health.Words;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
 import org.quorate.notifications.Severity;
 import org.quorate.notifications.template.TemplateHelpers;
+import org.quorate.update.NodeProgress;
 import org.quorate.update.UpdateRun;
 
 /** A run as the API and its final notification show it. */
-public final class UpdateStatus {
+final class UpdateStatus {
   private UpdateStatus() {}
 
-  public static Map<String, Object> data(UpdateRun run, Instant now) {
-    Map<String, Object> data = new LinkedHashMap<>();
-    data.put("id", run.id());
-    data.put("kind", run.options().packages() ? "update" : "reboot");
-    data.put("state", run.state().word());
-    data.put("ended", run.state().hasEnded() ? 1 : 0);
-    data.put("leader", run.leader());
-    data.put("start", run.startMs() / 1000);
-    boolean scheduled =
-        run.state() == UpdateRun.State.RUNNING && now.toEpochMilli() < run.startMs();
-    data.put(
-        "summary",
-        scheduled
-            ? run.options().noun()
-                + " is scheduled for "
-                + Words.time(run.startMs(), ZoneId.systemDefault())
-            : title(run));
-    data.put(
-        "nodes",
-        run.nodes().stream()
-            .map(
-                node ->
-                    Map.of(
-                        "node",
-                        node.node(),
-                        "step",
-                        node.step().word(),
-                        "since",
-                        node.sinceMs() / 1000,
-                        "packages",
-                        node.packages(),
-                        "reboot",
-                        node.reboot() ? 1 : 0,
-                        "waiting-for",
-                        node.waitingFor()))
-            .toList());
-    data.put("notes", notes(run));
-    return data;
-  }
-
-  /** The data without the texts that can name guests and volumes. */
-  public static Map<String, Object> withoutDetails(Map<String, Object> data) {
-    Map<String, Object> plain = new LinkedHashMap<>(data);
-    plain.computeIfPresent("summary", (_, text) -> text.toString().replaceFirst("(?s): .*", ""));
-    plain.computeIfPresent("notes", (_, _) -> List.of());
-    if (data.get("nodes") instanceof List<?> nodes) {
-      plain.put(
-          "nodes",
-          nodes.stream()
-              .map(
-                  node -> {
-                    Map<Object, Object> row = new LinkedHashMap<>((Map<?, ?>) node);
-                    row.put("waiting-for", "");
-                    return row;
-                  })
-              .toList());
+  /**
+   * @param details whether to include the texts that can name guests and volumes
+   */
+  static UpdateProgress data(UpdateRun run, Instant now, boolean details) {
+    Message summary = details ? title(run) : state(run);
+    if (run.state() == UpdateRun.State.RUNNING && now.toEpochMilli() < run.startMs()) {
+      summary =
+          Message.of(
+              "update.summary.scheduled",
+              "{kind} is scheduled for {time}",
+              run.options().noun(),
+              Words.time(run.startMs(), ZoneId.systemDefault()));
     }
-    return plain;
+    return new UpdateProgress(
+        run.id(),
+        run.options().packages() ? "update" : "reboot",
+        run.state().word(),
+        run.state().hasEnded(),
+        run.leader(),
+        run.startMs() / 1000,
+        summary,
+        Optional.of(run.nodes().stream().map(node -> row(node, details)).toList()),
+        Optional.of(details ? notes(run) : List.of()));
   }
 
-  private static String title(UpdateRun run) {
-    String noun = run.options().noun();
+  private static UpdateProgress.UpdateProgressNode row(NodeProgress node, boolean details) {
+    return new UpdateProgress.UpdateProgressNode(
+        node.node(),
+        node.step().word(),
+        node.sinceMs() / 1000,
+        node.packages(),
+        node.reboot(),
+        details ? node.waitingFor() : Message.EMPTY);
+  }
+
+  private static Message title(UpdateRun run) {
+    return run.state() == UpdateRun.State.FAILED
+        ? Message.of("update.summary.with-reason", "{summary}: {reason}", state(run), run.reason())
+        : state(run);
+  }
+
+  private static Message state(UpdateRun run) {
+    Message kind = run.options().noun();
     return switch (run.state()) {
-      case RUNNING -> noun + " is running";
+      case RUNNING -> Message.of("update.summary.running", "{kind} is running", kind);
       case PAUSED ->
-          noun + " is paused" + run.current().map(node -> " after node " + node.node()).orElse("");
-      case ABORTING -> noun + " is being aborted";
-      case FAILED -> noun + " failed: " + run.reason();
-      case ABORTED -> noun + " was aborted";
+          run.current()
+              .map(
+                  node ->
+                      Message.of(
+                          "update.summary.pausing",
+                          "{kind} is paused after node {node}",
+                          kind,
+                          node.node()))
+              .orElse(Message.of("update.summary.paused", "{kind} is paused", kind));
+      case ABORTING -> Message.of("update.summary.aborting", "{kind} is being aborted", kind);
+      case FAILED -> Message.of("update.summary.failed", "{kind} failed", kind);
+      case ABORTED -> Message.of("update.summary.aborted", "{kind} was aborted", kind);
       case DONE ->
-          noun
-              + " finished"
-              + (run.warnings().isEmpty()
-                  ? ""
-                  : " with " + Words.count(run.warnings().size(), "warning"));
+          run.warnings().isEmpty()
+              ? Message.of("update.summary.done", "{kind} finished", kind)
+              : Message.of(
+                  "update.summary.warnings",
+                  "{kind} finished with {n} {n|warning|warnings}",
+                  kind,
+                  run.warnings().size());
     };
   }
 
-  private static List<String> notes(UpdateRun run) {
-    List<String> notes = new ArrayList<>(run.warnings());
+  private static List<Message> notes(UpdateRun run) {
+    List<Message> notes = new ArrayList<>(run.warnings());
     if (run.state() == UpdateRun.State.FAILED) {
       run.suspended().changed().stream()
           .filter(run.suspended().maintenance()::contains)
-          .forEach(node -> notes.add("node " + node + " stays in maintenance mode"));
+          .forEach(
+              node ->
+                  notes.add(
+                      Message.of(
+                          "update.note.maintenance",
+                          "node {node} stays in maintenance mode",
+                          node)));
       notes.add(
-          "correct the cause and run 'quorate update resume', or run 'quorate update abort' to return the guests");
+          Message.of(
+              "update.note.resume",
+              "correct the cause and run 'quorate update resume', or run 'quorate update abort' to return the guests"));
     }
     return notes;
   }
@@ -131,12 +131,12 @@ public final class UpdateStatus {
         severity,
         EventType.ROLLING_UPDATE,
         leader,
-        title(run),
-        Words.sentence(title(run))
+        title(run).text(),
+        Words.asSentence(title(run))
             + "\n\n"
             + TemplateHelpers.textTable(table)
             + notes(run).stream()
-                .map(note -> "\n" + Words.sentence(note))
+                .map(note -> "\n" + Words.asSentence(note))
                 .collect(Collectors.joining())
             + "\n");
   }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.health.node.HostReadings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.Operation;
@@ -62,7 +63,8 @@ class UpdateAgentTest {
             installer,
             () -> nanos);
     cluster.store("node3", Step.INSTALL);
-    installer.store(new PackageInstaller.Staged(FakeCluster.RUN_ID, List.of(), "", "", ""));
+    installer.store(
+        new PackageInstaller.Staged(FakeCluster.RUN_ID, List.of(), "", "", Message.EMPTY));
   }
 
   @AfterEach
@@ -108,10 +110,10 @@ class UpdateAgentTest {
 
   @Test
   void thePackagesOfAnotherRunAreNotInstalled() throws Exception {
-    installer.store(new PackageInstaller.Staged("earlier", List.of(), "", "", ""));
+    installer.store(new PackageInstaller.Staged("earlier", List.of(), "", "", Message.EMPTY));
     agent.run();
     assertThat(installations()).isEmpty();
-    assertThat(status().error()).contains("its list of downloaded packages is gone");
+    assertThat(status().error().text()).contains("its list of downloaded packages is gone");
   }
 
   @Test
@@ -122,13 +124,13 @@ class UpdateAgentTest {
     agent.run();
     agent.run();
     assertThat(status().done()).isEqualTo(NodeOrder.NONE);
-    assertThat(status().error()).startsWith("apt-get failed");
+    assertThat(status().error().text()).startsWith("apt-get failed");
     assertThat(installations()).isEmpty();
 
     String run = cluster.tree.read(RunFile.PATH).orElseThrow();
     cluster.write(RunFile.PATH, run.replace("\"attempt\":1", "\"attempt\":2"));
     agent.run();
-    assertThat(status().error()).isEmpty();
+    assertThat(status().error().text()).isEmpty();
     assertThat(installations()).extracting(Operation::subject).containsExactly("run-2");
   }
 
@@ -169,10 +171,21 @@ class UpdateAgentTest {
   @Test
   void aBootStartsTheGuestsUnlessARunKeepsTheNodeEmpty() throws Exception {
     cluster.store("node3", Step.REBOOT);
-    assertThat(agent.isEmptied()).isTrue();
+    assertThat(agent.isEmptied()).hasValue(true);
     cluster.store("node3", Step.RETURN);
-    assertThat(agent.isEmptied()).isFalse();
+    assertThat(agent.isEmptied()).hasValue(false);
     cluster.write(RunFile.PATH, "{\"id\":");
-    assertThat(agent.isEmptied()).isFalse();
+    assertThat(agent.isEmptied()).hasValue(false);
+  }
+
+  @Test
+  void aRunThatCannotBeReadIsUnknown() throws Exception {
+    Path file = cluster.tree.root().resolve(RunFile.PATH);
+    Files.delete(file);
+    cluster.quorate = false;
+    assertThat(agent.isEmptied()).isEmpty();
+    cluster.quorate = true;
+    Files.createDirectory(file);
+    assertThat(agent.isEmptied()).isEmpty();
   }
 }

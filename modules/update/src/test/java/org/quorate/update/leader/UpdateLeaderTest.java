@@ -39,6 +39,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
+import org.quorate.model.json.JsonData;
 import org.quorate.notifications.queue.NotificationQueue;
 import org.quorate.update.FakeCluster;
 import org.quorate.update.NodeOrder;
@@ -160,7 +161,7 @@ class UpdateLeaderTest implements NodeCalls {
   private void assertWaitsFor(String reason) throws IOException {
     assertThat(posted).isEmpty();
     assertThat(cluster.run().state()).isEqualTo(UpdateRun.State.RUNNING);
-    assertThat(progress().waitingFor()).contains(reason);
+    assertThat(progress().waitingFor().text()).contains(reason);
   }
 
   private void check(String name, CheckOutcome outcome) {
@@ -258,7 +259,14 @@ class UpdateLeaderTest implements NodeCalls {
     answers.put(TASK, Map.of("status", "stopped", "exitstatus", "migration aborted"));
     leader.run();
     assertThat(cluster.run().state()).isEqualTo(UpdateRun.State.FAILED);
-    assertThat(cluster.run().reason()).contains("VM 100", "migration aborted");
+    assertThat(cluster.run().reason().text()).contains("VM 100", "migration aborted");
+    assertThat(JsonData.of(UpdateStatus.data(cluster.run(), cluster.now, true)))
+        .asString()
+        .contains("code=update.guest.not-moved");
+    assertThat(JsonData.of(UpdateStatus.data(cluster.run(), cluster.now, false)))
+        .asString()
+        .contains("summary=rolling update failed,")
+        .doesNotContain("VM 100", "migration aborted");
     assertThat(progress().step()).isEqualTo(Step.EVACUATE);
     assertThat(posted).isEmpty();
   }
@@ -417,10 +425,10 @@ class UpdateLeaderTest implements NodeCalls {
   @Test
   void anUnknownVerdictIsAnObstacleInThePlan() throws Exception {
     answers.put(VM, Map.of("allowed_nodes", List.of(), "unknown_nodes", NODE2));
-    Map<String, Object> plan =
+    UpdatePlan plan =
         new UpdateControl(context("node3"), cluster.file, _ -> {})
             .plan(FakeCluster.options(Set.of()), List.of("node1"));
-    assertThat(plan.get("obstacles").toString()).contains("cannot tell where VM 100 can migrate");
+    assertThat(plan.obstacles().toString()).contains("cannot tell where VM 100 can migrate");
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.quorate.simulator.update;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.io.OsRelease;
 import org.quorate.update.AgentStatus;
 import org.quorate.update.NodeOrder;
@@ -126,7 +127,8 @@ final class Host {
     AgentStatus before =
         status != null && status.attemptId().equals(run.attemptId())
             ? status
-            : new AgentStatus("boot" + boots, run.attemptId(), NodeOrder.NONE, "", Map.of(), false);
+            : new AgentStatus(
+                "boot" + boots, run.attemptId(), NodeOrder.NONE, Message.EMPTY, Map.of(), false);
     long reportingMs = world.nowMs - reportingSinceMs;
     if (NodeOrder.of(run, name, before.bootId(), true, reportingMs, world.nowMs)
         == NodeOrder.NONE) {
@@ -197,7 +199,7 @@ final class Host {
         before.bootId(),
         before.attemptId(),
         done,
-        error,
+        Message.verbatim(error),
         packages,
         Map.of(),
         needsReboot() && (installed || !packages.isEmpty()),

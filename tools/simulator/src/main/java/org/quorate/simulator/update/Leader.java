@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.update.AgentStatus;
 import org.quorate.update.UpdateCommand;
 import org.quorate.update.UpdateFacts;
@@ -139,22 +140,24 @@ final class Leader implements UpdateFacts {
             guest.vmid,
             world
                 .placeFor(guest)
-                .map(host -> new Destination(host.name, ""))
-                .orElse(new Destination("", "no node can take it")));
+                .map(host -> new Destination(host.name, Message.EMPTY))
+                .orElse(new Destination("", Message.verbatim("no node can take it"))));
       }
     }
     return found;
   }
 
   @Override
-  public List<String> obstacles(String node) {
-    return world.has(Fault.BACKUP) ? List.of("a backup is running") : defects(node);
+  public List<Message> obstacles(String node) {
+    return world.has(Fault.BACKUP)
+        ? List.of(Message.verbatim("a backup is running"))
+        : defects(node);
   }
 
   @Override
-  public List<String> defects(String node) {
+  public List<Message> defects(String node) {
     return world.lacksRedundancy() || !world.hosts.stream().allMatch(Host::reports)
-        ? List.of("the cluster is degraded")
+        ? List.of(Message.verbatim("the cluster is degraded"))
         : List.of();
   }
 
@@ -167,10 +170,11 @@ final class Leader implements UpdateFacts {
   }
 
   @Override
-  public Optional<String> failure(int vmid) {
+  public Optional<Message> failure(int vmid) {
     return Optional.ofNullable(actions.get(vmid))
         .map(Action::error)
-        .filter(error -> !error.isEmpty());
+        .filter(error -> !error.isEmpty())
+        .map(Message::verbatim);
   }
 
   @Override

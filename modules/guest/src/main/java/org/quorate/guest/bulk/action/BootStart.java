@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.quorate.guest.BootQueue;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Progress;
@@ -58,7 +58,7 @@ public final class BootStart {
   private final Duration hold;
 
   /** Whether this boot starts no guest; set before {@link #schedule}. */
-  private BooleanSupplier skipped = () -> false;
+  private Supplier<Optional<Boolean>> skipped = () -> Optional.of(false);
 
   /**
    * Call before anything takes a guest's lock.
@@ -111,8 +111,10 @@ public final class BootStart {
     }
   }
 
-  /** Starts no guest if the condition holds once the node has quorum. */
-  public void skipIf(BooleanSupplier emptiedForUpdate) {
+  /**
+   * Starts no guest if the condition holds once the node has quorum, and waits while it is empty.
+   */
+  public void skipIf(Supplier<Optional<Boolean>> emptiedForUpdate) {
     skipped = emptiedForUpdate;
   }
 
@@ -161,7 +163,7 @@ public final class BootStart {
       if (!ReadLimit.DEFAULT.readString(mark).equals(QUEUED)) {
         enqueue(); // so that the guests show what they wait for
         new BootRounds(guests, queue, hold, log, clusterLog).awaitQuorum();
-        if (skipped.getAsBoolean()) {
+        if (isSkipped(log)) {
           log.line(
               "starting no guest: a rolling update has rebooted this node, and restores its guests");
           return;
@@ -181,6 +183,18 @@ public final class BootStart {
       guests.starting().remove(Thread.currentThread());
       finish(); // not reached when the daemon exits: the next one continues
     }
+  }
+
+  private boolean isSkipped(Progress log) throws InterruptedException {
+    Optional<Boolean> known = skipped.get();
+    if (known.isEmpty()) {
+      log.line("waiting: cannot read whether a rolling update keeps this node empty");
+    }
+    while (known.isEmpty()) {
+      Thread.sleep(RETRY);
+      known = skipped.get();
+    }
+    return known.get();
   }
 
   private void enqueue() throws IOException {
