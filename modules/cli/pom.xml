@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>update</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>api</artifactId>
     </dependency>
     <dependency>

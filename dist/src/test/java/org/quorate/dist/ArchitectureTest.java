@@ -97,7 +97,9 @@ class ArchitectureTest {
           Map.entry(
               "preflight", List.of("model", "operations", "storage", "guest", "access", "host")),
           Map.entry(
-              "cli", List.of("model", "corosync", "ha", "cluster", "health", "api", "preflight")),
+              "cli",
+              List.of(
+                  "model", "corosync", "ha", "cluster", "health", "update", "api", "preflight")),
           Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha", "update")),
           Map.entry("lab", List.of("model")),
           Map.entry(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.model.Message;
 import org.quorate.operations.journal.Journal;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.update.apt.Apt;
@@ -24,7 +25,7 @@ final class PackageInstallScenario implements CrashScenario {
     Journal journal = host.restart();
     host.installer.store(
         new PackageInstaller.Staged(
-            "run", List.of(new PackageChange("quorate", "1", "2", "")), "", "", ""));
+            "run", List.of(new PackageChange("quorate", "1", "2", "")), "", "", Message.EMPTY));
     journal.write(kind().of("run-1").inPhase(phase));
     return host;
   }
@@ -64,7 +65,7 @@ final class PackageInstallScenario implements CrashScenario {
     public void verifyRecovered() throws Exception {
       assertThat(programs).containsExactly("dpkg", "apt-get");
       assertThat(installer.staged().finished()).isEqualTo("run-1");
-      assertThat(installer.staged().error()).isEmpty();
+      assertThat(installer.staged().error().text()).isEmpty();
     }
   }
 }

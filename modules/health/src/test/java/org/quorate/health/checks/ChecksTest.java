@@ -60,6 +60,7 @@ import org.quorate.health.HealthStatus;
 import org.quorate.health.incident.Incident;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -1244,7 +1245,13 @@ class ChecksTest {
         Collections.nCopies(
             2,
             new Delivery(
-                message, Set.of(), Map.of("relay", "connection refused"), 1, "node1", false, 0)));
+                message,
+                Set.of(),
+                Map.of("relay", Message.verbatim("connection refused")),
+                1,
+                "node1",
+                false,
+                0)));
     assertThat(checks.notifications().findings())
         .extracting(found -> found.title().text())
         .containsExactly("2 notifications could not be sent to target 'relay': connection refused");

@@ -89,7 +89,7 @@ class AptVerdictTest {
               journal.recoverNow(PackageInstaller.KIND);
               return installer.staged().finished().equals("attempt");
             });
-    assertThat(installer.staged().error()).matches(succeeds ? "" : "apt-get failed: see .*");
+    assertThat(installer.staged().error().text()).matches(succeeds ? "" : "apt-get failed: see .*");
     assertThat(apt.missing(changes)).hasSize(succeeds ? 0 : 1);
   }
 }

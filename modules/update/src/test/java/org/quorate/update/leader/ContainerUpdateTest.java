@@ -38,6 +38,7 @@ class ContainerUpdateTest implements NodeCalls {
   @Test
   void aLockedContainerIsNamedWithItsOwnCommand() {
     assertThat(Destinations.whyBusy(Map.of("type", "lxc", "vmid", 200, "lock", "backup")))
+        .asString()
         .startsWith("CT 200 is locked (backup)")
         .endsWith("'pct unlock 200'");
   }
