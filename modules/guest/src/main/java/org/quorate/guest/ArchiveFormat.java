@@ -1,6 +1,7 @@
 package org.quorate.guest;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The format of a VM's backup. A container's is always a tar archive that Proxmox VE reads. */
@@ -20,7 +21,11 @@ public enum ArchiveFormat {
       case "vma" -> VMA;
       default ->
           throw new InvalidInput(
-              OPTION + ": '" + Quoted.of(word) + "' is not an archive format: use tar or vma");
+              Message.of(
+                  "option.archive-format",
+                  "{option}: '{value}' is not an archive format: use tar or vma",
+                  OPTION,
+                  Quoted.of(word)));
     };
   }
 }

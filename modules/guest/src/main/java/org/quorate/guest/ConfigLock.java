@@ -2,6 +2,7 @@ package org.quorate.guest;
 
 import java.util.Optional;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -34,27 +35,44 @@ public final class ConfigLock {
   }
 
   /** Names the task that has the lock; only a lock without one may be removed by hand. */
-  public static String message(GuestType type, VmId vmid, String lock) {
+  public static Message message(GuestType type, VmId vmid, String lock) {
     return LockOwners.describe(vmid, lock)
         .map(
             owner ->
-                "%s is locked (%s) by %s: wait until it has finished"
-                    .formatted(type.label(vmid), lock, owner))
+                Message.of(
+                    "guest.lock.by-task",
+                    "{guest} is locked ({lock}) by {owner}: wait until it has finished",
+                    type.label(vmid),
+                    lock,
+                    owner))
         .orElseGet(() -> withoutTask(type, vmid, lock));
   }
 
-  private static String withoutTask(GuestType type, VmId vmid, String lock) {
-    String remedy =
+  private static Message withoutTask(GuestType type, VmId vmid, String lock) {
+    Message remedy =
         switch (lock) {
           case SUSPENDED ->
-              "start it, or discard its saved state with '" + type.command("unlock", vmid) + "'";
-          case "mounted" -> "unmount it with '" + type.command("unmount", vmid) + "'";
+              Message.of(
+                  "guest.lock.suspended",
+                  "start it, or discard its saved state with '{command}'",
+                  type.command("unlock", vmid));
+          case "mounted" ->
+              Message.of(
+                  "guest.lock.mounted",
+                  "unmount it with '{command}'",
+                  type.command("unmount", vmid));
           default ->
-              "no task holds the lock. Unless 'quorate operations' lists a recovery of the guest, unlock it with '"
-                  + type.command("unlock", vmid)
-                  + "'";
+              Message.of(
+                  "guest.lock.stale",
+                  "no task holds the lock. Unless 'quorate operations' lists a recovery of the guest, unlock it with '{command}'",
+                  type.command("unlock", vmid));
         };
-    return "%s is locked (%s): %s".formatted(type.label(vmid), lock, remedy);
+    return Message.of(
+        "guest.lock.without-task",
+        "{guest} is locked ({lock}): {remedy}",
+        type.label(vmid),
+        lock,
+        remedy);
   }
 
   /** Whether the configuration has a migration's lock. */
@@ -84,9 +102,12 @@ public final class ConfigLock {
   }
 
   /** The message for a rollback that did not finish. */
-  public static String rollbackMessage(GuestType type, VmId vmid, String name) {
-    return ("%s is locked (rollback): the rollback to snapshot '%s' did not finish, and its"
-            + " disks may be a mix of two states. Finish it with '%s %s'")
-        .formatted(type.label(vmid), name, type.command("rollback", vmid), name);
+  public static Message rollbackMessage(GuestType type, VmId vmid, String name) {
+    return Message.of(
+        "guest.lock.rollback",
+        "{guest} is locked (rollback): the rollback to snapshot '{name}' did not finish, and its disks may be a mix of two states. Finish it with '{command} {name}'",
+        type.label(vmid),
+        name,
+        type.command("rollback", vmid));
   }
 }

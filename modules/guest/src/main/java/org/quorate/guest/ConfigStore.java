@@ -18,8 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
@@ -338,7 +340,13 @@ public class ConfigStore<C extends GuestConfig> {
     }
     throw owner == null
         ? missing(vmid)
-        : new Refused(type.label(vmid) + " is on node '" + owner + "', not on '" + node + "'");
+        : new Refused(
+            Message.of(
+                "guest.on-other-node",
+                "{guest} is on node '{owner}', not on '{node}'",
+                type.label(vmid),
+                owner,
+                node));
   }
 
   private Refused missing(VmId vmid) {
@@ -350,9 +358,13 @@ public class ConfigStore<C extends GuestConfig> {
       Path file = nodes.resolve(owner.value()).resolve(other.directory()).resolve(vmid + ".conf");
       if (other != type && Files.exists(file)) {
         throw Refused.missing(
-            "%s does not exist: the ID belongs to %s on node '%s'. See '%s'"
-                .formatted(
-                    type.label(vmid), other.label(vmid), owner, other.command("config", vmid)));
+            Message.of(
+                "guest.other-type",
+                "{guest} does not exist: the ID belongs to {other} on node '{owner}'. See '{command}'",
+                type.label(vmid),
+                other.label(vmid),
+                owner,
+                other.command("config", vmid)));
       }
     }
   }
@@ -376,5 +388,17 @@ public class ConfigStore<C extends GuestConfig> {
       read(guest.getValue(), guest.getKey()).ifPresent(one -> all.put(guest.getKey(), one));
     }
     return all;
+  }
+
+  /** The refusal to create a guest whose ID is taken; its node may be unknown. */
+  public static Refused exists(GuestType type, VmId vmid, @Nullable NodeName owner) {
+    return new Refused(
+        owner == null
+            ? Message.of("guest.id-taken", "{guest} already exists", type.label(vmid))
+            : Message.of(
+                "guest.id-taken-on",
+                "{guest} already exists on node '{node}'",
+                type.label(vmid),
+                owner));
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -43,7 +44,11 @@ public final class GuardedStart {
   /** Refuses until {@link #enforce} replaces it: HA's objects are built from the guests'. */
   private volatile HaRule ha =
       vmid -> {
-        throw new Refused("cannot start guest " + vmid + ": the HA rules are not loaded yet");
+        throw new Refused(
+            Message.of(
+                "start.ha-not-loaded",
+                "cannot start guest {vmid}: the HA rules are not loaded yet",
+                vmid));
       };
 
   public GuardedStart(
@@ -90,22 +95,31 @@ public final class GuardedStart {
 
   /** Refuses the reboot of a guest that would not start again. */
   public void requireMayReboot(
-      VmId vmid, Uninterruptible.Work<List<String>> obstacles, Progress progress)
+      VmId vmid, Uninterruptible.Work<List<Message>> obstacles, Progress progress)
       throws IOException, InterruptedException {
     locker.holds().requireNotHeld(vmid);
-    String undone = "cannot reboot " + store.type().label(vmid);
+    Message undone =
+        Message.of("guest.cannot-reboot", "cannot reboot {guest}", store.type().label(vmid));
     ownership.await(vmid, undone, false, progress);
     ha.require(vmid);
-    List<String> found = obstacles.run();
+    List<Message> found = obstacles.run();
     if (!found.isEmpty()) {
       throw new Refused(
-          undone + ", because it would fail to start again: " + String.join("; ", found));
+          Message.of(
+              "start.would-fail",
+              "{failure}, because it would fail to start again: {obstacles}",
+              undone,
+              Message.joined("; ", found)));
     }
   }
 
   public static void requireNoTemplate(VmId vmid, GuestConfig config) {
     if (config.isTemplate()) {
-      throw new Refused(config.type().label(vmid) + " is a template: clone it and start the clone");
+      throw new Refused(
+          Message.of(
+              "start.template",
+              "{guest} is a template: clone it and start the clone",
+              config.type().label(vmid)));
     }
   }
 
@@ -115,9 +129,7 @@ public final class GuardedStart {
     if (hold.isPresent() && misplaced.running().test(vmid)) {
       throw new Refused(
           HeldGuests.refusal(hold.get())
-              + ". "
-              + store.type().label(vmid)
-              + GuestDriver.ALREADY_RUNNING);
+              .then(". ", GuestDriver.alreadyRunning(store.type(), vmid)));
     }
     HeldGuests.refuse(hold);
   }
@@ -154,7 +166,10 @@ public final class GuardedStart {
     ownership.requirePresent(ownership.notStarted(vmid));
     if (store.read(vmid).isEmpty()) {
       throw new Refused(
-          store.type().label(vmid) + " moved to another node while it was being started here");
+          Message.of(
+              "start.moved",
+              "{guest} moved to another node while it was being started here",
+              store.type().label(vmid)));
     }
   }
 
@@ -163,9 +178,13 @@ public final class GuardedStart {
     boolean lost = ownership.isLost();
     if (lost || misplaced.isElsewhere(vmid)) {
       throw new Refused(
-          store.type().label(vmid)
-              + " was stopped right after its start, because "
-              + (lost ? "this node lost quorum, see 'pvecm status'" : "it moved to another node"));
+          Message.of(
+              "start.undone",
+              "{guest} was stopped right after its start, because {reason}",
+              store.type().label(vmid),
+              lost
+                  ? Message.of("start.undone.quorum", "this node lost quorum, see 'pvecm status'")
+                  : Message.of("start.undone.moved", "it moved to another node")));
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -29,6 +30,11 @@ import org.quorate.storage.VolumeId;
 public interface GuestDriver {
   /** The end of the message that refuses to start a running guest, on nodes of every release. */
   String ALREADY_RUNNING = " already running";
+
+  /** Ends with {@link #ALREADY_RUNNING}. */
+  static Message alreadyRunning(GuestType type, VmId vmid) {
+    return Message.of("start.already-running", "{guest} already running", type.label(vmid));
+  }
 
   /** The type of the guests that this driver manages. */
   GuestType type();

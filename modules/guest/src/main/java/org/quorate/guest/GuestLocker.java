@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -157,12 +158,14 @@ public final class GuestLocker {
     }
     if (held == null) {
       throw new Refused(
-          type.label(vmid)
-              + " is busy with "
-              + holder(vmid).map(Upid::phrase).orElse("another operation")
-              + ": try again when it has finished (waited "
-              + lockWait.toSeconds()
-              + " s)");
+          Message.of(
+              "guest.busy",
+              "{guest} is busy with {operation}: try again when it has finished (waited {seconds} s)",
+              type.label(vmid),
+              holder(vmid)
+                  .map(Upid::phrase)
+                  .orElse(Message.of("guest.busy.other", "another operation")),
+              lockWait.toSeconds()));
     }
     boolean ready = false;
     try {

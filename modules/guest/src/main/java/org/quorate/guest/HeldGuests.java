@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
@@ -93,12 +94,13 @@ public record HeldGuests(HoldRecords records, Path run) {
     }
   }
 
-  static String refusal(Hold hold) {
-    return "%s %s is %s. Check 'pvecm status'. '%s' would discard its memory"
-        .formatted(
-            GuestType.of(hold.guest()).orElseThrow().label(),
-            hold.guest().name(),
-            HoldText.of(hold),
-            GuestType.commandFor("stop", hold.guest()));
+  static Message refusal(Hold hold) {
+    return Message.of(
+        "guest.held",
+        "{type} {vmid} is {hold}. Check 'pvecm status'. '{command}' would discard its memory",
+        GuestType.of(hold.guest()).orElseThrow().label(),
+        hold.guest().name(),
+        HoldText.of(hold),
+        GuestType.commandFor("stop", hold.guest()));
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.operations.tasks.CurrentTask;
@@ -52,12 +53,13 @@ public final class LockOwners {
   }
 
   /** What still uses the lock, as a noun phrase; empty if nothing is known to. */
-  public static Optional<String> describe(VmId vmid, String lock) {
+  public static Optional<Message> describe(VmId vmid, String lock) {
     Owner owner = OWNERS.get(vmid);
     if (lock.equals(ConfigLock.MIGRATE) && (owner == null || !owner.lock().equals(lock))) {
       long since = ARRIVED_NANOS.computeIfAbsent(vmid, _ -> System.nanoTime());
       return System.nanoTime() - since < ARRIVAL.toNanos()
-          ? Optional.of("the migration task of its previous node")
+          ? Optional.of(
+              Message.of("guest.lock.previous-node", "the migration task of its previous node"))
           : Optional.empty();
     }
     return task(vmid, lock).map(Upid::phrase);

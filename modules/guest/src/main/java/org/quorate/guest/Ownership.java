@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -39,7 +40,7 @@ public final class Ownership {
    * @param patient also wait if quorum is missing, as it briefly is during membership changes
    * @throws Refused if ownership is not confirmed
    */
-  public void await(VmId vmid, String undone, boolean patient, Progress progress)
+  public void await(VmId vmid, Message undone, boolean patient, Progress progress)
       throws InterruptedException {
     long end = System.nanoTime() + SETTLED_WITHIN.toNanos();
     Quorum.View view = quorum.look();
@@ -63,18 +64,18 @@ public final class Ownership {
    * The file may have been moved by hand while the guest kept running. The HA manager skips this
    * check: it has proof that the guest has stopped.
    */
-  private void requireEndedElsewhere(VmId vmid, String undone) throws InterruptedException {
+  private void requireEndedElsewhere(VmId vmid, Message undone) throws InterruptedException {
     long end = System.nanoTime() + TOLD_WITHIN.toNanos();
     Optional<NodeName> other = quorum.runsOn(vmid);
     while (other.isPresent()) {
       if (System.nanoTime() >= end) {
         throw new Refused(
-            undone
-                + ": it is still running on node '"
-                + other.get()
-                + "', although its configuration is on this node; shut it down there with '"
-                + type.command("shutdown", vmid)
-                + "'");
+            Message.of(
+                "guest.runs-elsewhere",
+                "{failure}: it is still running on node '{node}', although its configuration is on this node; shut it down there with '{command}'",
+                undone,
+                other.get(),
+                type.command("shutdown", vmid)));
       }
       Thread.sleep(POLL);
       other = quorum.runsOn(vmid);
@@ -96,8 +97,8 @@ public final class Ownership {
   }
 
   /** The beginning of the message that refuses a start. */
-  public String notStarted(VmId vmid) {
-    return "cannot start " + type.label(vmid);
+  public Message notStarted(VmId vmid) {
+    return Message.of("guest.cannot-start", "cannot start {guest}", type.label(vmid));
   }
 
   /** Refuses the start of this guest at once if the node has no quorum. */
@@ -107,10 +108,10 @@ public final class Ownership {
 
   /** Refuses the start of any guest at once if the node has no quorum. */
   public void requireQuorumToStart() {
-    requireQuorum("cannot start guests");
+    requireQuorum(Message.of("guest.cannot-start-any", "cannot start guests"));
   }
 
-  private void requireQuorum(String undone) {
+  private void requireQuorum(Message undone) {
     Quorum.View view = quorum.look();
     if (view.state() == Quorum.State.MISSING) {
       throw refusal(undone, view);
@@ -118,7 +119,7 @@ public final class Ownership {
   }
 
   /** Refuses unless /etc/pve is currently in sync with the cluster. */
-  public void requirePresent(String undone) {
+  public void requirePresent(Message undone) {
     Quorum.View view = quorum.look();
     if (view.state() != Quorum.State.PRESENT) {
       throw refusal(undone, view);
@@ -134,7 +135,7 @@ public final class Ownership {
     return quorum.look().state() == Quorum.State.PRESENT;
   }
 
-  private static Refused refusal(String undone, Quorum.View view) {
-    return new Refused(undone + ": " + view.because());
+  private static Refused refusal(Message undone, Quorum.View view) {
+    return new Refused(undone.then(": ", Message.verbatim(view.because())));
   }
 }

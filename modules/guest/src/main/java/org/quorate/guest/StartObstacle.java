@@ -2,16 +2,16 @@ package org.quorate.guest;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import org.quorate.model.Message;
 import org.quorate.storage.VolumeId;
 
 /**
  * Something in a node's present state that makes the start of a guest fail.
  *
  * @param name the storage, volume, bridge or device; else the option that asks for what is missing
- * @param text a clause for the administrator
+ * @param message a clause for the administrator
  */
-public record StartObstacle(Kind kind, String name, String text) {
+public record StartObstacle(Kind kind, String name, Message message) {
   /** What is missing. */
   public enum Kind {
     STORAGE,
@@ -49,6 +49,15 @@ public record StartObstacle(Kind kind, String name, String text) {
 
   /** Joins the texts of several obstacles into one line. */
   public static String text(List<StartObstacle> obstacles) {
-    return obstacles.stream().map(StartObstacle::text).collect(Collectors.joining("; "));
+    return joined(obstacles).text();
+  }
+
+  public String text() {
+    return message.text();
+  }
+
+  /** All of them in one sentence. */
+  public static Message joined(List<StartObstacle> obstacles) {
+    return Message.joined("; ", obstacles.stream().map(StartObstacle::message).toList());
   }
 }

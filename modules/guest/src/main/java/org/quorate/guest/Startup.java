@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -23,9 +24,10 @@ public record Startup(OptionalInt order, int upSeconds, OptionalInt downSeconds)
     for (String key : parts.asMap().keySet()) {
       if (!key.matches("order|up|down")) {
         throw new InvalidInput(
-            "startup: unknown property '"
-                + Quoted.of(key)
-                + "': use the format order=1,up=30,down=60");
+            Message.of(
+                "option.startup.property",
+                "startup: unknown property '{key}': use the format order=1,up=30,down=60",
+                Quoted.of(key)));
       }
     }
     return new Startup(
@@ -39,7 +41,11 @@ public record Startup(OptionalInt order, int upSeconds, OptionalInt downSeconds)
     }
     if (!text.get().strip().matches("[0-9]{1,9}")) {
       throw new InvalidInput(
-          "startup: '" + key + "=" + Quoted.of(text.get()) + "' is not a non-negative integer");
+          Message.of(
+              "option.startup.number",
+              "startup: '{key}={value}' is not a non-negative integer",
+              key,
+              Quoted.of(text.get())));
     }
     return OptionalInt.of(Integer.parseInt(text.get().strip()));
   }

@@ -175,9 +175,7 @@ public abstract class TwoNodes {
   public record Direct(Guests there) implements TargetNode {
     @Override
     public List<Message> obstacles(VmId vmid, boolean running) throws IOException {
-      return surely(() -> there.launchPlanner().obstacles(vmid, running)).stream()
-          .map(Message::verbatim)
-          .toList();
+      return surely(() -> there.launchPlanner().obstacles(vmid, running));
     }
 
     @Override

@@ -108,6 +108,11 @@ public record Message(String code, Map<String, Object> arguments, @JsonValue Str
     };
   }
 
+  /** This message after the name of its subject, such as an option's key, and a colon. */
+  public Message about(String name) {
+    return verbatim(name).then(": ", this);
+  }
+
   public boolean isEmpty() {
     return text.isEmpty();
   }

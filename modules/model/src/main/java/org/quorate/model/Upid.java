@@ -44,8 +44,8 @@ public record Upid(
   }
 
   /** The task as messages name it. */
-  public String phrase() {
-    return "the task '" + type + "' of " + user + " (" + this + ")";
+  public Message phrase() {
+    return Message.of("task.phrase", "the task '{type}' of {user} ({upid})", type, user, this);
   }
 
   /** The id as a segment of an API path, which the server percent-decodes once. */

@@ -100,7 +100,7 @@ final class GuestChecks {
     }
     for (HostRequirement need : start.needs()) {
       if (release.lacks(need)) {
-        String text = forGuest(release.whyLacking(need), file);
+        String text = forGuest(release.whyLacking(need).text(), file);
         draft.reasons.add(Reason.change(topic(text), text));
       } else {
         hostPath(need, draft);
@@ -217,7 +217,7 @@ final class GuestChecks {
 
   private static void hostPath(HostRequirement need, Item.Draft draft) {
     Matcher pci = PCI_DEVICE.matcher(need.path());
-    String option = option(need.otherwise());
+    String option = option(need.otherwise().text());
     if (pci.matches()) {
       draft.unchecked.add(
           "%s: the host must have PCI device %s, in an IOMMU group"

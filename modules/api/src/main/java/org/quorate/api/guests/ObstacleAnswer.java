@@ -29,7 +29,7 @@ public record ObstacleAnswer(List<StartObstacleRow> obstacles, @Nullable Long ti
       return new StartObstacle(
           known,
           Objects.requireNonNullElse(name, ""),
-          Objects.requireNonNullElse(text, Message.EMPTY).text());
+          Objects.requireNonNullElse(text, Message.EMPTY));
     }
   }
 
@@ -39,7 +39,7 @@ public record ObstacleAnswer(List<StartObstacleRow> obstacles, @Nullable Long ti
             .map(
                 one ->
                     new StartObstacleRow(
-                        one.kind().word(), one.name(), Message.verbatim(one.text())))
+                        one.kind().word(), one.name(), one.message()))
             .toList(),
         result.timeout().toSeconds());
   }

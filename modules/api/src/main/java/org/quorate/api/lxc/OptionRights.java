@@ -38,7 +38,7 @@ record OptionRights(Call call, VmId vmid, String path) {
       "the [privileges that container options require](permissions.md#container-options)";
 
   private static final String UNPRIVILEGED = "unprivileged";
-  private static final String PRIVILEGED = "a privileged container";
+  private static final Message PRIVILEGED = Message.of("ct.root-only.privilege", "a privileged container");
 
   /** For the existing container that the call names. */
   static OptionRights of(Call call) {
@@ -140,7 +140,7 @@ record OptionRights(Call call, VmId vmid, String path) {
             new ConfigChange(Map.of(), List.of(), pending, Optional.empty(), false, false)));
     if (!reserved(present.rawLines()).equals(reserved(saved.rawLines()))
         || !reserved(present.pendingRawLines()).isEmpty()) {
-      refuse(List.of("raw LXC lines"));
+      refuse(List.of(Message.of("ct.root-only.raw-lines", "raw LXC lines")));
     }
     if (present.isUnprivileged() != saved.isUnprivileged()) {
       refuse(List.of(PRIVILEGED));
@@ -212,7 +212,7 @@ record OptionRights(Call call, VmId vmid, String path) {
         });
   }
 
-  private static void refuse(List<String> reserved) {
+  private static void refuse(List<Message> reserved) {
     if (!reserved.isEmpty()) {
       throw new ApiException(
           403,

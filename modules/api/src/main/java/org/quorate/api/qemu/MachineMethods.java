@@ -146,7 +146,7 @@ final class MachineMethods {
     CommandPreview preview = guests.launchPlanner().preview(call.vmid());
     return call.flag("missing", false)
         ? new QemuCommandAnswer.CheckedQemuCommand(
-            preview.words(), preview.missing().stream().map(Message::verbatim).toList())
+            preview.words(), preview.missing())
         : new QemuCommandAnswer.Arguments(preview.words());
   }
 

@@ -158,9 +158,7 @@ record MigrateMethods(Guests guests, HaRequests ha, Supplier<String> datacenter)
 
   private List<Message> obstacles(Call call) throws IOException, InterruptedException {
     if (call.optional(HardwareParameters.MACHINE).isEmpty()) {
-      return guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false)).stream()
-          .map(Message::verbatim)
-          .toList();
+      return guests.launchPlanner().obstacles(call.vmid(), call.flag("running", false));
     }
     Arrival arrival =
         new Arrival(

@@ -34,8 +34,11 @@ public record MigrationObstacles(
     }
     try {
       if (GuestType.CONTAINER.matches(sid)) {
-        return containers.haObstacles(
-            VmId.parse(sid.name()), ContainerConfig.parse(config), target);
+        return containers
+            .haObstacles(VmId.parse(sid.name()), ContainerConfig.parse(config), target)
+            .stream()
+            .map(Message::text)
+            .toList();
       }
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
       return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target).stream()

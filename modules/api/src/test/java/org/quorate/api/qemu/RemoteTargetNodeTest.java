@@ -73,7 +73,8 @@ class RemoteTargetNodeTest {
     assertThat(answering(Map.of("obstacles", List.of())).startObstacles(vmid)).isEmpty();
     Map<String, String> later = Map.of("kind", "of-a-later-release", "name", "x", "text", "no x");
     assertThat(answering(Map.of("obstacles", List.of(later))).startObstacles(vmid))
-        .containsExactly(new StartObstacle(StartObstacle.Kind.MACHINE, "x", "no x"));
+        .containsExactly(
+            new StartObstacle(StartObstacle.Kind.MACHINE, "x", Message.verbatim("no x")));
     assertThatThrownBy(() -> answering(Map.of()).startObstacles(vmid))
         .isInstanceOf(IOException.class);
   }

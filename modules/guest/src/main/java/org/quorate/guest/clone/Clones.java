@@ -20,6 +20,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.PendingDisks;
 import org.quorate.guest.volume.QemuVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -93,7 +94,10 @@ public final class Clones extends GuestClones<VmConfig> {
     for (Drive drive : Drive.in(source.values())) {
       if (isHostDisk(drive)) {
         throw new Refused(
-            drive.key() + " is a host device, which two VMs cannot share: remove it first");
+            Message.of(
+                "clone.host-device",
+                "{key} is a host device, which two VMs cannot share: remove it first",
+                drive.key()));
       }
       if (drive.cdrom() && drive.volume().isPresent()) {
         Optional<StorageId> moved = request.storage().filter(_ -> drive.isSeed());
@@ -195,9 +199,13 @@ public final class Clones extends GuestClones<VmConfig> {
         && then.get().compareTo(now.get()) > 0
         && diskSnapshots.of(volume).inside()) {
       throw new Refused(
-          ("cannot clone %s at snapshot '%s': volume '%s' is now smaller than at that snapshot."
-                  + " Enlarge it to %s with 'qm disk resize' first")
-              .formatted(drive.key(), snapshot, volume, then.get()));
+          Message.of(
+              "clone.volume-shrunk",
+              "cannot clone {key} at snapshot '{snapshot}': volume '{volume}' is now smaller than at that snapshot. Enlarge it to {size} with 'qm disk resize' first",
+              drive.key(),
+              snapshot,
+              volume,
+              then.get()));
     }
   }
 

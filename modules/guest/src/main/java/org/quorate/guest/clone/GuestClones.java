@@ -154,8 +154,12 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
     StorageDefinition definition = storages.definition(storage);
     if (!definition.shared()) {
       throw new Refused(
-          "%s would be on local storage '%s': choose a shared storage with --storage, or clone without --target and migrate the clone with '%s'"
-              .formatted(key, storage, store.type().command("migrate", request.vmid())));
+          Message.of(
+              "clone.local-storage",
+              "{key} would be on local storage '{storage}': choose a shared storage with --storage, or clone without --target and migrate the clone with '{command}'",
+              key,
+              storage,
+              store.type().command("migrate", request.vmid())));
     }
     Optional<Message> refusal = definition.refusal(request.target().get());
     if (refusal.isPresent()) {
@@ -166,8 +170,11 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
   private Refused taken(VmId vmid) {
     return new Refused(
         store.type() == GuestType.VM
-            ? "VM " + vmid + " already exists: choose another VMID"
-            : "a guest with ID " + vmid + " already exists: choose another ID");
+            ? Message.of("clone.vm-exists", "VM {vmid} already exists: choose another VMID", vmid)
+            : Message.of(
+                "clone.guest-exists",
+                "a guest with ID {vmid} already exists: choose another ID",
+                vmid));
   }
 
   /** Clones without a bandwidth limit, for a caller who has all rights. */

@@ -11,6 +11,7 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -70,8 +71,11 @@ public abstract class GuestTemplates<C extends EditableConfig<C>> {
     requireStopped(vmid);
     if (!config.snapshots().isEmpty()) {
       throw new Refused(
-          "%s has snapshots: delete them first, see '%s'"
-              .formatted(store.type().label(vmid), store.type().command("listsnapshot", vmid)));
+          Message.of(
+              "template.has-snapshots",
+              "{guest} has snapshots: delete them first, see '{command}'",
+              store.type().label(vmid),
+              store.type().command("listsnapshot", vmid)));
     }
     for (VolumeId volume : unconverted(vmid, config)) {
       new VolumeChains(storages).require(VolumeChains.Operation.TEMPLATE, volume);

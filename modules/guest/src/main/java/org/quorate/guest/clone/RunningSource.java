@@ -22,6 +22,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -110,7 +111,13 @@ public record RunningSource(
     return storages
         .find(id)
         .orElseThrow(
-            () -> new Refused(drive.key() + ": volume '" + id + "' does not exist on this node"));
+            () ->
+                new Refused(
+                    Message.of(
+                        "drive.volume-absent",
+                        "{key}: volume '{volume}' does not exist on this node",
+                        drive.key(),
+                        id)));
   }
 
   /** Copies the EFI variables and the TPM state, which are no drives and so have no view. */

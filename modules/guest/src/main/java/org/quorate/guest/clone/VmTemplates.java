@@ -6,6 +6,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.disk.Disks;
 import org.quorate.guest.volume.QemuVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
@@ -23,7 +24,11 @@ final class VmTemplates extends GuestTemplates<VmConfig> {
   @Override
   protected void requireStopped(VmId vmid) throws IOException, InterruptedException {
     if (vms.isRunning(vmid)) {
-      throw new Refused("VM " + vmid + " is running: shut it down to convert it to a template");
+      throw new Refused(
+          Message.of(
+              "template.vm-running",
+              "VM {vmid} is running: shut it down to convert it to a template",
+              vmid));
     }
   }
 

@@ -2,6 +2,7 @@ package org.quorate.guest.config;
 
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -20,14 +21,16 @@ public record Audio(String device, boolean spice) {
     String device = given.get("device").orElse("");
     if (!DEVICES.contains(device)) {
       throw new InvalidInput(
-          "audio0: '"
-              + Quoted.of(text)
-              + "' specifies no supported audio device: use device="
-              + String.join(", device=", DEVICES));
+          Message.of(
+              "option.audio.device",
+              "audio0: '{value}' specifies no supported audio device: use device={devices}",
+              Quoted.of(text),
+              String.join(", device=", DEVICES)));
     }
     String driver = given.get("driver").orElse("spice");
     if (!driver.matches("spice|none")) {
-      throw new InvalidInput("audio0: driver must be spice or none");
+      throw new InvalidInput(
+          Message.of("option.audio.driver", "audio0: driver must be spice or none"));
     }
     return new Audio(device, driver.equals("spice"));
   }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
@@ -31,13 +32,19 @@ public record BootOrder(List<String> devices, String legacy) {
     for (String device : devices) {
       if (!device.matches(DriveKeys.VISIBLE_DRIVE + "|(net|usb|hostpci)[0-9]{1,2}")) {
         throw new InvalidInput(
-            "boot: '" + Quoted.of(device) + "' is not a device name, such as scsi0 or net0");
+            Message.of(
+                "option.boot.device",
+                "boot: '{device}' is not a device name, such as scsi0 or net0",
+                Quoted.of(device)));
       }
     }
     String legacy = text.get("legacy").orElse("");
     if (!legacy.matches("[acdn]{0,4}")) {
       throw new InvalidInput(
-          "boot '" + Quoted.of(legacy) + "' is not a valid boot order: use order=scsi0;net0");
+          Message.of(
+              "option.boot.order",
+              "boot '{value}' is not a valid boot order: use order=scsi0;net0",
+              Quoted.of(legacy)));
     }
     if (devices.isEmpty()) {
       bootDisk.ifPresent(devices::add);

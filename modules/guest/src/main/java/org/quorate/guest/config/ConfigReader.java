@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.LineNotice;
 import org.quorate.model.config.OptionLine;
@@ -113,7 +114,10 @@ final class ConfigReader {
       skip(number, "'" + Quoted.line(raw) + "' is not an option 'key: value'");
       keep(raw);
     } else if (!keys.add(option.key())) {
-      skip(number, "option '" + Quoted.of(option.key()) + "' is given twice");
+      skip(
+          number,
+          Message.of("option.given-twice", "option '{key}' is given twice", Quoted.of(option.key()))
+              .text());
       keep(raw);
     } else {
       lines.add(new ConfigSection.Line(raw, option.key(), option.value()));

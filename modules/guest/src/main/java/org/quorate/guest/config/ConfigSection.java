@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.OptionLine;
 
@@ -82,9 +83,10 @@ record ConfigSection(String name, @Nullable String header, List<Line> lines) {
         || text.isEmpty()
         || text.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(key + ": " + value)
-              + "' is not a valid option: use one line 'key: value'");
+          Message.of(
+              "option.line",
+              "'{line}' is not a valid option: use one line 'key: value'",
+              Quoted.of(key + ": " + value)));
     }
     if (get(key).isPresent()) {
       return replaced(key, text);

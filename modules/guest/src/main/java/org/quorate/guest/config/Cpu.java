@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -40,11 +41,16 @@ public record Cpu(String model, List<String> flags, List<String> traits) {
     flags = List.copyOf(flags);
     traits = List.copyOf(traits);
     if (!model.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}")) {
-      throw new InvalidInput("'" + Quoted.of(model) + "' is not a CPU type");
+      throw new InvalidInput(
+          Message.of("option.cpu.type", "'{model}' is not a CPU type", Quoted.of(model)));
     }
     for (String flag : flags) {
       if (!flag.matches("[+-][A-Za-z0-9][A-Za-z0-9_.-]{0,40}")) {
-        throw new InvalidInput("'" + Quoted.of(flag) + "' is not a CPU flag: use +NAME or -NAME");
+        throw new InvalidInput(
+            Message.of(
+                "option.cpu.flag",
+                "'{flag}' is not a CPU flag: use +NAME or -NAME",
+                Quoted.of(flag)));
       }
     }
   }
@@ -72,33 +78,47 @@ public record Cpu(String model, List<String> flags, List<String> traits) {
           }
         }
         case "hv-vendor-id" ->
-            traits.add(trait(part, "[A-Za-z0-9]{1,12}", "up to 12 letters and digits"));
+            traits.add(
+                trait(
+                    part,
+                    "[A-Za-z0-9]{1,12}",
+                    Message.of("option.cpu.vendor-id", "up to 12 letters and digits")));
         case "phys-bits" ->
             traits.add(
                 value.equals("host")
                     ? "host-phys-bits=on"
-                    : trait(part, "[89]|[1-5][0-9]|6[0-4]", "host, or 8 to 64"));
-        case "guest-phys-bits" -> traits.add(trait(part, "3[2-9]|[45][0-9]|6[0-4]", "32 to 64"));
-        case "level" -> traits.add(trait(part, "[0-9]{1,9}", "a number"));
+                    : trait(
+                        part,
+                        "[89]|[1-5][0-9]|6[0-4]",
+                        Message.of("option.cpu.phys-bits", "host, or 8 to 64")));
+        case "guest-phys-bits" ->
+            traits.add(
+                trait(
+                    part,
+                    "3[2-9]|[45][0-9]|6[0-4]",
+                    Message.of("option.cpu.guest-phys-bits", "32 to 64")));
+        case "level" ->
+            traits.add(trait(part, "[0-9]{1,9}", Message.of("option.cpu.number", "a number")));
         default ->
             throw new InvalidInput(
-                "cpu: unknown property '"
-                    + Quoted.of(part.getKey())
-                    + "': use cputype, flags, hidden, hv-vendor-id, phys-bits or guest-phys-bits");
+                Message.of(
+                    "option.cpu.property",
+                    "cpu: unknown property '{key}': use cputype, flags, hidden, hv-vendor-id, phys-bits or guest-phys-bits",
+                    Quoted.of(part.getKey())));
       }
     }
     return traits;
   }
 
-  private static String trait(Map.Entry<String, String> part, String form, String remedy) {
+  private static String trait(Map.Entry<String, String> part, String form, Message remedy) {
     if (!part.getValue().matches(form)) {
       throw new InvalidInput(
-          "cpu: "
-              + part.getKey()
-              + " cannot be '"
-              + Quoted.of(part.getValue())
-              + "': use "
-              + remedy);
+          Message.of(
+              "option.cpu.value",
+              "cpu: {key} cannot be '{value}': use {expected}",
+              part.getKey(),
+              Quoted.of(part.getValue()),
+              remedy));
     }
     return part.getKey() + "=" + part.getValue();
   }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.KnownOptions;
@@ -51,9 +52,10 @@ public record CpuModels(SectionConfig file) {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "cpu: type '"
-                            + Quoted.of(name)
-                            + "' is not defined in /etc/pve/virtual-guest/cpu-models.conf"));
+                        Message.of(
+                            "option.cpu.undefined",
+                            "cpu: type '{name}' is not defined in /etc/pve/virtual-guest/cpu-models.conf",
+                            Quoted.of(name))));
     Map<String, String> parts = new LinkedHashMap<>();
     for (String trait : TRAITS) {
       type.get(trait).ifPresent(value -> parts.put(trait, value));

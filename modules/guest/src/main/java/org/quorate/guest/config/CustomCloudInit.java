@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.Content;
@@ -24,19 +25,26 @@ public final class CustomCloudInit {
     Map<String, VolumeId> snippets = new LinkedHashMap<>();
     for (Map.Entry<String, String> part : PropertyString.parse(text, "user").asMap().entrySet()) {
       if (!PARTS.contains(part.getKey())) {
-        throw invalid("unknown property '" + Quoted.of(part.getKey()) + "'");
+        throw invalid(
+            Message.of(
+                "option.cicustom.property", "unknown property '{key}'", Quoted.of(part.getKey())));
       }
       VolumeId volume = VolumeId.parse(part.getValue());
       if (volume.content() != Content.SNIPPETS) {
-        throw invalid("'" + volume + "' is not a snippet");
+        throw invalid(
+            Message.of("option.cicustom.not-snippet", "'{volume}' is not a snippet", volume));
       }
       snippets.put(part.getKey(), volume);
     }
     return snippets;
   }
 
-  private static InvalidInput invalid(String why) {
+  private static InvalidInput invalid(Message why) {
     return new InvalidInput(
-        "cicustom: " + why + ": use " + String.join("=, ", PARTS) + "=STORAGE:snippets/FILE");
+        Message.of(
+            "option.cicustom.invalid",
+            "cicustom: {reason}: use {parts}=STORAGE:snippets/FILE",
+            why,
+            String.join("=, ", PARTS)));
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.guest.config;
 
 import java.util.OptionalInt;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -24,12 +25,19 @@ public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
     String type = given.get("type").orElse("std");
     if (!type.matches(TYPES)) {
       throw new InvalidInput(
-          "vga '" + Quoted.of(type) + "' is not supported: use " + TYPES.replace("|", ", "));
+          Message.of(
+              "option.vga.type",
+              "vga '{type}' is not supported: use {types}",
+              Quoted.of(type),
+              TYPES.replace("|", ", ")));
     }
     for (String part : given.asMap().keySet()) {
       if (!part.matches("type|memory|clipboard")) {
         throw new InvalidInput(
-            "vga: unknown property '" + Quoted.of(part) + "': use type, memory or clipboard");
+            Message.of(
+                "option.vga.property",
+                "vga: unknown property '{key}': use type, memory or clipboard",
+                Quoted.of(part)));
       }
     }
     String memory = given.get("memory").orElse(Integer.toString(MEMORY_MIN));
@@ -37,16 +45,15 @@ public record Display(String type, OptionalInt mebibytes, boolean clipboard) {
         || Integer.parseInt(memory) < MEMORY_MIN
         || Integer.parseInt(memory) > MEMORY_MAX) {
       throw new InvalidInput(
-          "vga: memory '"
-              + Quoted.of(memory)
-              + "' is outside the range "
-              + MEMORY_MIN
-              + " to "
-              + MEMORY_MAX
-              + " MiB");
+          Message.of(
+              "option.vga.memory",
+              "vga: memory '{memory}' is outside the range {min} to {max} MiB",
+              Quoted.of(memory),
+              MEMORY_MIN,
+              MEMORY_MAX));
     }
     if (!given.get("clipboard").orElse("vnc").equals("vnc")) {
-      throw new InvalidInput("vga: clipboard must be vnc");
+      throw new InvalidInput(Message.of("option.vga.clipboard", "vga: clipboard must be vnc"));
     }
     return new Display(
         type,

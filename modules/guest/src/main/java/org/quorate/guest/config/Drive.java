@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.DriveKeys;
@@ -79,23 +80,27 @@ public record Drive(Bus bus, int index, PropertyString properties) {
     String file = file(properties);
     if (file.isEmpty()) {
       throw new InvalidInput(
-          (bus.word() + index)
-              + ": '"
-              + Quoted.of(properties.toString())
-              + "' specifies no volume");
+          Message.of(
+              "drive.no-volume",
+              "{key}: '{value}' specifies no volume",
+              (bus.word() + index),
+              Quoted.of(properties.toString())));
     }
     boolean cd = properties.get("media").orElse("disk").equals("cdrom");
     if ((file.equals("none") || file.equals(CDROM)) && !cd) {
-      throw new InvalidInput(bus.word() + index + ": '" + file + "' needs media=cdrom");
+      throw new InvalidInput(
+          Message.of(
+              "drive.needs-cdrom", "{key}: '{file}' needs media=cdrom", bus.word() + index, file));
     }
     Matcher fresh = NEW.matcher(file);
     if (file.startsWith("/")) {
       if (!DEVICE.matcher(file).matches() || file.contains("..")) {
         throw new InvalidInput(
-            (bus.word() + index)
-                + ": '"
-                + Quoted.of(file)
-                + "' is not a device: use /dev/disk/by-id/NAME, or a volume STORAGE:NAME");
+            Message.of(
+                "drive.not-device",
+                "{key}: '{file}' is not a device: use /dev/disk/by-id/NAME, or a volume STORAGE:NAME",
+                (bus.word() + index),
+                Quoted.of(file)));
       }
     } else if (fresh.matches()) {
       if (bus.isVisibleToGuest() && properties.get(IMPORT_FROM).isEmpty()) {
@@ -116,10 +121,11 @@ public record Drive(Bus bus, int index, PropertyString properties) {
         .ifPresent(
             queues -> {
               throw new InvalidInput(
-                  (bus.word() + index)
-                      + ": queues '"
-                      + Quoted.of(queues)
-                      + "' is outside the range 1 to 999");
+                  Message.of(
+                      "drive.queues",
+                      "{key}: queues '{queues}' is outside the range 1 to 999",
+                      (bus.word() + index),
+                      Quoted.of(queues)));
             });
     properties.get("format").ifPresent(DiskFormat::parse);
     properties.get("size").ifPresent(DiskSize::parse);
@@ -286,11 +292,12 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   private static void choice(String key, String value, Set<String> words) {
     if (!words.contains(value)) {
       throw new InvalidInput(
-          key
-              + " '"
-              + Quoted.of(value)
-              + "' is not a valid value: use "
-              + String.join(", ", words.stream().sorted().toList()));
+          Message.of(
+              "drive.choice",
+              "{key} '{value}' is not a valid value: use {choices}",
+              key,
+              Quoted.of(value),
+              words.stream().sorted().toList()));
     }
   }
 
@@ -308,7 +315,9 @@ public record Drive(Bus bus, int index, PropertyString properties) {
   /** Refuses a format that this drive's volume cannot have. */
   public void requireFormat(DiskFormat format) {
     if (isRawOnly() && format != DiskFormat.RAW) {
-      throw new InvalidInput(key() + " supports only the raw format: omit format=qcow2");
+      throw new InvalidInput(
+          Message.of(
+              "drive.raw-only", "{key} supports only the raw format: omit format=qcow2", key()));
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -32,18 +33,21 @@ public record HostPci(int index, PropertyString properties) {
             && pci.addresses().stream().allMatch(address -> address.matches(ADDRESS));
     if (!known && pci.mapping().isEmpty()) {
       throw new InvalidInput(
-          key
-              + ": '"
-              + Quoted.of(text)
-              + "' specifies no PCI device: use an address from 'lspci -D', such as 0000:01:00.0");
+          Message.of(
+              "option.pci.device",
+              "{key}: '{value}' specifies no PCI device: use an address from 'lspci -D', such as 0000:01:00.0",
+              key,
+              Quoted.of(text)));
     }
     for (String flag : List.of("pcie", "rombar", "x-vga", "legacy-igd")) {
       pci.properties().flag(flag, false);
     }
     if (!pci.part().orElse("a").matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,60}")) {
       throw new InvalidInput(
-          key
-              + ": mdev must be a type listed by 'pvesh get /nodes/NODE/hardware/pci/ADDRESS/mdev'");
+          Message.of(
+              "option.pci.mdev",
+              "{key}: mdev must be a type listed by 'pvesh get /nodes/NODE/hardware/pci/ADDRESS/mdev'",
+              key));
     }
     return pci;
   }

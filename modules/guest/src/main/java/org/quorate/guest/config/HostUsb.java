@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -33,10 +34,11 @@ public record HostUsb(int index, PropertyString properties) {
         host.equals("spice") || KIND.matcher(host).matches() || PORT.matcher(host).matches();
     if (!known && usb.mapping().isEmpty()) {
       throw new InvalidInput(
-          key
-              + ": '"
-              + Quoted.of(text)
-              + "' specifies no USB device: use host=VENDOR:PRODUCT or BUS-PORT");
+          Message.of(
+              "option.usb.device",
+              "{key}: '{value}' specifies no USB device: use host=VENDOR:PRODUCT or BUS-PORT",
+              key,
+              Quoted.of(text)));
     }
     properties.flag("usb3", false);
     return usb;

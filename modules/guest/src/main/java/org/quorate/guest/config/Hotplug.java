@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -46,8 +47,9 @@ public enum Hotplug {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "hotplug: '"
-                        + Quoted.of(word)
-                        + "' is not a valid value: use disk, network, usb, cpu, memory, cloudinit, or 0"));
+                    Message.of(
+                        "option.hotplug",
+                        "hotplug: '{value}' is not a valid value: use disk, network, usb, cpu, memory, cloudinit, or 0",
+                        Quoted.of(word))));
   }
 }

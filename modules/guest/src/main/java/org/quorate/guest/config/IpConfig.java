@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -81,15 +82,20 @@ public record IpConfig(
     }
     if (gateway.isPresent() && !ip.orElse("").contains("/")) {
       throw new InvalidInput(
-          key + ": gateway '" + part + "' requires a static address of the same IP version");
+          Message.of(
+              "option.ipconfig.gateway",
+              "{key}: gateway '{gateway}' requires a static address of the same IP version",
+              key,
+              part));
     }
   }
 
   private static InvalidInput wrong(String key, String text) {
     return new InvalidInput(
-        key
-            + ": cannot parse '"
-            + Quoted.of(text)
-            + "': use ip=10.0.0.5/24,gw=10.0.0.1 or ip=dhcp, and ip6 and gw6 for IPv6");
+        Message.of(
+            "option.ipconfig.format",
+            "{key}: cannot parse '{value}': use ip=10.0.0.5/24,gw=10.0.0.1 or ip=dhcp, and ip6 and gw6 for IPv6",
+            key,
+            Quoted.of(text)));
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.guest.config;
 import java.util.Locale;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -34,7 +35,10 @@ public enum Layout {
       }
     }
     throw new InvalidInput(
-        "option 'layout' cannot be '" + Quoted.of(chosen) + "': use standard or legacy");
+        Message.of(
+            "option.layout",
+            "option 'layout' cannot be '{value}': use standard or legacy",
+            Quoted.of(chosen)));
   }
 
   /** As the option spells it. */

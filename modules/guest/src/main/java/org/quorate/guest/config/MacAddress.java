@@ -2,6 +2,7 @@ package org.quorate.guest.config;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -18,9 +19,10 @@ public record MacAddress(String value) {
     if (!value.matches("[0-9A-F]{2}(:[0-9A-F]{2}){5}")
         || (Integer.parseInt(value.substring(0, 2), 16) & 1) == 1) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(value)
-              + "' is not a valid unicast MAC address: use the format BC:24:11:12:34:56");
+          Message.of(
+              "option.net.mac",
+              "'{value}' is not a valid unicast MAC address: use the format BC:24:11:12:34:56",
+              Quoted.of(value)));
     }
   }
 

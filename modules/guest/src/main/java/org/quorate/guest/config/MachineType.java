@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
@@ -28,7 +29,10 @@ public record MachineType(String type) {
   public MachineType {
     if (!type.matches("pc|q35|pc-(?:i440fx|q35)-[0-9]{1,2}\\.[0-9]{1,2}(?:\\.[0-9]{1,2})?")) {
       throw new InvalidInput(
-          "machine type '" + Quoted.of(type) + "' is not known: use pc, q35 or pc-i440fx-VERSION");
+          Message.of(
+              "option.machine.type",
+              "machine type '{type}' is not known: use pc, q35 or pc-i440fx-VERSION",
+              Quoted.of(type)));
     }
   }
 
@@ -54,10 +58,10 @@ public record MachineType(String type) {
               : form != null && part.getValue().matches(form);
       if (!valid) {
         throw new InvalidInput(
-            "machine: '"
-                + Quoted.of(part.getKey() + "=" + part.getValue())
-                + "' is not a valid property: use a value such as q35,viommu=intel (or virtio),"
-                + " aw-bits=48, enable-s3=0, enable-s4=0");
+            Message.of(
+                "option.machine.property",
+                "machine: '{property}' is not a valid property: use a value such as q35,viommu=intel (or virtio), aw-bits=48, enable-s3=0, enable-s4=0",
+                Quoted.of(part.getKey() + "=" + part.getValue())));
       }
     }
     return parts;

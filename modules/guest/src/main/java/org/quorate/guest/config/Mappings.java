@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.MappingFile;
@@ -128,7 +129,7 @@ public record Mappings(
       return value;
     }
     Optional<String> part = given.get("mdev");
-    String wrong = "";
+    Message wrong = Message.EMPTY;
     for (PropertyString map : on(key, pci, name.get(), "pci")) {
       for (String path : map.get("path").orElse("").split(";")) {
         String address = path.matches("[0-9a-f]{4}:.*") ? path : "0000:" + path;
@@ -137,18 +138,24 @@ public record Mappings(
         Optional<String> wanted = map.get("id");
         int left = part.map(type -> devices.left(first, type, key)).orElse(-1);
         if (kind.isEmpty()) {
-          wrong = "no device found at " + address;
+          wrong = Message.of("option.mapping.no-device", "no device found at {address}", address);
         } else if (wanted.isPresent() && !wanted.get().equals(kind.get())) {
-          wrong = "the device at " + address + " has ID " + kind.get() + ", not " + wanted.get();
+          wrong =
+              Message.of(
+                  "option.mapping.other-device",
+                  "the device at {address} has ID {id}, not {wanted}",
+                  address,
+                  kind.get(),
+                  wanted.get());
         } else if (left == 0) {
           wrong =
-              "PCI device "
-                  + address
-                  + " has no free instance of mediated device type '"
-                  + part.orElse("")
-                  + "'";
+              Message.of(
+                  "option.mapping.no-instance",
+                  "PCI device {address} has no free instance of mediated device type '{type}'",
+                  address,
+                  part.orElse(""));
         } else if (left < 0 && (taken.contains(address) || !devices.isFree(address))) {
-          wrong = address + " is in use by another VM";
+          wrong = Message.of("option.mapping.in-use", "{address} is in use by another VM", address);
         } else {
           taken.add(address);
           return given.without(MAPPING).with("host", address).toString();
@@ -156,13 +163,13 @@ public record Mappings(
       }
     }
     throw new InvalidInput(
-        key
-            + ": mapping '"
-            + name.get()
-            + "' has no usable device on node '"
-            + node
-            + "': "
-            + wrong);
+        Message.of(
+            "option.mapping.unusable",
+            "{key}: mapping '{name}' has no usable device on node '{node}': {reason}",
+            key,
+            name.get(),
+            node,
+            wrong));
   }
 
   private String usb(String key, String value) {
@@ -181,7 +188,12 @@ public record Mappings(
     String path = on(key, directories, folder.name(), "dir").getFirst().get("path").orElse("");
     if (!path.startsWith("/")) {
       throw new InvalidInput(
-          key + ": mapping '" + folder.name() + "' has no directory on node '" + node + "'");
+          Message.of(
+              "option.mapping.no-directory",
+              "{key}: mapping '{name}' has no directory on node '{node}'",
+              key,
+              folder.name(),
+              node));
     }
     return PropertyString.parse(value, "dirid").with(VirtiofsShare.PATH, path).toString();
   }
@@ -193,14 +205,20 @@ public record Mappings(
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        key
-                            + ": mapping '"
-                            + Quoted.of(name)
-                            + "' is not defined in /etc/pve/"
-                            + MappingFile.paths(type).getLast()));
+                        Message.of(
+                            "option.mapping.undefined",
+                            "{key}: mapping '{name}' is not defined in /etc/pve/{file}",
+                            key,
+                            Quoted.of(name),
+                            MappingFile.paths(type).getLast())));
     if (found.isEmpty()) {
       throw new InvalidInput(
-          key + ": mapping '" + name + "' has no entry for node '" + node + "': add one");
+          Message.of(
+              "option.mapping.no-entry",
+              "{key}: mapping '{name}' has no entry for node '{node}': add one",
+              key,
+              name,
+              node));
     }
     return found;
   }

@@ -3,6 +3,7 @@ package org.quorate.guest.config;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -19,7 +20,12 @@ public record Memory(int mebibytes) {
   public Memory {
     if (mebibytes < MIN || mebibytes > MAX) {
       throw new InvalidInput(
-          "memory " + mebibytes + " MiB is outside the range " + MIN + " to " + MAX + " MiB");
+          Message.of(
+              "option.memory.range",
+              "memory {mebibytes} MiB is outside the range {min} to {max} MiB",
+              mebibytes,
+              MIN,
+              MAX));
     }
   }
 
@@ -27,7 +33,9 @@ public record Memory(int mebibytes) {
   public static Memory parse(String text) {
     String number = PropertyString.parse(text, "current").get("current").orElse("");
     if (!number.matches("[0-9]{1,8}")) {
-      throw new InvalidInput("memory '" + Quoted.of(text) + "' is not a number of MiB");
+      throw new InvalidInput(
+          Message.of(
+              "option.memory.number", "memory '{value}' is not a number of MiB", Quoted.of(text)));
     }
     return new Memory(Integer.parseInt(number));
   }
@@ -40,7 +48,9 @@ public record Memory(int mebibytes) {
     long all = Optional.ofNullable(values.get("memory")).map(Memory::parse).orElse(DEFAULT).bytes();
     String balloon = values.getOrDefault("balloon", "0");
     if (!balloon.matches("[0-9]{1,8}")) {
-      throw new InvalidInput("balloon '" + Quoted.of(balloon) + "' is not a number of MiB");
+      throw new InvalidInput(
+          Message.of(
+              "option.balloon", "balloon '{value}' is not a number of MiB", Quoted.of(balloon)));
     }
     long wanted = Long.parseLong(balloon) << 20;
     return values.getOrDefault("shares", "1").equals("0") && wanted > 0

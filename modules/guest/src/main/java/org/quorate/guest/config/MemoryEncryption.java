@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -69,19 +70,30 @@ public record MemoryEncryption(String key, Kind kind, PropertyString properties)
 
   private static InvalidInput wrong(String key, String text) {
     return new InvalidInput(
-        key
-            + ": '"
-            + Quoted.of(text)
-            + "' is not a valid value: use "
-            + (key.equals(SEV)
-                ? "type std, es or snp, optionally with " + String.join("=1, ", SEV_FLAGS) + "=1"
-                : "type tdx, with properties such as attestation=0, vsock-cid=2, vsock-port=4050"));
+        Message.of(
+            "option.encryption.invalid",
+            "{key}: '{value}' is not a valid value: use {expected}",
+            key,
+            Quoted.of(text),
+            (key.equals(SEV)
+                ? Message.of(
+                    "option.encryption.sev",
+                    "type std, es or snp, optionally with {flags}=1",
+                    String.join("=1, ", SEV_FLAGS))
+                : Message.of(
+                    "option.encryption.tdx",
+                    "type tdx, with properties such as attestation=0, vsock-cid=2, vsock-port=4050"))));
   }
 
   /** The encryption that a configuration requests; the two options are mutually exclusive. */
   public static Optional<MemoryEncryption> in(SortedMap<String, String> values) {
     if (values.containsKey(SEV) && values.containsKey(INTEL)) {
-      throw new InvalidInput(SEV + " and " + INTEL + " are mutually exclusive: delete one");
+      throw new InvalidInput(
+          Message.of(
+              "option.encryption.both",
+              "{key} and {other} are mutually exclusive: delete one",
+              SEV,
+              INTEL));
     }
     return List.of(SEV, INTEL).stream()
         .filter(values::containsKey)

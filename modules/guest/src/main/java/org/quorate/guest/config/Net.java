@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -52,10 +53,11 @@ public record Net(int index, String model, PropertyString properties) {
             .orElse("");
     if (!MODELS.contains(model)) {
       throw new InvalidInput(
-          key
-              + ": '"
-              + Quoted.of(text)
-              + "' specifies no known network device model: use virtio,bridge=vmbr0");
+          Message.of(
+              "option.net.model",
+              "{key}: '{value}' specifies no known network device model: use virtio,bridge=vmbr0",
+              key,
+              Quoted.of(text)));
     }
     Net net = new Net(Integer.parseInt(key.substring("net".length())), model, properties);
     net.mac();
@@ -89,7 +91,9 @@ public record Net(int index, String model, PropertyString properties) {
     bridge.ifPresent(
         name -> {
           if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]*") || name.length() > MAX_INTERFACE_NAME) {
-            throw new InvalidInput("'" + Quoted.of(name) + "' is not a valid bridge name");
+            throw new InvalidInput(
+                Message.of(
+                    "option.net.bridge", "'{name}' is not a valid bridge name", Quoted.of(name)));
           }
         });
     return bridge;
@@ -104,11 +108,11 @@ public record Net(int index, String model, PropertyString properties) {
     String text = properties.get("trunks").orElse("");
     if (!text.matches("|[0-9]{1,4}(-[0-9]{1,4})?(;[0-9]{1,4}(-[0-9]{1,4})?)*")) {
       throw new InvalidInput(
-          "net"
-              + index
-              + ": trunks '"
-              + Quoted.of(text)
-              + "' is not a valid VLAN list: use the format 2;10-20");
+          Message.of(
+              "option.net.trunks",
+              "net{index}: trunks '{value}' is not a valid VLAN list: use the format 2;10-20",
+              index,
+              Quoted.of(text)));
     }
     return text;
   }
@@ -140,11 +144,11 @@ public record Net(int index, String model, PropertyString properties) {
     String text = properties.get("rate").orElse("0");
     if (!text.matches("[0-9]{1,6}(\\.[0-9]{1,9})?")) {
       throw new InvalidInput(
-          "net"
-              + index
-              + ": rate '"
-              + Quoted.of(text)
-              + "' is not a valid rate in MB/s, such as 12.5");
+          Message.of(
+              "option.net.rate",
+              "net{index}: rate '{value}' is not a valid rate in MB/s, such as 12.5",
+              index,
+              Quoted.of(text)));
     }
     return new BigDecimal(text).movePointRight(6).longValue();
   }
@@ -173,16 +177,14 @@ public record Net(int index, String model, PropertyString properties) {
         || Integer.parseInt(text.get()) < min
         || Integer.parseInt(text.get()) > max) {
       throw new InvalidInput(
-          "net"
-              + index
-              + ": "
-              + key
-              + " '"
-              + Quoted.of(text.get())
-              + "' is outside the range "
-              + min
-              + " to "
-              + max);
+          Message.of(
+              "option.net.range",
+              "net{index}: {key} '{value}' is outside the range {min} to {max}",
+              index,
+              key,
+              Quoted.of(text.get()),
+              min,
+              max));
     }
     return OptionalInt.of(Integer.parseInt(text.get()));
   }

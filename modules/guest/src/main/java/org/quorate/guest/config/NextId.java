@@ -2,6 +2,7 @@ package org.quorate.guest.config;
 
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.PropertyString;
@@ -31,7 +32,11 @@ public final class NextId {
       }
     }
     throw new InvalidInput(
-        "no free VM id from " + lower + " to " + (upper - 1) + ": see 'next-id' in datacenter.cfg");
+        Message.of(
+            "guest.no-free-id",
+            "no free VM id from {lower} to {upper}: see 'next-id' in datacenter.cfg",
+            lower,
+            (upper - 1)));
   }
 
   private static int bound(PropertyString range, String key, int fallback) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -37,13 +38,18 @@ public record NumaNode(
             && given.get("policy").orElse("bind").matches("preferred|bind|interleave");
     if (!known) {
       throw new InvalidInput(
-          key
-              + ": '"
-              + Quoted.of(text)
-              + "' is not a valid NUMA node: use cpus=0-3,memory=2048,hostnodes=0,policy=bind");
+          Message.of(
+              "option.numa.format",
+              "{key}: '{value}' is not a valid NUMA node: use cpus=0-3,memory=2048,hostnodes=0,policy=bind",
+              key,
+              Quoted.of(text)));
     }
     if (given.get("hostnodes").isPresent() != given.get("policy").isPresent()) {
-      throw new InvalidInput(key + ": hostnodes and policy must be set together: use policy=bind");
+      throw new InvalidInput(
+          Message.of(
+              "option.numa.policy",
+              "{key}: hostnodes and policy must be set together: use policy=bind",
+              key));
     }
     return new NumaNode(
         Integer.parseInt(key.substring("numa".length())),

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.commons.codec.digest.Sha2Crypt;
 import org.quorate.guest.Startup;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -25,7 +26,11 @@ public final class OptionValidator {
   public static String normal(String key, String value) {
     VmOption option =
         VmOption.of(key)
-            .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a VM option"));
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        Message.of(
+                            "option.not-of-vm", "'{key}' is not a VM option", Quoted.of(key))));
     return normal(key, option.kind(), value);
   }
 
@@ -46,27 +51,38 @@ public final class OptionValidator {
   /** The value in its stored form, for an option of this kind. */
   public static String normal(String key, VmOption.Kind kind, String value) {
     if (value.length() > MAX_LENGTH) {
-      throw new InvalidInput("option '" + key + "' is longer than " + MAX_LENGTH + " characters");
+      throw new InvalidInput(
+          Message.of(
+              "option.too-long",
+              "option '{key}' is longer than {max} characters",
+              key,
+              MAX_LENGTH));
     }
     return switch (kind) {
       case VmOption.Kind.Bool() ->
-          Flag.text(Flag.parse(value).orElseThrow(() -> wrong(key, value, "use 1 or 0")));
+          Flag.text(
+              Flag.parse(value)
+                  .orElseThrow(
+                      () -> wrong(key, value, Message.of("option.use.flag", "use 1 or 0"))));
       case VmOption.Kind.Whole(long min, long max) -> whole(key, value, min, max);
       case VmOption.Kind.Real() -> {
         if (!value.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
-          throw wrong(key, value, "use a number such as 0.5");
+          throw wrong(key, value, Message.of("option.use.decimal", "use a number such as 0.5"));
         }
         yield value;
       }
       case VmOption.Kind.Choice(var words) -> {
         if (!words.contains(value)) {
-          throw wrong(key, value, "use one of " + String.join(", ", words));
+          throw wrong(key, value, Message.of("option.use.choice", "use one of {choices}", words));
         }
         yield value;
       }
       case VmOption.Kind.Text(String regex) -> {
         if (!value.strip().matches(regex)) {
-          throw wrong(key, value, "see the option's format in the documentation");
+          throw wrong(
+              key,
+              value,
+              Message.of("option.use.format", "see the option's format in the documentation"));
         }
         content(key, value.strip());
         yield key.equals("cipassword") ? hashed(value.strip()) : value.strip();
@@ -127,12 +143,21 @@ public final class OptionValidator {
     if (!value.matches("[0-9]{1,18}")
         || Long.parseLong(value) < min
         || Long.parseLong(value) > max) {
-      throw wrong(key, value, "use a whole number from " + min + " to " + max);
+      throw wrong(
+          key,
+          value,
+          Message.of("option.use.integer", "use a whole number from {min} to {max}", min, max));
     }
     return Long.toString(Long.parseLong(value));
   }
 
-  private static InvalidInput wrong(String key, String value, String remedy) {
-    return new InvalidInput("option '" + key + "' cannot be '" + Quoted.of(value) + "': " + remedy);
+  private static InvalidInput wrong(String key, String value, Message remedy) {
+    return new InvalidInput(
+        Message.of(
+            "option.wrong-value",
+            "option '{key}' cannot be '{value}': {remedy}",
+            key,
+            Quoted.of(value),
+            remedy));
   }
 }

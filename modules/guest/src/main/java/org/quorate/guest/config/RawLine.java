@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -26,9 +27,10 @@ public record RawLine(String key, String value) {
     value = trimmed(value);
     if (!KEY.matcher(key).matches() || !isOneLine(value)) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(key + ": " + value)
-              + "' is not a valid raw line: use one line 'lxc.KEY: value'");
+          Message.of(
+              "option.raw-line",
+              "'{line}' is not a valid raw line: use one line 'lxc.KEY: value'",
+              Quoted.of(key + ": " + value)));
     }
   }
 

@@ -1,6 +1,7 @@
 package org.quorate.guest.config;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -20,7 +21,10 @@ public record Rng(String source, int maxBytes, int periodMs) {
     String source = given.get("source").orElse("/dev/urandom");
     if (!source.matches("/dev/(u?random|hwrng)")) {
       throw new InvalidInput(
-          "rng0: '" + Quoted.of(source) + "' is not a random source: use source=/dev/urandom");
+          Message.of(
+              "option.rng.source",
+              "rng0: '{source}' is not a random source: use source=/dev/urandom",
+              Quoted.of(source)));
     }
     return new Rng(source, number(given, "max_bytes", BYTES), number(given, "period", PERIOD_MS));
   }
@@ -28,7 +32,9 @@ public record Rng(String source, int maxBytes, int periodMs) {
   private static int number(PropertyString rng, String part, String fallback) {
     String text = rng.get(part).orElse(fallback);
     if (!text.matches("[0-9]{1,9}")) {
-      throw new InvalidInput("rng0: " + part + " '" + Quoted.of(text) + "' is not a number");
+      throw new InvalidInput(
+          Message.of(
+              "option.rng.number", "rng0: {key} '{value}' is not a number", part, Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

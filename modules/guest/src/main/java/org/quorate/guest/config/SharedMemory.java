@@ -1,6 +1,7 @@
 package org.quorate.guest.config;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
@@ -22,9 +23,10 @@ public record SharedMemory(int mebibytes, String name) {
         size.matches("[1-9][0-9]{0,5}") && Integer.bitCount(Integer.parseInt(size)) == 1;
     if (!power || !name.matches("[A-Za-z0-9-]{1,60}")) {
       throw new InvalidInput(
-          "ivshmem: invalid value '"
-              + Quoted.of(text)
-              + "': use size=32,name=ring, where size is a power of two in MiB");
+          Message.of(
+              "option.ivshmem",
+              "ivshmem: invalid value '{value}': use size=32,name=ring, where size is a power of two in MiB",
+              Quoted.of(text)));
     }
     return new SharedMemory(Integer.parseInt(size), name);
   }

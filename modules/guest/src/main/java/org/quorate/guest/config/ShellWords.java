@@ -3,6 +3,7 @@ package org.quorate.guest.config;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -42,7 +43,11 @@ public final class ShellWords {
     end();
     if (words.size() > MAX_WORDS) {
       throw new InvalidInput(
-          "'" + Quoted.of(text) + "' exceeds the limit of " + MAX_WORDS + " arguments");
+          Message.of(
+              "option.args.too-many",
+              "'{value}' exceeds the limit of {max} arguments",
+              Quoted.of(text),
+              MAX_WORDS));
     }
     return List.copyOf(words);
   }
@@ -69,7 +74,11 @@ public final class ShellWords {
 
   private static char at(String text, int index) {
     if (index >= text.length()) {
-      throw new InvalidInput("unterminated quote or backslash in '" + Quoted.of(text) + "'");
+      throw new InvalidInput(
+          Message.of(
+              "option.args.unterminated",
+              "unterminated quote or backslash in '{value}'",
+              Quoted.of(text)));
     }
     return text.charAt(index);
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -19,7 +20,8 @@ public record Smbios(PropertyString properties) {
     Smbios smbios = new Smbios(PropertyString.parse(text, "uuid"));
     String uuid = smbios.properties.get("uuid").orElse("");
     if (!uuid.isEmpty() && !uuid.matches("[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")) {
-      throw new InvalidInput("smbios1: '" + Quoted.of(uuid) + "' is not a UUID");
+      throw new InvalidInput(
+          Message.of("option.smbios.uuid", "smbios1: '{uuid}' is not a UUID", Quoted.of(uuid)));
     }
     return smbios;
   }
@@ -50,7 +52,12 @@ public record Smbios(PropertyString properties) {
     } catch (IllegalArgumentException notEncoded) {
       // Reported below.
     }
-    throw new InvalidInput("smbios1: " + field + " '" + Quoted.of(text) + "' is not base64 text");
+    throw new InvalidInput(
+        Message.of(
+            "option.smbios.base64",
+            "smbios1: {field} '{value}' is not base64 text",
+            field,
+            Quoted.of(text)));
   }
 
   /** The default for a new guest. */

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * The public keys that cloud-init installs for the guest's user: OpenSSH lines, stored
@@ -31,8 +32,9 @@ public final class SshKeys {
     List<String> keys = lines(encoded(text));
     if (keys.isEmpty() || !keys.stream().allMatch(key -> KEY.matcher(key).matches())) {
       throw new InvalidInput(
-          "sshkeys is not a list of OpenSSH public keys: each line must look like 'ssh-ed25519"
-              + " AAAA… name'");
+          Message.of(
+              "option.sshkeys.format",
+              "sshkeys is not a list of OpenSSH public keys: each line must look like 'ssh-ed25519 AAAA… name'"));
     }
     return encoded(text);
   }
@@ -54,8 +56,11 @@ public final class SshKeys {
       String line = lines.get(i);
       if (!line.isEmpty() && !line.startsWith("#") && !AuthorizedKey.isComplete(line)) {
         throw new InvalidInput(
-            "line %d of %s is not a complete OpenSSH public key: each key must be on one line, like 'ssh-ed25519 AAAA… name'"
-                .formatted(i + 1, parameter));
+            Message.of(
+                "option.sshkeys.incomplete",
+                "line {line} of {parameter} is not a complete OpenSSH public key: each key must be on one line, like 'ssh-ed25519 AAAA… name'",
+                i + 1,
+                parameter));
       }
     }
     return text;
@@ -64,7 +69,10 @@ public final class SshKeys {
   private static void requirePublic(String parameter, String text) {
     if (text.contains("PRIVATE KEY-----")) {
       throw new InvalidInput(
-          parameter + " contains a private key: specify the public key, FILE.pub");
+          Message.of(
+              "option.sshkeys.private",
+              "{parameter} contains a private key: specify the public key, FILE.pub",
+              parameter));
     }
   }
 
@@ -82,7 +90,8 @@ public final class SshKeys {
       // URLDecoder reads '+' as a space, which is right for forms only.
       return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw new InvalidInput("sshkeys is not percent-encoded correctly");
+      throw new InvalidInput(
+          Message.of("option.sshkeys.encoding", "sshkeys is not percent-encoded correctly"));
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -54,7 +55,11 @@ public record Throttle(SortedMap<String, Long> values) {
       }
       if (!property.getValue().matches("[0-9]{1,15}(\\.[0-9]{1,9})?")) {
         throw new InvalidInput(
-            key + " '" + Quoted.of(property.getValue()) + "' is not a number: use 100 or 0.5");
+            Message.of(
+                "drive.throttle",
+                "{key} '{value}' is not a number: use 100 or 0.5",
+                key,
+                Quoted.of(property.getValue())));
       }
       BigDecimal number = new BigDecimal(property.getValue());
       boolean mebibytes = key.startsWith("m") && !key.endsWith("_length");

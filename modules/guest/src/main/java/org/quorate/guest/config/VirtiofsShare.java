@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -36,10 +37,11 @@ public record VirtiofsShare(
         || !cache.matches("auto|always|metadata|never")
         || !given.asMap().keySet().stream().allMatch(part -> part.matches(KEYS))) {
       throw new InvalidInput(
-          key
-              + ": '"
-              + Quoted.of(text)
-              + "' is not a valid virtiofs share: use NAME,cache=auto, where NAME is a directory mapping");
+          Message.of(
+              "option.virtiofs",
+              "{key}: '{value}' is not a valid virtiofs share: use NAME,cache=auto, where NAME is a directory mapping",
+              key,
+              Quoted.of(text)));
     }
     boolean acls = given.flag("expose-acl", false);
     return new VirtiofsShare(

@@ -1,6 +1,7 @@
 package org.quorate.guest.config;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -17,9 +18,10 @@ public record Watchdog(String model, String action) {
     if (!dog.model.matches("i6300esb|ib700")
         || !dog.action.matches("reset|shutdown|poweroff|pause|debug|none")) {
       throw new InvalidInput(
-          "watchdog: '"
-              + Quoted.of(text)
-              + "' is not a valid watchdog model and action: use a value such as i6300esb,action=reset");
+          Message.of(
+              "option.watchdog",
+              "watchdog: '{value}' is not a valid watchdog model and action: use a value such as i6300esb,action=reset",
+              Quoted.of(text)));
     }
     return dog;
   }

@@ -24,6 +24,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.RecordedVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -104,7 +105,7 @@ public final class DiskMove {
       long bytesPerSecond,
       RecordedVolumes<VmConfig> allocated)
       throws IOException, InterruptedException {
-    requireKept(drive, "move it");
+    requireKept(drive, Message.of("drive.action.move", "move it"));
     new VolumeChains(storages).require(VolumeChains.Operation.MOVE_RUNNING, old.id());
     Volume made = guestDisks.allocate(target, vmid, format, old.size(), allocated, progress);
     storages.activate(made.id());
@@ -155,10 +156,14 @@ public final class DiskMove {
   }
 
   /** Refuses a disk whose content as the guest sees it differs from that of its volume. */
-  public static void requireKept(Drive drive, String what) {
+  public static void requireKept(Drive drive, Message what) {
     if (drive.discardsWrites()) {
       throw new Refused(
-          drive.key() + " has snapshot=1, and the VM is running: shut it down to " + what);
+          Message.of(
+              "drive.discards-writes",
+              "{key} has snapshot=1, and the VM is running: shut it down to {action}",
+              drive.key(),
+              what));
     }
   }
 

@@ -13,6 +13,7 @@ import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -111,7 +112,14 @@ public abstract class DiskOperations<C extends GuestConfig> {
   protected static Volume existing(Storages storages, String key, VolumeId id) throws IOException {
     return storages
         .find(id)
-        .orElseThrow(() -> new Refused(key + ": volume '" + id + "' does not exist on this node"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "drive.volume-absent",
+                        "{key}: volume '{volume}' does not exist on this node",
+                        key,
+                        id)));
   }
 
   /**
@@ -137,8 +145,12 @@ public abstract class DiskOperations<C extends GuestConfig> {
       DiskSize wanted = DiskSize.inSectors(bytes);
       if (wanted.compareTo(now.size()) < 0) {
         throw new InvalidInput(
-            "%s has size %s, and %ss cannot be shrunk: specify a larger size, or +SIZE"
-                .formatted(key, now.size(), guests.noun()));
+            Message.of(
+                "drive.shrink",
+                "{key} has size {size}, and {noun}s cannot be shrunk: specify a larger size, or +SIZE",
+                key,
+                now.size(),
+                guests.noun()));
       }
       guests.requireNoClones(List.of(now.id()));
       // Without quorum the new size could not be recorded, so fail before resizing.
@@ -228,16 +240,25 @@ public abstract class DiskOperations<C extends GuestConfig> {
   private void requireFreeable(VmId vmid, C config, String key, VolumeId old) throws IOException {
     if (!old.owner().equals(Optional.of(vmid))) {
       throw new Refused(
-          "cannot delete '%s' after the move: it is managed on its storage server, or is not owned by %s. Move it without --delete"
-              .formatted(old, guests.label(vmid)));
+          Message.of(
+              "drive.move.not-owned",
+              "cannot delete '{volume}' after the move: it is managed on its storage server, or is not owned by {guest}. Move it without --delete",
+              old,
+              guests.label(vmid)));
     }
     for (String name : config.snapshots()) {
       if (guests.attached(config.snapshot(name).orElseThrow()).stream().anyMatch(old::isSameAs)) {
         throw new Refused(
-            key + " is used by snapshots: delete them first, or move it without --delete");
+            Message.of(
+                "drive.move.snapshots",
+                "{key} is used by snapshots: delete them first, or move it without --delete",
+                key));
       }
     }
-    Protection.requireOff(vmid, config, "remove its " + guests.noun() + " '" + old + "'");
+    Protection.requireOff(
+        vmid,
+        config,
+        Message.of("guest.protected.remove", "remove its {noun} '{volume}'", guests.noun(), old));
     guests.requireNoClones(List.of(old));
     storages.requireExclusive("free", old, vmid);
   }

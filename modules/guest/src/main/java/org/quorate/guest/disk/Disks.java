@@ -22,6 +22,7 @@ import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -145,12 +146,21 @@ public final class Disks extends DiskOperations<VmConfig> {
   private void requireMovableNow(VmId vmid, Drive drive, boolean delete)
       throws IOException, InterruptedException {
     if (!drive.bus().isVisibleToGuest()) {
-      throw new Refused(drive.key() + " can only be moved while VM " + vmid + " is shut down");
+      throw new Refused(
+          Message.of(
+              "drive.move.running",
+              "{key} can only be moved while VM {vmid} is shut down",
+              drive.key(),
+              vmid));
     }
-    Optional<String> mismatch =
+    Optional<Message> mismatch =
         delete ? new OpenVolumes(storages, processes).mismatch(vmid, drive) : Optional.empty();
     if (mismatch.isPresent()) {
-      throw new Refused("cannot move the disk with --delete: " + mismatch.get());
+      throw new Refused(
+          Message.of(
+              "drive.move.mismatch",
+              "cannot move the disk with --delete: {mismatch}",
+              mismatch.get()));
     }
   }
 
@@ -161,7 +171,11 @@ public final class Disks extends DiskOperations<VmConfig> {
     boolean whole = old.id().origin().isEmpty() && (template || !old.id().isBase());
     if (whole && target.equals(old.id().storage()) && format.orElse(old.format()) == old.format()) {
       throw new InvalidInput(
-          drive.key() + " is already on '" + target + "': specify another storage or format");
+          Message.of(
+              "drive.move.same-storage",
+              "{key} is already on '{target}': specify another storage or format",
+              drive.key(),
+              target));
     }
   }
 
@@ -169,10 +183,11 @@ public final class Disks extends DiskOperations<VmConfig> {
   protected Volume growable(VmId vmid, VmConfig config, String key) throws IOException {
     Drive drive = drive(vmid, config, key);
     if (!drive.bus().isVisibleToGuest()) {
-      throw new InvalidInput(key + " has a fixed size and cannot be resized");
+      throw new InvalidInput(
+          Message.of("drive.fixed-size", "{key} has a fixed size and cannot be resized", key));
     }
     if (vms.isRunning(vmid)) {
-      DiskMove.requireKept(drive, "resize it");
+      DiskMove.requireKept(drive, Message.of("drive.action.resize", "resize it"));
     }
     return existing(storages, key, volumeOf(drive));
   }
@@ -228,19 +243,29 @@ public final class Disks extends DiskOperations<VmConfig> {
     return config
         .get(key)
         .orElseThrow(
-            () -> new InvalidInput("VM " + vmid + " has no disk '" + Quoted.of(key) + "'"));
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "drive.missing", "VM {vmid} has no disk '{key}'", vmid, Quoted.of(key))));
   }
 
   private static Drive drive(VmId vmid, VmConfig config, String key) {
     return Drive.of(key, value(vmid, config, key))
         .filter(drive -> !drive.cdrom())
-        .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a disk"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of("drive.not-disk", "'{key}' is not a disk", Quoted.of(key))));
   }
 
   private static VolumeId volumeOf(Drive drive) {
     return drive
         .volume()
-        .orElseThrow(() -> new InvalidInput(drive.key() + " is a host device, not a volume"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "drive.host-device", "{key} is a host device, not a volume", drive.key())));
   }
 
   /**

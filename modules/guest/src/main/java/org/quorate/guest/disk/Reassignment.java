@@ -7,6 +7,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -34,13 +35,21 @@ public final class Reassignment extends VolumeHandover<VmConfig> {
     Optional<VolumeId> disk = GuestDisks.disk(from.vmid(), giver.values(), from.key());
     if (disk.isEmpty()) {
       throw new InvalidInput(
-          from.key() + " of VM " + from.vmid() + " is not a volume owned by that VM: " + value);
+          Message.of(
+              "reassign.not-own-volume",
+              "{key} of VM {vmid} is not a volume owned by that VM: {value}",
+              from.key(),
+              from.vmid(),
+              value));
     }
     boolean drive = DriveKeys.VISIBLE_DRIVE.matcher(to.key()).matches();
     if (!drive && !isUnused(to.key()) && !to.key().equals(from.key())) {
       throw new InvalidInput(
-          "%s cannot be reassigned as '%s': the target must be a drive key, such as scsi1 or unused0"
-              .formatted(from.key(), Quoted.of(to.key())));
+          Message.of(
+              "reassign.drive-key",
+              "{key} cannot be reassigned as '{target}': the target must be a drive key, such as scsi1 or unused0",
+              from.key(),
+              Quoted.of(to.key())));
     }
     return disk.get();
   }

@@ -15,6 +15,7 @@ import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -75,7 +76,11 @@ public abstract class VolumeHandover<C extends GuestConfig> {
       throws IOException, InterruptedException {
     if (from.vmid().equals(to.vmid())) {
       throw new InvalidInput(
-          label(to.vmid()) + " already owns the " + guests.noun() + ": specify another guest");
+          Message.of(
+              "reassign.same-guest",
+              "{guest} already owns the {noun}: specify another guest",
+              label(to.vmid()),
+              guests.noun()));
     }
     boolean ordered = from.vmid().value() < to.vmid().value();
     try (GuestLocks.Held first = guests.locker().lock(ordered ? from.vmid() : to.vmid());
@@ -93,8 +98,11 @@ public abstract class VolumeHandover<C extends GuestConfig> {
     C config = guests.unlocked(slot.vmid(), slot.digest(), false);
     if (guests.isRunning(slot.vmid()) && !isUnused(slot.key())) {
       throw new Refused(
-          "%s is running: shut it down. Only an unused %s, such as unused0, can be reassigned from or to a running guest"
-              .formatted(label(slot.vmid()), guests.noun()));
+          Message.of(
+              "reassign.running",
+              "{guest} is running: shut it down. Only an unused {noun}, such as unused0, can be reassigned from or to a running guest",
+              label(slot.vmid()),
+              guests.noun()));
     }
     return config;
   }
@@ -102,27 +110,52 @@ public abstract class VolumeHandover<C extends GuestConfig> {
   private void requireFree(DriveSlot to, C taker) {
     if (taker.get(to.key()).isPresent() || pending(taker).concerns(to.key())) {
       throw new Refused(
-          "%s already has a %s '%s': specify another key with --target-%s"
-              .formatted(label(to.vmid()), guests.noun(), to.key(), guests.noun()));
+          Message.of(
+              "reassign.key-taken",
+              "{guest} already has a {noun} '{key}': specify another key with {option}",
+              label(to.vmid()),
+              guests.noun(),
+              to.key(),
+              "--target-" + guests.noun()));
     }
     if (taker.isTemplate()) {
       throw new Refused(
-          label(to.vmid()) + " is a template, so its " + guests.noun() + "s cannot be changed");
+          Message.of(
+              "reassign.template",
+              "{guest} is a template, so its {noun}s cannot be changed",
+              label(to.vmid()),
+              guests.noun()));
     }
   }
 
   private void requireDetachable(DriveSlot from, C giver, VolumeId disk) {
     if (!disk.owner().equals(Optional.of(from.vmid()))) {
-      throw new InvalidInput("'" + disk + "' is not owned by " + label(from.vmid()));
+      throw new InvalidInput(
+          Message.of(
+              "reassign.not-owned",
+              "'{volume}' is not owned by {guest}",
+              disk,
+              label(from.vmid())));
     }
     if (disk.isBase()) {
       throw new Refused(
-          "'" + disk + "' is a template's base image and cannot be reassigned: clone the template");
+          Message.of(
+              "reassign.base",
+              "'{volume}' is a template's base image and cannot be reassigned: clone the template",
+              disk));
     }
-    Protection.requireOff(from.vmid(), giver, "reassign its " + guests.noun() + " '" + disk + "'");
+    Protection.requireOff(
+        from.vmid(),
+        giver,
+        Message.of(
+            "guest.protected.reassign", "reassign its {noun} '{volume}'", guests.noun(), disk));
     if (guests.named(without(giver, from.key())).stream().anyMatch(disk::isSameAs)) {
       throw new Refused(
-          "'" + disk + "' is used by snapshots or other options of " + label(from.vmid()));
+          Message.of(
+              "reassign.in-use",
+              "'{volume}' is used by snapshots or other options of {guest}",
+              disk,
+              label(from.vmid())));
     }
   }
 

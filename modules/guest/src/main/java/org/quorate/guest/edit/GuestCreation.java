@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.CreationVersion;
@@ -21,9 +22,9 @@ import org.quorate.guest.process.HostProbe;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.NewDisks;
+import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
-import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 
@@ -54,7 +55,7 @@ public final class GuestCreation {
     edit.checked(vmid, options);
     NodeName owner = store.everywhere().get(vmid);
     if (owner != null) {
-      throw new Refused("VM " + vmid + " already exists on node '" + owner + "'");
+      throw ConfigStore.exists(GuestType.VM, vmid, owner);
     }
   }
 
@@ -97,8 +98,7 @@ public final class GuestCreation {
       return newDisksFactory.ofNew(vmid, "create", vmid);
     } catch (FileAlreadyExistsException taken) {
       NodeName owner = store.everywhere().get(vmid);
-      throw new Refused(
-          "VM " + vmid + " already exists" + (owner == null ? "" : " on node '" + owner + "'"));
+      throw ConfigStore.exists(GuestType.VM, vmid, owner);
     }
   }
 

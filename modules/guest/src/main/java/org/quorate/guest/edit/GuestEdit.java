@@ -29,6 +29,7 @@ import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.SharedDiskCheck;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -83,7 +84,8 @@ public final class GuestEdit {
       String value = entry.getValue();
       String form = cdrom && !value.contains("media=") ? value + ",media=cdrom" : value;
       if (values.put(key, DeviceFormat.of(key, OptionValidator.normal(key, form))) != null) {
-        throw new InvalidInput("option '" + key + "' is given twice");
+        throw new InvalidInput(
+            Message.of("option.given-twice", "option '{key}' is given twice", key));
       }
     }
     for (Drive drive : Drive.in(values)) {
@@ -139,10 +141,11 @@ public final class GuestEdit {
       }
       if (storages.find(volume.get()).isEmpty()) {
         throw new InvalidInput(
-            drive.key()
-                + ": volume '"
-                + volume.get()
-                + "' does not exist: use STORAGE:SIZE to allocate a new disk");
+            Message.of(
+                "drive.volume-missing",
+                "{key}: volume '{volume}' does not exist: use STORAGE:SIZE to allocate a new disk",
+                drive.key(),
+                volume.get()));
       }
       if (!known) {
         storages.requireRealBase(volume.get());
@@ -175,10 +178,11 @@ public final class GuestEdit {
     Optional<VmId> other = sharedDiskCheck.otherThanOfNew(vmid, before, drive);
     if (other.isPresent()) {
       throw new InvalidInput(
-          drive.key()
-              + ": VM "
-              + other.get()
-              + " already uses this disk: add shared=1 if both may write to it");
+          Message.of(
+              "drive.used-by-other",
+              "{key}: VM {other} already uses this disk: add shared=1 if both may write to it",
+              drive.key(),
+              other.get()));
     }
   }
 
@@ -337,7 +341,8 @@ public final class GuestEdit {
               || config.get(key).isPresent()
               || config.pending().values().containsKey(key);
       if (!known) {
-        throw new InvalidInput("'" + Quoted.of(key) + "' is not a VM option");
+        throw new InvalidInput(
+            Message.of("option.not-of-vm", "'{key}' is not a VM option", Quoted.of(key)));
       }
     }
   }

@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import org.quorate.guest.config.SeedController;
 import org.quorate.guest.qemu.UnsupportedOptions;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
 
@@ -25,7 +26,7 @@ public final class OptionWarnings {
     for (String key : set) {
       try {
         // Clients treat a task with a warning as failed.
-        UnsupportedOptions.refusal(key, values).ifPresent(progress::line);
+        UnsupportedOptions.refusal(key, values).map(Message::text).ifPresent(progress::line);
         UnsupportedOptions.warnings(key, values).forEach(progress::line);
       } catch (InvalidInput unreadable) {
         progress.line(ErrorText.describe(unreadable));

@@ -128,7 +128,10 @@ public final class ConfigCheck {
           .filter(HostPath::isMissing)
           .map(
               path ->
-                  path.obstacle("does not exist on this host: provide it, or delete the option"))
+                  path.obstacle(
+                      Message.of(
+                          "ct.host.path.provide",
+                          "does not exist on this host: provide it, or delete the option")))
           .forEach(obstacle -> ofHost.add(obstacle.text()));
     }
     return finding(vmid, start, ofHost);
@@ -145,7 +148,10 @@ public final class ConfigCheck {
   private List<String> unmet(List<HostRequirement> needs) {
     return release
         .map(debian -> needs.stream().filter(debian::lacks).map(debian::whyLacking).toList())
-        .orElseGet(() -> HostResources.missing(needs));
+        .orElseGet(() -> HostResources.missing(needs))
+        .stream()
+        .map(Message::text)
+        .toList();
   }
 
   private void bridges(List<Net> cards, List<String> obstacles) {
@@ -161,7 +167,7 @@ public final class ConfigCheck {
                     + " name on every node")
                 .formatted(card.index(), bridge));
       } else if (release.isEmpty()) {
-        obstacles.add(taps.absence(bridge));
+        obstacles.add(taps.absence(bridge).text());
       }
     }
   }

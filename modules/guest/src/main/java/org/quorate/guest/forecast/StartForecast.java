@@ -32,6 +32,7 @@ import org.quorate.guest.qemu.QemuCommand;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -79,9 +80,9 @@ public record StartForecast(
         drive
             .volume()
             .filter(volume -> drive.isRawOnly() && DirectoryLayout.format(volume) != DiskFormat.RAW)
-            .ifPresent(volume -> obstacles.add(GuestImages.tpmNotRaw(volume)));
+            .ifPresent(volume -> obstacles.add(GuestImages.tpmNotRaw(volume).text()));
         if (!config.isTemplate()) {
-          GuestImages.baseRefusal(drive).ifPresent(obstacles::add);
+          GuestImages.baseRefusal(drive).map(Message::text).ifPresent(obstacles::add);
         }
       }
       volumes.addAll(StartCheck.needed(options, Optional.empty()).keySet());
@@ -110,7 +111,7 @@ public record StartForecast(
     try {
       ContainerConfig config = stored.withValues(options);
       name = config.hostname(vmid);
-      obstacles.addAll(config.invalidOptions());
+      obstacles.addAll(config.invalidOptions().stream().map(Message::text).toList());
       if (config.get(MountPoint.ROOTFS).isEmpty()) {
         obstacles.add("option 'rootfs' is missing: add the container's root volume");
       }
@@ -118,7 +119,10 @@ public record StartForecast(
         config.nets().forEach(net -> ports.add(net.port()));
         volumes.addAll(ContainerStartCheck.volumes(config).keySet());
         for (HostPath path : HostPath.in(config, DEBIAN)) {
-          needs.add(new HostRequirement(path.path(), path.obstacle("does not exist").text()));
+          needs.add(
+              new HostRequirement(
+                  path.path(),
+                  path.obstacle(Message.of("ct.host.path.missing", "does not exist")).message()));
         }
         warnings.addAll(IgnoredSettings.in(config));
         warnings.addAll(translated(vmid, config.withEnvironment(nextEnvironment(stored))));

@@ -18,6 +18,7 @@ import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Throttle;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
 
@@ -208,7 +209,8 @@ public final class HotplugPlanner {
   static int whole(SortedMap<String, String> values, String key, int fallback) {
     String text = values.getOrDefault(key, Integer.toString(fallback));
     if (!text.matches("[0-9]{1,8}")) {
-      throw new InvalidInput("option '" + key + "' is not a number");
+      throw new InvalidInput(
+          Message.of("option.not-number", "option '{key}' is not a number", key));
     }
     return Integer.parseInt(text);
   }

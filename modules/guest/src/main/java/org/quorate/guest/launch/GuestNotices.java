@@ -17,6 +17,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.qemu.UnsupportedOptions;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
@@ -48,7 +49,9 @@ public final class GuestNotices {
       ContainerConfig config = ContainerConfig.parse(file);
       SortedMap<String, String> values = config.values();
       config.problems().forEach(problem -> notices.add(problem.in(path)));
-      Stream.concat(config.invalidOptions().stream(), IgnoredSettings.inRawLines(config).stream())
+      Stream.concat(
+              config.invalidOptions().stream().map(Message::text),
+              IgnoredSettings.inRawLines(config).stream())
           .forEach(problem -> notices.add(new FileNotice(path, 0, problem)));
       problems =
           key ->

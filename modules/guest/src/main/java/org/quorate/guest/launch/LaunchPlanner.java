@@ -34,6 +34,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.guest.volume.GuestImages;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -135,10 +136,11 @@ public final class LaunchPlanner {
     for (Path name : List.of(path, link, path.toRealPath())) {
       if (BASE.matcher(name.toString()).matches()) {
         throw new Refused(
-            drive.key()
-                + ": '"
-                + name
-                + "' is a template's read-only base image: clone the template, or add ro=1");
+            Message.of(
+                "drive.base-writable",
+                "{key}: '{name}' is a template's read-only base image: clone the template, or add ro=1",
+                drive.key(),
+                name));
       }
     }
   }
@@ -181,14 +183,14 @@ public final class LaunchPlanner {
   }
 
   /** What this node lacks to run a guest of any node, a sentence each. */
-  public List<String> obstacles(VmId vmid, boolean running)
+  public List<Message> obstacles(VmId vmid, boolean running)
       throws IOException, InterruptedException {
     VmConfig config = store.requireOnAnyNode(vmid);
-    List<String> obstacles = new ArrayList<>();
+    List<Message> obstacles = new ArrayList<>();
     try {
       obstacles.addAll(preview(vmid, config).missing());
     } catch (InvalidInput wrong) {
-      obstacles.add(ErrorText.describe(wrong));
+      obstacles.add(ErrorText.message(wrong));
     }
     if (running) {
       memoryObstacle(config).ifPresent(obstacles::add);
@@ -201,18 +203,18 @@ public final class LaunchPlanner {
    *
    * @param copied the keys of the drives whose volumes are yet to be created here
    */
-  public List<String> arrivalObstacles(
+  public List<Message> arrivalObstacles(
       VmId vmid, RunningHardware hardware, Set<String> copied, boolean needsFreeMemory)
       throws IOException, InterruptedException {
     VmConfig config = store.requireOnAnyNode(vmid);
-    List<String> missing = new ArrayList<>();
+    List<Message> missing = new ArrayList<>();
     try {
       SortedMap<String, String> values =
           names()
               .resolved(
                   vmid,
                   CdImages.ejected(config.values(), hardware.ejected()),
-                  unknown -> missing.add(ErrorText.describe(unknown)));
+                  unknown -> missing.add(ErrorText.message(unknown)));
       SortedMap<String, String> present = new TreeMap<>(values);
       present.keySet().removeAll(copied);
       Map<String, Image> images = new GuestImages(storages, true).expected(present, missing);
@@ -222,7 +224,7 @@ public final class LaunchPlanner {
               QemuCommand.build(
                   vmid, values, images, inCluster(values), runFiles, Optional.of(hardware))));
     } catch (InvalidInput wrong) {
-      missing.add(ErrorText.describe(wrong));
+      missing.add(ErrorText.message(wrong));
     }
     if (needsFreeMemory) {
       memoryObstacle(config).ifPresent(missing::add);
@@ -230,21 +232,24 @@ public final class LaunchPlanner {
     return missing.stream().distinct().toList();
   }
 
-  private static Optional<String> memoryObstacle(VmConfig config) throws IOException {
+  private static Optional<Message> memoryObstacle(VmConfig config) throws IOException {
     long wanted = config.get("memory").map(Memory::parse).orElse(Memory.DEFAULT).mebibytes();
     long free = freeMebibytes(ReadLimit.DEFAULT.readString(Path.of("/proc/meminfo")));
     return wanted <= free
         ? Optional.empty()
         : Optional.of(
-            "it has %d MiB of free memory and the VM needs %d MiB: migrate another VM off it first"
-                .formatted(free, wanted));
+            Message.of(
+                "start.free-memory",
+                "it has {free} MiB of free memory and the VM needs {wanted} MiB: migrate another VM off it first",
+                free,
+                wanted));
   }
 
   /**
    * What this host surely lacks for the guest's next start, such as KVM or its machine version.
    * Files and devices do not count, because a hook script may provide them.
    */
-  public List<String> permanentObstacles(VmId vmid) throws IOException, InterruptedException {
+  public List<Message> permanentObstacles(VmId vmid) throws IOException, InterruptedException {
     try {
       SortedMap<String, String> values = nextStart(vmid, store.require(vmid), new ArrayList<>());
       return withoutDisks(vmid, values).needs().stream()
@@ -256,13 +261,13 @@ public final class LaunchPlanner {
     }
   }
 
-  private SortedMap<String, String> nextStart(VmId vmid, VmConfig config, List<String> missing)
+  private SortedMap<String, String> nextStart(VmId vmid, VmConfig config, List<Message> missing)
       throws IOException {
     return names()
         .resolved(
             vmid,
             edit.pendingApplied(vmid, config, new ArrayList<>()).values(),
-            unknown -> missing.add(ErrorText.describe(unknown)));
+            unknown -> missing.add(ErrorText.message(unknown)));
   }
 
   public static long freeMebibytes(String meminfo) {
@@ -273,7 +278,7 @@ public final class LaunchPlanner {
   /** Previews QEMU's command line, without side effects. */
   public CommandPreview preview(VmId vmid, VmConfig config)
       throws IOException, InterruptedException {
-    List<String> missing = new ArrayList<>();
+    List<Message> missing = new ArrayList<>();
     SortedMap<String, String> values = nextStart(vmid, config, missing);
     Map<String, Image> images = new GuestImages(storages, true).expected(values, missing);
     LaunchSpec launch = QemuCommand.build(vmid, values, images, inCluster(values), runFiles);
@@ -281,8 +286,8 @@ public final class LaunchPlanner {
     return new CommandPreview(launch.argv(), missing.stream().distinct().toList());
   }
 
-  private List<String> lacking(LaunchSpec launch) throws IOException {
-    List<String> missing = new ArrayList<>();
+  private List<Message> lacking(LaunchSpec launch) throws IOException {
+    List<Message> missing = new ArrayList<>();
     launch.taps().stream()
         .filter(tap -> !hostTaps.bridgeExists(tap.bridge()))
         .forEach(tap -> missing.add(hostTaps.absence(tap.bridge())));

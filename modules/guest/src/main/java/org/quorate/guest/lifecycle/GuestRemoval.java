@@ -9,6 +9,7 @@ import org.quorate.guest.Ownership;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -49,7 +50,7 @@ public abstract class GuestRemoval<C extends GuestConfig> {
   /** Refuses what {@link #destroy} would refuse, without changing anything. */
   public final void check(VmId vmid, boolean ignoreLock, boolean force) throws IOException {
     C config = guests.unlocked(vmid, Optional.empty(), ignoreLock);
-    Protection.requireOff(vmid, config, "destroy it");
+    Protection.requireOff(vmid, config, Message.of("guest.protected.destroy", "destroy it"));
     requireStopped(vmid, force);
     guests.requireNoClones(guests.owned(vmid, config));
   }
@@ -71,7 +72,11 @@ public abstract class GuestRemoval<C extends GuestConfig> {
       BeforeRemoval first,
       Progress progress)
       throws IOException, InterruptedException {
-    ownership.await(vmid, "cannot destroy " + guests.label(vmid), false, progress);
+    ownership.await(
+        vmid,
+        Message.of("guest.cannot-destroy", "cannot destroy {guest}", guests.label(vmid)),
+        false,
+        progress);
     try (GuestLocks.Held held = guests.locker().lock(vmid)) {
       check(vmid, ignoreLock, force);
       C config = guests.store().require(vmid);

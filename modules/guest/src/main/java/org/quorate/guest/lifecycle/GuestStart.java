@@ -51,7 +51,9 @@ import org.quorate.guest.volume.NewDisks;
 import org.quorate.guest.volume.SharedDiskCheck;
 import org.quorate.guest.volume.StaleImageLocks;
 import org.quorate.guest.volume.VolumeFile;
+import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -212,7 +214,7 @@ public final class GuestStart {
     VmConfig config = store.require(vmid);
     endWaiting(vmid);
     if (processes.findUnlessEnded(vmid).isPresent()) {
-      throw new Refused("VM " + vmid + GuestDriver.ALREADY_RUNNING);
+      throw new Refused(GuestDriver.alreadyRunning(GuestType.VM, vmid));
     }
     Operation plain = KIND.of(vmid.toString());
     Operation record = options.recovered() ? plain.with(RECOVERED, 1) : plain;
@@ -246,10 +248,10 @@ public final class GuestStart {
     GuardedStart.requireNoTemplate(vmid, current);
     if (asleep.isPresent() && !once.equals(StartOverrides.NOTHING)) {
       throw new Refused(
-          "VM "
-              + vmid
-              + " is hibernated and must resume with the same machine type and CPU: start it without"
-              + " overriding them, or discard its saved state with 'qm unlock'");
+          Message.of(
+              "hibernation.overridden",
+              "VM {vmid} is hibernated and must resume with the same machine type and CPU: start it without overriding them, or discard its saved state with 'qm unlock'",
+              vmid));
     }
     new UnenforcedFirewall(store.root()).warn(store.type(), vmid, current.values(), progress);
     Prepared prepared;
@@ -328,7 +330,9 @@ public final class GuestStart {
     try {
       hook.run(vmid, current, HookScript.Phase.PRE_START, progress);
     } catch (IOException no) {
-      throw new Refused("cannot start VM " + vmid + ": " + ErrorText.describe(no));
+      throw new Refused(
+          Message.of(
+              "start.vm-failed", "cannot start VM {vmid}: {cause}", vmid, ErrorText.message(no)));
     }
   }
 
@@ -343,9 +347,10 @@ public final class GuestStart {
             state.cpuFlags(), CpuFlags.of(ReadLimit.DEFAULT.readString(Path.of("/proc/cpuinfo"))));
     if (!missing.isEmpty()) {
       throw new Refused(
-          "the VM was hibernated on a node with CPU features that this node lacks ("
-              + String.join(", ", missing)
-              + "): start it on that node, or discard its saved state with 'qm unlock'");
+          Message.of(
+              "hibernation.cpu-features",
+              "the VM was hibernated on a node with CPU features that this node lacks ({missing}): start it on that node, or discard its saved state with 'qm unlock'",
+              missing));
     }
     return Optional.of(state);
   }

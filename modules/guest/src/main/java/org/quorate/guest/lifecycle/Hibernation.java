@@ -42,6 +42,7 @@ import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.VolumeFile;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -321,7 +322,13 @@ public final class Hibernation {
     Volume saved =
         storages
             .find(memory)
-            .orElseThrow(() -> new Refused("VM state volume '" + memory + "' does not exist"));
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of(
+                            "hibernation.state-missing",
+                            "VM state volume '{volume}' does not exist",
+                            memory)));
     Volume copy = allocate(vmid, "suspend", memory.storage(), saved.size(), allocated);
     DiskCopy copies = diskCopy;
     try (DiskCopy.Source source = copies.open(saved, Optional.empty())) {
@@ -372,7 +379,9 @@ public final class Hibernation {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "cannot determine a storage for the VM state: specify one with --statestorage"));
+                    Message.of(
+                        "hibernation.no-storage",
+                        "cannot determine a storage for the VM state: specify one with --statestorage")));
   }
 
   private long save(

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.quorate.guest.qemu.DeviceTopology;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 
 /**
@@ -114,7 +115,9 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
       }
     }
     if (!head.startsWith(MARK + "\n") || !lines.containsKey("bytes")) {
-      throw new InvalidInput("the volume does not contain a complete VM state");
+      throw new InvalidInput(
+          Message.of(
+              "hibernation.state-incomplete", "the volume does not contain a complete VM state"));
     }
     return new SavedState(
         new RunningHardware(
@@ -132,7 +135,9 @@ record SavedState(RunningHardware hardware, Set<String> cpuFlags, long bytes) {
 
   private static Long number(String text) {
     if (!text.matches("[0-9]{1,15}")) {
-      throw new InvalidInput("the volume does not contain a complete VM state");
+      throw new InvalidInput(
+          Message.of(
+              "hibernation.state-incomplete", "the volume does not contain a complete VM state"));
     }
     return Long.valueOf(text);
   }

@@ -37,6 +37,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -135,7 +136,10 @@ public final class StartCheck {
         found.addAll(ofHost);
         processes
             .awaitWrites(vmid, QemuProcesses.PROOF_LIMIT)
-            .map(why -> new StartObstacle(StartObstacle.Kind.STORAGE, PENDING_WRITES, why))
+            .map(
+                why ->
+                    new StartObstacle(
+                        StartObstacle.Kind.STORAGE, PENDING_WRITES, Message.verbatim(why)))
             .ifPresent(found::add);
         found.addAll(
             absent
@@ -183,7 +187,7 @@ public final class StartCheck {
     for (var probed : storages.probe().probe(needed, LIMIT).entrySet()) {
       VolumeId volume = probed.getKey();
       String storage = volume.storage().toString();
-      String text = probed.getValue().text();
+      Message text = Message.verbatim(probed.getValue().text());
       switch (probed.getValue().state()) {
         case USABLE -> {}
         case UNAVAILABLE -> found.add(new StartObstacle(StartObstacle.Kind.STORAGE, storage, text));
@@ -237,14 +241,25 @@ public final class StartCheck {
           .map(
               path ->
                   new HostRequirement(
-                      path, drive.key() + ": '" + path + "' does not exist on this node"))
+                      path,
+                      Message.of(
+                          "start.path-absent",
+                          "{key}: '{path}' does not exist on this node",
+                          drive.key(),
+                          path)))
           .ifPresent(needs::add);
     }
     values.forEach(
         (key, path) -> {
           if (key.matches("serial[0-3]") && path.startsWith("/dev/")) {
             needs.add(
-                new HostRequirement(path, key + ": '" + path + "' does not exist on this node"));
+                new HostRequirement(
+                    path,
+                    Message.of(
+                        "start.path-absent",
+                        "{key}: '{path}' does not exist on this node",
+                        key,
+                        path)));
           }
         });
     return needs;
@@ -268,7 +283,7 @@ public final class StartCheck {
     } catch (InvalidInput misconfigured) {
       return found;
     } catch (IOException noQemu) {
-      found.add(new StartObstacle(StartObstacle.Kind.MACHINE, "qemu", ErrorText.describe(noQemu)));
+      found.add(new StartObstacle(StartObstacle.Kind.MACHINE, "qemu", ErrorText.message(noQemu)));
       return found;
     }
     needs.addAll(launch.needs());
@@ -279,7 +294,8 @@ public final class StartCheck {
     }
     for (String address : launch.beside().lentPci()) {
       if (!names.isFree(vmid, address)) {
-        String text = "PCI device " + address + " is in use by another VM";
+        Message text =
+            Message.of("start.pci-in-use", "PCI device {address} is in use by another VM", address);
         found.add(new StartObstacle(StartObstacle.Kind.DEVICE, address, text));
       }
     }
@@ -299,7 +315,7 @@ public final class StartCheck {
   }
 
   private static StartObstacle unmapped(InvalidInput unmapped) {
-    String text = ErrorText.describe(unmapped);
+    Message text = ErrorText.message(unmapped);
     boolean device = option(text).matches("(hostpci|usb|virtiofs)[0-9]+");
     return new StartObstacle(
         device ? StartObstacle.Kind.DEVICE : StartObstacle.Kind.MACHINE, option(text), text);
@@ -328,12 +344,15 @@ public final class StartCheck {
                 new StartObstacle(
                     StartObstacle.Kind.DEVICE,
                     folder.key(),
-                    folder.key() + ": a virtiofs directory of the VM does not respond"))
+                    Message.of(
+                        "start.virtiofs-silent",
+                        "{key}: a virtiofs directory of the VM does not respond",
+                        folder.key())))
         .toList();
   }
 
-  private static String option(String message) {
-    Matcher option = OPTION.matcher(message);
+  private static String option(Message message) {
+    Matcher option = OPTION.matcher(message.text());
     return option.lookingAt() ? option.group() : "";
   }
 }

@@ -5,6 +5,7 @@ import org.quorate.guest.Ownership;
 import org.quorate.guest.cleanup.RuntimeCleanup;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.QemuVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -21,8 +22,11 @@ public final class VmRemoval extends GuestRemoval<VmConfig> {
   }
 
   /** Why a running VM is refused. */
-  public static String runningMessage(VmId vmid) {
-    return "VM " + vmid + " is running: stop it, a VM cannot be destroyed while it is running";
+  public static Message runningMessage(VmId vmid) {
+    return Message.of(
+        "guest.destroy-running-vm",
+        "VM {vmid} is running: stop it, a VM cannot be destroyed while it is running",
+        vmid);
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * The commands that attach a guest's NIC to a bridge. On a VLAN-aware bridge the port gets the
@@ -108,10 +109,11 @@ record TapCommands(String master, List<String> links, List<String> vlans, List<S
   private static List<String> withoutTrunks(Tap tap) {
     if (!tap.trunks().isEmpty()) {
       throw new InvalidInput(
-          tap.name()
-              + ": trunks require a VLAN-aware bridge: set bridge-vlan-aware yes for "
-              + tap.bridge()
-              + " in /etc/network/interfaces, or remove the property 'trunks'");
+          Message.of(
+              "bridge.trunks",
+              "{name}: trunks require a VLAN-aware bridge: set bridge-vlan-aware yes for {bridge} in /etc/network/interfaces, or remove the property 'trunks'",
+              tap.name(),
+              tap.bridge()));
     }
     return List.of();
   }
@@ -160,22 +162,35 @@ record TapCommands(String master, List<String> links, List<String> vlans, List<S
   private static void refuseUsedVlan(Tap tap, int tag, Bridge bridge, String vlan) {
     if (bridge.addressed().contains(vlan)) {
       throw new InvalidInput(
-          "%s: tag %d would disconnect the host's address on '%s': move the address to a bridge '%s' in /etc/network/interfaces"
-              .formatted(tap.name(), tag, vlan, vlanBridge(tap.bridge(), tag)));
+          Message.of(
+              "bridge.tag-host-address",
+              "{name}: tag {tag} would disconnect the host's address on '{vlan}': move the address to a bridge '{bridge}' in /etc/network/interfaces",
+              tap.name(),
+              tag,
+              vlan,
+              vlanBridge(tap.bridge(), tag)));
     }
     String master = bridge.masters().get(vlan);
     // The VLAN bridge of a bridge that the uplink has left does not need it any more.
     if (master != null && (!master.endsWith("v" + tag) || bridge.addressed().contains(master))) {
       throw new InvalidInput(
-          ("%s: VLAN tag %d would disconnect bridge '%s' from its port '%s': connect the"
-                  + " network device to '%s' without a tag")
-              .formatted(tap.name(), tag, master, vlan, master));
+          Message.of(
+              "bridge.tag-port",
+              "{name}: VLAN tag {tag} would disconnect bridge '{bridge}' from its port '{vlan}': connect the network device to '{bridge}' without a tag",
+              tap.name(),
+              tag,
+              master,
+              vlan));
     }
   }
 
   private static String name(String name) {
     if (name.length() > MAX_NAME) {
-      throw new InvalidInput("interface name '" + name + "' is too long: use a VLAN aware bridge");
+      throw new InvalidInput(
+          Message.of(
+              "bridge.name-too-long",
+              "interface name '{name}' is too long: use a VLAN aware bridge",
+              name));
     }
     return name;
   }

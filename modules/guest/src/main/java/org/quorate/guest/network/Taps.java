@@ -18,6 +18,7 @@ import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -74,12 +75,12 @@ public final class Taps {
   }
 
   /** Why a bridge for which {@link #bridgeExists} is false cannot be used. */
-  public String absence(String bridge) {
+  public Message absence(String bridge) {
     return absence.of(bridge);
   }
 
   /** Why the NIC cannot be attached on this host now; empty if it can. */
-  public Optional<String> refusal(Tap tap) throws IOException {
+  public Optional<Message> refusal(Tap tap) throws IOException {
     if (!bridgeExists(tap.bridge())) {
       return Optional.of(absence(tap.bridge()));
     }
@@ -87,7 +88,7 @@ public final class Taps {
       var unused = TapCommands.of(tap, Bridge.of(INTERFACES, tap.bridge()));
       return Optional.empty();
     } catch (InvalidInput unfit) {
-      return Optional.of(ErrorText.describe(unfit));
+      return Optional.of(ErrorText.message(unfit));
     }
   }
 
@@ -180,7 +181,7 @@ public final class Taps {
     String bridge = card.bridge().orElseThrow();
     Integer mtu = bridges().get(bridge);
     if (mtu == null) {
-      return Optional.of(absence(bridge));
+      return Optional.of(absence(bridge).text());
     }
     Tap tap = Tap.of(vmid, card, bridge, card.mac().orElseThrow(), OptionalInt.of(mtu));
     return plug(tap)
@@ -286,7 +287,7 @@ public final class Taps {
     String master = Files.exists(link) ? String.valueOf(link.toRealPath().getFileName()) : "";
     if (!bridgeExists(bridge)) {
       if (master.isEmpty()) {
-        throw new IOException(absence(bridge));
+        throw new IOException(absence(bridge).text());
       }
       return false;
     }

@@ -5,6 +5,7 @@ import org.quorate.guest.config.Audio;
 import org.quorate.guest.config.Rng;
 import org.quorate.guest.config.Watchdog;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
@@ -78,10 +79,20 @@ final class BoardArguments {
             where -> {
               if (!where.matches("/dev/(parport|usb/lp)[0-9]{1,3}")) {
                 throw new InvalidInput(
-                    id + ": '" + Quoted.of(where) + "' is not a parallel port: use /dev/parport0");
+                    Message.of(
+                        "option.parallel",
+                        "{key}: '{path}' is not a parallel port: use /dev/parport0",
+                        id,
+                        Quoted.of(where)));
               }
               needs.add(
-                  new HostRequirement(where, id + ": '" + where + "' does not exist on this node"));
+                  new HostRequirement(
+                      where,
+                      Message.of(
+                          "start.path-absent",
+                          "{key}: '{path}' does not exist on this node",
+                          id,
+                          where)));
               line.add("-chardev", "parallel,id=" + id + ",path=" + where);
               line.device("isa-parallel,chardev=" + id);
             });
@@ -94,7 +105,11 @@ final class BoardArguments {
     }
     String type = agent.get("type").orElse("virtio");
     if (!type.matches("virtio|isa")) {
-      throw new InvalidInput("agent: type '" + Quoted.of(type) + "' is not known: use virtio, isa");
+      throw new InvalidInput(
+          Message.of(
+              "option.agent",
+              "agent: type '{type}' is not known: use virtio, isa",
+              Quoted.of(type)));
     }
     line.add(
         "-chardev",
@@ -115,7 +130,11 @@ final class BoardArguments {
             rng -> {
               needs.add(
                   new HostRequirement(
-                      rng.source(), "rng0: '" + rng.source() + "' does not exist on this node"));
+                      rng.source(),
+                      Message.of(
+                          "start.rng-absent",
+                          "rng0: '{source}' does not exist on this node",
+                          rng.source())));
               line.add("-object", "rng-random,id=rng0,filename=" + rng.source());
               String speed =
                   rng.maxBytes() == 0

@@ -7,6 +7,7 @@ import org.quorate.guest.config.Cpu;
 import org.quorate.guest.config.MemoryEncryption;
 import org.quorate.guest.config.OsType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** The guest's vCPUs. */
 final class CpuArguments {
@@ -38,7 +39,11 @@ final class CpuArguments {
     int vcpus = options.whole("vcpus", sockets * cores);
     if (vcpus > sockets * cores) {
       throw new InvalidInput(
-          "vcpus " + vcpus + " exceeds sockets times cores (" + sockets * cores + ")");
+          Message.of(
+              "option.vcpus",
+              "vcpus {vcpus} exceeds sockets times cores ({cores})",
+              vcpus,
+              sockets * cores));
     }
     line.add(
         "-smp",

@@ -5,6 +5,7 @@ import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** A guest's CPU limit and weight, as properties of systemd.resource-control(5). */
@@ -20,7 +21,11 @@ final class CpuLimits {
     List<String> shares = new ArrayList<>();
     String limit = options.get("cpulimit").orElse("0");
     if (!limit.matches("[0-9]{1,3}(\\.[0-9]{1,9})?")) {
-      throw new InvalidInput("cpulimit '" + Quoted.of(limit) + "' is not a valid number of CPUs");
+      throw new InvalidInput(
+          Message.of(
+              "option.cpulimit",
+              "cpulimit '{limit}' is not a valid number of CPUs",
+              Quoted.of(limit)));
     }
     BigDecimal percent = new BigDecimal(limit).multiply(PERCENT).setScale(0, RoundingMode.CEILING);
     if (percent.signum() > 0) {

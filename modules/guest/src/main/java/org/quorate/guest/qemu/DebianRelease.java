@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ReadLimit;
 
@@ -42,7 +43,11 @@ public enum DebianRelease {
         return release;
       }
     }
-    throw new InvalidInput("Debian release '" + Quoted.of(name) + "' is not known: use 12 or 13");
+    throw new InvalidInput(
+        Message.of(
+            "qemu.debian-release",
+            "Debian release '{name}' is not known: use 12 or 13",
+            Quoted.of(name)));
   }
 
   /** As in {@code Debian 13}. */
@@ -79,9 +84,13 @@ public enum DebianRelease {
   }
 
   /** The reason and the remedy for a requirement that it {@link #lacks}; no package would help. */
-  public String whyLacking(HostRequirement need) {
+  public Message whyLacking(HostRequirement need) {
     return UefiFirmware.isSmallCode(need.path())
-        ? "bios ovmf: Debian " + number() + " has " + UefiFirmware.NO_SMALL_CODE
+        ? Message.of(
+            "start.ovmf.release",
+            "bios ovmf: Debian {release} has {lack}",
+            number(),
+            UefiFirmware.NO_SMALL_CODE)
         : need.otherwise();
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.guest.config.Layout;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -64,9 +65,10 @@ public record DeviceTopology(
             && dimms.stream().allMatch(size -> size > 0 && size <= 1 << 20);
     if (!known || generation < 1 || generation > STANDARD) {
       throw new InvalidInput(
-          "the VM's device layout version "
-              + generation
-              + " is not supported by this node: upgrade Quorate on this node first");
+          Message.of(
+              "qemu.layout-version",
+              "the VM's device layout version {version} is not supported by this node: upgrade Quorate on this node first",
+              generation));
     }
   }
 
@@ -116,7 +118,10 @@ public record DeviceTopology(
   private static int number(String text) {
     if (!text.matches("[0-9]{1,7}")) {
       throw new InvalidInput(
-          "invalid number '" + Quoted.of(text) + "' in the machine's device layout");
+          Message.of(
+              "qemu.layout-number",
+              "invalid number '{value}' in the machine's device layout",
+              Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

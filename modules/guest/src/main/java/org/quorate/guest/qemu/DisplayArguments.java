@@ -4,6 +4,7 @@ import java.util.List;
 import org.quorate.guest.config.Display;
 import org.quorate.guest.config.HostUsb;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 
@@ -21,9 +22,10 @@ final class DisplayArguments {
 
   private static final int TABLET_SLOT = 0x1;
   private static final int VIEWER_SLOT = 0x2;
-  private static final String MODULE =
-      ": install the package qemu-system-modules-spice (Debian 12: qemu-system-common), or use"
-          + " another display type";
+  private static final Message MODULE =
+      Message.of(
+          "start.install-spice",
+          ": install the package qemu-system-modules-spice (Debian 12: qemu-system-common), or use another display type");
 
   private final VmId vmid;
   private final Options options;
@@ -104,20 +106,27 @@ final class DisplayArguments {
 
   private void require(String device) {
     if (device.equals("qxl-vga") && !host.parts().contains(device)) {
-      needs.add(new HostRequirement("", "vga 'qxl': not supported by this node's QEMU" + MODULE));
+      needs.add(
+          new HostRequirement(
+              "",
+              Message.of(
+                  "start.no-qxl", "vga 'qxl': not supported by this node's QEMU{remedy}", MODULE)));
     }
     if (device.equals("virtio-vga-gl")) {
       if (!host.parts().contains(device)) {
         needs.add(
             new HostRequirement(
                 "",
-                "vga 'virtio-gl': not supported by this node's QEMU: install the package"
-                    + " qemu-system-modules-opengl (Debian 12: qemu-system-gui), or use virtio"));
+                Message.of(
+                    "start.no-opengl",
+                    "vga 'virtio-gl': not supported by this node's QEMU: install the package qemu-system-modules-opengl (Debian 12: qemu-system-gui), or use virtio")));
       }
       needs.add(
           new HostRequirement(
               "/dev/dri/renderD128",
-              "vga 'virtio-gl': this node has no GPU render device: use virtio"));
+              Message.of(
+                  "start.no-gpu",
+                  "vga 'virtio-gl': this node has no GPU render device: use virtio")));
     }
   }
 
@@ -126,7 +135,10 @@ final class DisplayArguments {
     needs.add(
         new HostRequirement(
             "/usr/share/qemu/keymaps/" + layout,
-            "keyboard '" + layout + "': not supported by this node's QEMU: delete the option"));
+            Message.of(
+                "start.no-keymap",
+                "keyboard '{layout}': not supported by this node's QEMU: delete the option",
+                layout)));
   }
 
   /** Without a tablet, the client's pointer and the guest's drift apart. */
@@ -145,13 +157,19 @@ final class DisplayArguments {
 
   private void spice() {
     if (!host.parts().contains("qxl-vga")) {
-      needs.add(new HostRequirement("", "SPICE: not supported by this node's QEMU" + MODULE));
+      needs.add(
+          new HostRequirement(
+              "",
+              Message.of(
+                  "start.no-spice", "SPICE: not supported by this node's QEMU{remedy}", MODULE)));
     }
     PropertyString wishes =
         PropertyString.parse(options.get("spice_enhancements").orElse(""), "videostreaming");
     String video = wishes.get("videostreaming").orElse("off");
     if (!video.matches("off|all|filter")) {
-      throw new InvalidInput("spice_enhancements: videostreaming must be off, all or filter");
+      throw new InvalidInput(
+          Message.of(
+              "option.spice", "spice_enhancements: videostreaming must be off, all or filter"));
     }
     line.add(
         "-spice",

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.image.Image;
 
@@ -54,7 +55,11 @@ final class DriveArguments {
       Image image = images.get(drive.key());
       if (image == null) {
         throw new InvalidInput(
-            drive.key() + ": cannot resolve volume '" + drive + "' to a disk image");
+            Message.of(
+                "drive.unresolved",
+                "{key}: cannot resolve volume '{drive}' to a disk image",
+                drive.key(),
+                drive));
       }
       if (drive.discardsWrites()) {
         // QEMU writes to an unlinked temporary file below /var/tmp, which disappears when it exits.
@@ -145,7 +150,10 @@ final class DriveArguments {
   private void virtio(Drive drive, String common) {
     if (drive.cdrom()) {
       throw new InvalidInput(
-          drive.key() + ": a CD drive cannot be of type virtio: use ide or scsi");
+          Message.of(
+              "drive.virtio-cdrom",
+              "{key}: a CD drive cannot be of type virtio: use ide or scsi",
+              drive.key()));
     }
     int slot = drive.index() < VIRTIO_FIXED ? VIRTIO_SLOT + drive.index() : -1;
     line.pci("virtio-blk-pci" + common + ioThread(drive, drive.key()), slot);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.config.MemoryEncryption;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** Memory that the host cannot read (QEMU's "confidential guest support"). */
 final class EncryptionArguments {
@@ -35,7 +36,8 @@ final class EncryptionArguments {
                     ? "cpu: host"
                     : "";
     if (!missing.isEmpty()) {
-      throw new InvalidInput(request.key() + " needs " + missing);
+      throw new InvalidInput(
+          Message.of("option.encryption.needs", "{key} needs {setting}", request.key(), missing));
     }
   }
 
@@ -57,9 +59,10 @@ final class EncryptionArguments {
       needs.add(
           new HostRequirement(
               "/sys/module/kvm_intel/parameters/tdx",
-              request.key()
-                  + ": this node does not support memory encryption: it requires an Intel CPU with TDX"
-                  + " enabled in the host's firmware, and the kernel parameter kvm_intel.tdx=1"));
+              Message.of(
+                  "start.no-tdx",
+                  "{key}: this node does not support memory encryption: it requires an Intel CPU with TDX enabled in the host's firmware, and the kernel parameter kvm_intel.tdx=1",
+                  request.key())));
     } else {
       if (request.kind() == MemoryEncryption.Kind.SNP) {
         needQemu("sev-snp-guest", "9.1", needs);
@@ -67,9 +70,10 @@ final class EncryptionArguments {
       needs.add(
           new HostRequirement(
               "/dev/sev",
-              request.key()
-                  + ": this node does not support memory encryption: it requires an EPYC CPU with SEV"
-                  + " enabled in the host's firmware, and the kernel parameter kvm_amd.sev=1"));
+              Message.of(
+                  "start.no-sev",
+                  "{key}: this node does not support memory encryption: it requires an EPYC CPU with SEV enabled in the host's firmware, and the kernel parameter kvm_amd.sev=1",
+                  request.key())));
     }
   }
 
@@ -78,12 +82,12 @@ final class EncryptionArguments {
       needs.add(
           new HostRequirement(
               "",
-              request.key()
-                  + ": not supported by this node's QEMU "
-                  + host.version()
-                  + ": use "
-                  + version
-                  + " or later"));
+              Message.of(
+                  "start.old-qemu",
+                  "{key}: not supported by this node's QEMU {version}: use {required} or later",
+                  request.key(),
+                  host.version(),
+                  version)));
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.image.Image;
 
@@ -91,7 +92,11 @@ final class FirmwareArguments {
     Image image = images.get(drive.key());
     if (image == null) {
       throw new InvalidInput(
-          drive.key() + ": '" + drive + "' specifies no volume: set the option again");
+          Message.of(
+              "drive.firmware-volume",
+              "{key}: '{drive}' specifies no volume: set the option again",
+              drive.key(),
+              drive));
     }
     return image;
   }

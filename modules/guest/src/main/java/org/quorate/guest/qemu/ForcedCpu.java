@@ -3,6 +3,7 @@ package org.quorate.guest.qemu;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** A CPU override for one start, which replaces the CPU in the guest's options. */
@@ -19,10 +20,11 @@ public final class ForcedCpu {
   public static void require(String text) {
     if (!text.matches("[A-Za-z0-9][A-Za-z0-9_.-]*(,[A-Za-z0-9+-][A-Za-z0-9_.=+-]*)*")) {
       throw new InvalidInput(
-          KEY
-              + ": '"
-              + Quoted.of(text)
-              + "' is not a valid QEMU CPU specification, such as EPYC-v4,-pcid");
+          Message.of(
+              "option.cpu.forced",
+              "{key}: '{value}' is not a valid QEMU CPU specification, such as EPYC-v4,-pcid",
+              KEY,
+              Quoted.of(text)));
     }
   }
 

@@ -8,6 +8,7 @@ import org.quorate.guest.config.Cpu;
 import org.quorate.guest.config.CreationVersion;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.MachineType;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /** What a host's QEMU, kernel and processor cannot give a guest, known without starting it. */
@@ -15,25 +16,26 @@ record HostLimits(VmId vmid, Options options, Host host) {
   private static final String CPU_DEVICE = "-x86_64-cpu";
 
   /** Why a guest that wants KVM is not started; empty if it has KVM or may be emulated. */
-  Optional<String> accelerator() {
+  Optional<Message> accelerator() {
     if (!options.flag("kvm", true) || host.kvm() || host.features().emulationAllowed()) {
       return Optional.empty();
     }
     return Optional.of(
-        "KVM is not available on this node ("
-            + (host.processor().virtualizes()
-                ? "/dev/kvm cannot be opened): load the module kvm_intel or kvm_amd, or"
-                : "its CPU shows neither vmx nor svm):")
-            + " enable virtualization in the firmware. To emulate the CPU, which is slow, use 'qm set "
-            + vmid
-            + " --kvm 0', or set "
-            + HostFeatures.ALLOW_EMULATION
-            + "=1 in /etc/default/quorate-api and restart quorate-api");
+        Message.of(
+            "start.no-kvm",
+            "KVM is not available on this node ({cause} enable virtualization in the firmware. To emulate the CPU, which is slow, use 'qm set {vmid} --kvm 0', or set {variable}=1 in /etc/default/quorate-api and restart quorate-api",
+            (host.processor().virtualizes()
+                ? Message.of(
+                    "start.no-kvm.module",
+                    "/dev/kvm cannot be opened): load the module kvm_intel or kvm_amd, or")
+                : Message.of("start.no-kvm.cpu", "its CPU shows neither vmx nor svm):")),
+            vmid,
+            HostFeatures.ALLOW_EMULATION));
   }
 
   /** The other limits, as needs that the host cannot meet. */
   List<HostRequirement> needs(MachineType machine, boolean kvm, boolean arriving) {
-    List<String> unmet = new ArrayList<>();
+    List<Message> unmet = new ArrayList<>();
     machine(machine, arriving).ifPresent(unmet::add);
     if (options.get(ForcedCpu.KEY).isEmpty()) {
       options.get("cpu").map(Cpu::parse).flatMap(cpu -> cpu(cpu, kvm)).ifPresent(unmet::add);
@@ -42,7 +44,11 @@ record HostLimits(VmId vmid, Options options, Host host) {
       wantingIoUring()
           .forEach(
               key ->
-                  unmet.add(key + ": io_uring is not available on this node: remove aio=io_uring"));
+                  unmet.add(
+                      Message.of(
+                          "start.no-io-uring",
+                          "{key}: io_uring is not available on this node: remove aio=io_uring",
+                          key)));
     }
     return unmet.stream().map(reason -> new HostRequirement("", reason)).toList();
   }
@@ -81,32 +87,50 @@ record HostLimits(VmId vmid, Options options, Host host) {
         .map(CreationVersion::series);
   }
 
-  private Optional<String> machine(MachineType type, boolean arriving) {
+  private Optional<Message> machine(MachineType type, boolean arriving) {
     List<Integer> wanted = type.version();
     QemuVersion here = host.version();
     if (wanted.isEmpty()) {
       return Optional.empty();
     }
     String newest = new MachineType(type.q35() ? "q35" : "pc").explicit(here.machine());
-    String remedy =
-        ": use 'qm set %s --machine %s'%s (Windows may then detect new network devices and disks)"
-            .formatted(vmid, newest, arriving ? " and restart the VM" : "");
-    String named = "machine type '" + type.type() + "' ";
+    Message remedy =
+        Message.of(
+            "start.machine.change",
+            ": use 'qm set {vmid} --machine {newest}'{restart} (Windows may then detect new network devices and disks)",
+            vmid,
+            newest,
+            arriving ? Message.of("start.machine.restart", " and restart the VM") : "");
+
     if (here.isBefore(wanted.get(0), wanted.get(1))) {
       return Optional.of(
-          named + "is newer than this node's QEMU " + here + remedy + ", or upgrade QEMU");
+          Message.of(
+              "start.machine.newer",
+              "machine type '{type}' is newer than this node's QEMU {version}{remedy}, or upgrade QEMU",
+              type.type(),
+              here,
+              remedy));
     }
     return lacks(type.type(), newest)
-        ? Optional.of(named + "is not supported by this node's QEMU " + here + remedy)
+        ? Optional.of(
+            Message.of(
+                "start.machine.unsupported",
+                "machine type '{type}' is not supported by this node's QEMU {version}{remedy}",
+                type.type(),
+                here,
+                remedy))
         : Optional.empty();
   }
 
-  private Optional<String> cpu(Cpu cpu, boolean kvm) {
+  private Optional<Message> cpu(Cpu cpu, boolean kvm) {
     String model = cpu.forQemu().model();
     if (!model.equals("host") && lacks(model + CPU_DEVICE, "qemu64" + CPU_DEVICE)) {
       return Optional.of(
-          "cpu: this node's QEMU %s has no model '%s': choose one of 'pvesh get /nodes/localhost/capabilities/qemu/cpu'"
-              .formatted(host.version(), model));
+          Message.of(
+              "start.cpu-model",
+              "cpu: this node's QEMU {version} has no model '{model}': choose one of 'pvesh get /nodes/localhost/capabilities/qemu/cpu'",
+              host.version(),
+              model));
     }
     // An option that removes flags may well fit: QEMU decides that.
     if (!kvm || cpu.flags().stream().anyMatch(flag -> flag.startsWith("-"))) {
@@ -116,8 +140,11 @@ record HostLimits(VmId vmid, Options options, Host host) {
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "cpu: this node's CPU lacks %s, which CPU type '%s' requires: see 'quorate cpu-baseline'"
-                .formatted(String.join(", ", missing), cpu.model()));
+            Message.of(
+                "start.cpu-features",
+                "cpu: this node's CPU lacks {missing}, which CPU type '{model}' requires: see 'quorate cpu-baseline'",
+                missing,
+                cpu.model()));
   }
 
   /**

@@ -1,5 +1,7 @@
 package org.quorate.guest.qemu;
 
+import org.quorate.model.Message;
+
 /**
  * A host requirement without which the guest cannot start.
  *
@@ -7,4 +9,4 @@ package org.quorate.guest.qemu;
  *     empty for what this host surely lacks
  * @param otherwise one sentence for when it is not there, with the remedy
  */
-public record HostRequirement(String path, String otherwise) {}
+public record HostRequirement(String path, Message otherwise) {}

@@ -2,6 +2,7 @@ package org.quorate.guest.qemu;
 
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
 
@@ -16,10 +17,11 @@ final class MachineFeatures {
     this.type = type;
     this.kvm = kvm;
     if (isIommu("intel") && !type.q35()) {
-      throw new InvalidInput("machine: viommu=intel needs the type q35");
+      throw new InvalidInput(
+          Message.of("option.machine.viommu", "machine: viommu=intel needs the type q35"));
     }
     if (parts.get("aw-bits").isPresent() && parts.get("viommu").isEmpty()) {
-      throw new InvalidInput("machine: aw-bits needs viommu");
+      throw new InvalidInput(Message.of("option.machine.aw-bits", "machine: aw-bits needs viommu"));
     }
   }
 

@@ -8,6 +8,7 @@ import org.quorate.guest.config.Hotplug;
 import org.quorate.guest.config.Memory;
 import org.quorate.guest.config.NumaNode;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** The guest's memory: its size, backend and NUMA distribution. */
 final class MemoryArguments {
@@ -147,11 +148,11 @@ final class MemoryArguments {
     long more = hardware.memoryKibibytes() - mebibytes * MEBI;
     if (more != 0 && more != (long) EmulatedMemory.PADDING_KIBIBYTES * Math.max(1, nodes)) {
       throw new InvalidInput(
-          "the VM is running with "
-              + hardware.memoryKibibytes()
-              + " KiB of memory but is configured with "
-              + mebibytes * MEBI
-              + ": restart it before migrating it");
+          Message.of(
+              "qemu.memory-differs",
+              "the VM is running with {kibibytes} KiB of memory but is configured with {configured}: restart it before migrating it",
+              hardware.memoryKibibytes(),
+              mebibytes * MEBI));
     }
   }
 
@@ -164,7 +165,11 @@ final class MemoryArguments {
     int size = wanted.get().equals("1024") ? MEBI : 2;
     if (configured() % size != 0) {
       throw new InvalidInput(
-          "hugepages " + wanted.get() + ": the VM's memory must be a multiple of " + size + " MiB");
+          Message.of(
+              "option.hugepages",
+              "hugepages {wanted}: the VM's memory must be a multiple of {size} MiB",
+              wanted.get(),
+              size));
     }
     return OptionalInt.of(size);
   }
@@ -181,7 +186,11 @@ final class MemoryArguments {
       String directory = "/sys/kernel/mm/hugepages/hugepages-" + size * MEBI + "kB";
       needs.add(
           new HostRequirement(
-              directory, "hugepages: this host does not support pages of " + size + " MiB"));
+              directory,
+              Message.of(
+                  "start.page-size",
+                  "hugepages: this host does not support pages of {size} MiB",
+                  size)));
     }
     node.flatMap(NumaNode::policy)
         .ifPresent(
@@ -192,11 +201,11 @@ final class MemoryArguments {
                 needs.add(
                     new HostRequirement(
                         "/sys/devices/system/node/node" + first,
-                        "numa"
-                            + node.get().index()
-                            + ": this host has no NUMA node "
-                            + first
-                            + ": see 'lscpu'"));
+                        Message.of(
+                            "start.numa-node",
+                            "numa{index}: this host has no NUMA node {node}: see 'lscpu'",
+                            node.get().index(),
+                            first)));
               }
               text.append(",policy=").append(policy);
             });
@@ -228,11 +237,11 @@ final class MemoryArguments {
     long open = nodes.stream().filter(node -> node.mebibytes().isEmpty()).count();
     if (left < open || (open == 0 && left != 0)) {
       throw new InvalidInput(
-          "numa: the NUMA nodes have "
-              + (atStart() - left)
-              + " MiB in total and the VM has "
-              + atStart()
-              + ": the 'memory' values of numaN must add up to the VM's memory");
+          Message.of(
+              "option.numa.sum",
+              "numa: the NUMA nodes have {sum} MiB in total and the VM has {memory}: the 'memory' values of numaN must add up to the VM's memory",
+              (atStart() - left),
+              atStart()));
     }
     int step = page().orElse(1);
     List<NumaNode> divided = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.OptionalInt;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /** A NIC {@code netN}, its backend of the same name, and the host's tap interface. */
@@ -57,7 +58,13 @@ final class NetArguments {
     String key = QemuCommand.key(net);
     MacAddress mac =
         net.mac()
-            .orElseThrow(() -> new InvalidInput(key + " has no MAC address: set the option again"));
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        Message.of(
+                            "option.net.no-mac",
+                            "{key} has no MAC address: set the option again",
+                            key)));
     Optional<String> bridge = net.bridge();
     int queues = queues(net);
     if (bridge.isPresent()) {
@@ -116,12 +123,12 @@ final class NetArguments {
       warnings.add(QemuCommand.key(net) + ": 'mtu' has no effect: it requires a virtio device");
     } else if (wanted != 1 && wanted < MTU_MIN) {
       throw new InvalidInput(
-          QemuCommand.key(net)
-              + ": mtu "
-              + wanted
-              + " is below "
-              + MTU_MIN
-              + ": use 1 to inherit the bridge's MTU");
+          Message.of(
+              "option.net.mtu",
+              "{key}: mtu {mtu} is below {min}: use 1 to inherit the bridge's MTU",
+              QemuCommand.key(net),
+              wanted,
+              MTU_MIN));
     } else if (wanted > bridge) {
       warnings.add(
           QemuCommand.key(net) + ": mtu " + wanted + " exceeds the bridge's MTU: using " + bridge);

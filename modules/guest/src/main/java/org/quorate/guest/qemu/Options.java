@@ -3,6 +3,7 @@ package org.quorate.guest.qemu;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -20,14 +21,20 @@ record Options(SortedMap<String, String> values) {
                     .orElseThrow(
                         () ->
                             new InvalidInput(
-                                "option '" + key + "' cannot be '" + Quoted.of(text) + "'")))
+                                Message.of(
+                                    "option.unusable-value",
+                                    "option '{key}' cannot be '{value}'",
+                                    key,
+                                    Quoted.of(text)))))
         .orElse(fallback);
   }
 
   int whole(String key, int fallback) {
     String text = get(key).orElse(Integer.toString(fallback));
     if (!text.matches("[0-9]{1,7}")) {
-      throw new InvalidInput("option '" + key + "' cannot be '" + Quoted.of(text) + "'");
+      throw new InvalidInput(
+          Message.of(
+              "option.unusable-value", "option '{key}' cannot be '{value}'", key, Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorate.guest.config.HostPci;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
@@ -61,7 +62,12 @@ final class PciArguments {
 
   void add(HostPci pci) {
     if (pci.mapping().isPresent()) {
-      throw new InvalidInput(pci.key() + ": cannot resolve mapping '" + pci.mapping().get() + "'");
+      throw new InvalidInput(
+          Message.of(
+              "option.mapping.unresolved",
+              "{key}: cannot resolve mapping '{mapping}'",
+              pci.key(),
+              pci.mapping().get()));
     }
     if (pci.part().isPresent()) {
       part(pci, pci.part().get());
@@ -89,7 +95,9 @@ final class PciArguments {
 
   private void part(HostPci pci, String type) {
     if (pci.addresses().size() != 1) {
-      throw new InvalidInput(pci.key() + ": mdev needs the address of one device");
+      throw new InvalidInput(
+          Message.of(
+              "option.pci.mdev-address", "{key}: mdev needs the address of one device", pci.key()));
     }
     String address = pci.addresses().getFirst();
     String function = address.contains(".") ? address : address + ".0";
@@ -120,25 +128,30 @@ final class PciArguments {
     needs.add(
         new HostRequirement(
             DEVICES + function,
-            pci.key() + ": this node has no PCI device " + function + ": see 'lspci -D'"));
+            Message.of(
+                "start.pci-absent",
+                "{key}: this node has no PCI device {address}: see 'lspci -D'",
+                pci.key(),
+                function)));
   }
 
   private void needIommu(HostPci pci, String function) {
     needs.add(
         new HostRequirement(
             DEVICES + function + "/iommu_group",
-            pci.key()
-                + ": cannot pass through PCI device "
-                + function
-                + ": enable the IOMMU in the host's firmware and with the kernel parameter"
-                + " intel_iommu=on or amd_iommu=on"));
+            Message.of(
+                "start.no-iommu",
+                "{key}: cannot pass through PCI device {address}: enable the IOMMU in the host's firmware and with the kernel parameter intel_iommu=on or amd_iommu=on",
+                pci.key(),
+                function)));
   }
 
   /** The bus and slot, with {@code %d} for the function. */
   private String place(HostPci pci, boolean several) {
     if (pci.properties().flag("pcie", false)) {
       if (!q35) {
-        throw new InvalidInput(pci.key() + ": pcie=1 needs the machine type q35");
+        throw new InvalidInput(
+            Message.of("option.pci.pcie", "{key}: pcie=1 needs the machine type q35", pci.key()));
       }
       int port = pci.index();
       if (line.isStandard()) {
@@ -161,10 +174,11 @@ final class PciArguments {
       slot = FREE_SLOTS.get(taken++);
     } else {
       throw new InvalidInput(
-          pci.key()
-              + ": passing through more than "
-              + FREE_SLOTS.size()
-              + " PCI devices requires machine type q35 and pcie=1");
+          Message.of(
+              "option.pci.too-many",
+              "{key}: passing through more than {max} PCI devices requires machine type q35 and pcie=1",
+              pci.key(),
+              FREE_SLOTS.size()));
     }
     return ",bus=" + line.bus() + ",addr=0x" + Integer.toHexString(slot) + ".%d";
   }
@@ -184,12 +198,21 @@ final class PciArguments {
             name -> {
               if (!name.matches("[A-Za-z0-9][A-Za-z0-9._+-]*")) {
                 throw new InvalidInput(
-                    pci.key() + ": romfile '" + Quoted.of(name) + "' is not a valid file name");
+                    Message.of(
+                        "option.pci.romfile",
+                        "{key}: romfile '{name}' is not a valid file name",
+                        pci.key(),
+                        Quoted.of(name)));
               }
               String path = ROMS + name;
               needs.add(
                   new HostRequirement(
-                      path, pci.key() + ": romfile '" + path + "' does not exist on this node"));
+                      path,
+                      Message.of(
+                          "start.romfile-absent",
+                          "{key}: romfile '{path}' does not exist on this node",
+                          pci.key(),
+                          path)));
               text.append(",romfile=").append(path);
             });
     for (String id : List.of("vendor-id", "device-id", "sub-vendor-id", "sub-device-id")) {
@@ -199,12 +222,12 @@ final class PciArguments {
               value -> {
                 if (!value.matches("0x[0-9a-fA-F]{4}")) {
                   throw new InvalidInput(
-                      pci.key()
-                          + ": "
-                          + id
-                          + " '"
-                          + Quoted.of(value)
-                          + "' is not a valid ID, such as 0x10de");
+                      Message.of(
+                          "option.pci.id",
+                          "{key}: {property} '{value}' is not a valid ID, such as 0x10de",
+                          pci.key(),
+                          id,
+                          Quoted.of(value)));
                 }
                 text.append(",x-pci-").append(id).append('=').append(value);
               });

@@ -23,6 +23,7 @@ import org.quorate.guest.config.ShellWords;
 import org.quorate.guest.config.Smbios;
 import org.quorate.guest.config.Throttle;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -133,8 +134,9 @@ public final class QemuCommand {
       Optional<RunningHardware> arriving) {
     if (arriving.isPresent() && arriving.get().kvm() && !host.kvm()) {
       throw new InvalidInput(
-          "the VM runs with KVM, but this node's CPU offers no hardware virtualization: enable"
-              + " it in the node's firmware, or choose another node");
+          Message.of(
+              "qemu.needs-kvm",
+              "the VM runs with KVM, but this node's CPU offers no hardware virtualization: enable it in the node's firmware, or choose another node"));
     }
     requireValidChoices(values);
     QemuCommand command = new QemuCommand(vmid, values, host, files, arriving);
@@ -277,7 +279,11 @@ public final class QemuCommand {
     line.add("-bios", file);
     needs.add(
         new HostRequirement(
-            file, "bios ovmf: '" + file + "' is missing: install the package ovmf"));
+            file,
+            Message.of(
+                "start.ovmf.file-absent",
+                "bios ovmf: '{file}' is missing: install the package ovmf",
+                file)));
     if (options.get("efidisk0").isPresent()) {
       warnings.add(
           "efidisk0 has no effect: the firmware of an encrypted VM does not store EFI variables");
@@ -307,11 +313,14 @@ public final class QemuCommand {
     boolean tpm2 = properties.get("version").orElse("v1.2").equals("v2.0");
     needs.add(
         new HostRequirement(
-            "/usr/bin/swtpm", "tpmstate0: '/usr/bin/swtpm' is missing: install swtpm"));
+            "/usr/bin/swtpm",
+            Message.of("start.no-swtpm", "tpmstate0: '/usr/bin/swtpm' is missing: install swtpm")));
     needs.add(
         new HostRequirement(
             "/usr/bin/swtpm_setup",
-            "tpmstate0: '/usr/bin/swtpm_setup' is missing: install swtpm-tools"));
+            Message.of(
+                "start.no-swtpm-tools",
+                "tpmstate0: '/usr/bin/swtpm_setup' is missing: install swtpm-tools")));
     line.add("-chardev", "socket,id=tpm0-socket,path=" + escaped(files.tpm(vmid)));
     line.add("-tpmdev", "emulator,id=tpm0,chardev=tpm0-socket");
     line.device("tpm-tis,tpmdev=tpm0");
@@ -320,7 +329,9 @@ public final class QemuCommand {
       needs.add(
           new HostRequirement(
               "/dev/fuse",
-              "tpmstate0: a TPM state on this storage needs FUSE: load the kernel module fuse"));
+              Message.of(
+                  "start.no-fuse",
+                  "tpmstate0: a TPM state on this storage needs FUSE: load the kernel module fuse")));
     }
     String path = exported.isPresent() ? files.tpmState(vmid) : state.address();
     return Optional.of(new Tpm(path, exported, files.tpm(vmid), tpm2, arriving.isPresent()));
@@ -333,7 +344,10 @@ public final class QemuCommand {
         text -> {
           if (!text.matches("[0-9]{1,5}(-[0-9]{1,5})?(,[0-9]{1,5}(-[0-9]{1,5})?)*")) {
             throw new InvalidInput(
-                "affinity '" + Quoted.of(text) + "' is not a valid CPU list, such as 0-3,8");
+                Message.of(
+                    "option.affinity",
+                    "affinity '{value}' is not a valid CPU list, such as 0-3,8",
+                    Quoted.of(text)));
           }
         });
     return list;
@@ -442,7 +456,12 @@ public final class QemuCommand {
       if (List.of("-kernel", "-initrd", "-dtb", "-bios").contains(extra.get(i))
           && file.startsWith("/")) {
         needs.add(
-            new HostRequirement(file, "args: file '" + file + "' does not exist on this node"));
+            new HostRequirement(
+                file,
+                Message.of(
+                    "start.args-file-absent",
+                    "args: file '{file}' does not exist on this node",
+                    file)));
       }
     }
   }

@@ -3,6 +3,7 @@ package org.quorate.guest.qemu;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The version of an installed QEMU. */
@@ -14,7 +15,9 @@ public record QemuVersion(int major, int minor, int micro) {
   public static QemuVersion parse(String banner) {
     Matcher m = BANNER.matcher(banner);
     if (!m.find()) {
-      throw new InvalidInput("cannot parse the QEMU version from '" + Quoted.of(banner) + "'");
+      throw new InvalidInput(
+          Message.of(
+              "qemu.version", "cannot parse the QEMU version from '{banner}'", Quoted.of(banner)));
     }
     return new QemuVersion(
         Integer.parseInt(m.group(1)), Integer.parseInt(m.group(2)), Integer.parseInt(m.group(3)));

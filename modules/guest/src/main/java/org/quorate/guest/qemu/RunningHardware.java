@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import org.quorate.guest.config.Layout;
 import org.quorate.guest.config.MachineType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 
 /**
@@ -54,11 +55,15 @@ public record RunningHardware(
     ejected = Set.copyOf(ejected);
     mtus = Map.copyOf(mtus);
     if (!new MachineType(machine).explicit("").equals(machine)) {
-      throw new InvalidInput("machine type '" + machine + "' has no version");
+      throw new InvalidInput(
+          Message.of("qemu.machine-version", "machine type '{machine}' has no version", machine));
     }
     if (memoryKibibytes < 1 || memoryKibibytes > 1L << 32) {
       throw new InvalidInput(
-          "memory size " + memoryKibibytes + " KiB is outside the range 1 KiB to 4 TiB");
+          Message.of(
+              "qemu.memory-range",
+              "memory size {kibibytes} KiB is outside the range 1 KiB to 4 TiB",
+              memoryKibibytes));
     }
   }
 
@@ -71,9 +76,10 @@ public record RunningHardware(
     Matcher memory = MEMORY.matcher(after(argv, "-m"));
     if (!memory.matches()) {
       throw new InvalidInput(
-          "cannot determine the VM's memory size: the running QEMU's '-m "
-              + after(argv, "-m")
-              + "' was not set by Quorate");
+          Message.of(
+              "qemu.memory-unknown",
+              "cannot determine the VM's memory size: the running QEMU's '-m {value}' was not set by Quorate",
+              after(argv, "-m")));
     }
     return new RunningHardware(
         after(argv, "-machine").replaceFirst(",.*", ""),
@@ -139,7 +145,8 @@ public record RunningHardware(
   private static String after(List<String> argv, String option) {
     int at = argv.indexOf(option);
     if (at < 0 || at + 1 >= argv.size()) {
-      throw new InvalidInput("the running QEMU has no option " + option);
+      throw new InvalidInput(
+          Message.of("qemu.option-missing", "the running QEMU has no option {option}", option));
     }
     return argv.get(at + 1);
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorate.guest.config.SharedMemory;
 import org.quorate.guest.config.VirtiofsShare;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /** Directories and memory of the host that the guest shares. */
@@ -33,10 +34,11 @@ final class SharingArguments {
               .orElseThrow(
                   () ->
                       new InvalidInput(
-                          folder.key()
-                              + ": cannot resolve directory mapping '"
-                              + folder.name()
-                              + "'"));
+                          Message.of(
+                              "option.mapping.unresolved-directory",
+                              "{key}: cannot resolve directory mapping '{name}'",
+                              folder.key(),
+                              folder.name())));
       directories.add(new SharedDirectory(files.folder(vmid, folder.index()), path, folder));
     }
     return directories;
@@ -52,13 +54,18 @@ final class SharingArguments {
       needs.add(
           new HostRequirement(
               String.join("|", SharedDirectory.PROGRAMS),
-              folder.key()
-                  + ": this node has no virtiofsd: install the package virtiofsd"
-                  + " (Debian 12: qemu-system-common)"));
+              Message.of(
+                  "start.no-virtiofsd",
+                  "{key}: this node has no virtiofsd: install the package virtiofsd (Debian 12: qemu-system-common)",
+                  folder.key())));
       needs.add(
           new HostRequirement(
               directory.path(),
-              folder.key() + ": directory '" + directory.path() + "' does not exist on this node"));
+              Message.of(
+                  "start.directory-absent",
+                  "{key}: directory '{path}' does not exist on this node",
+                  folder.key(),
+                  directory.path())));
       line.add(
           "-chardev",
           "socket,id=" + folder.key() + ",path=" + CommandLine.escaped(directory.socket()));

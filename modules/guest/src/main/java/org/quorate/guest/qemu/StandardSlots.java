@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * The PCI buses of the standard layout and the slot of every device on them. Operating systems name
@@ -101,7 +102,9 @@ final class StandardSlots {
   String address(String id) {
     Slot slot = slots.get(id);
     if (slot == null) {
-      throw new InvalidInput("device '" + id + "' has no PCI slot: use a lower device number");
+      throw new InvalidInput(
+          Message.of(
+              "qemu.no-slot", "device '{id}' has no PCI slot: use a lower device number", id));
     }
     return ",bus=" + slot.bus() + ",addr=0x" + Integer.toHexString(slot.number());
   }

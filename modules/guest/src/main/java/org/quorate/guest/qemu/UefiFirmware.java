@@ -3,6 +3,7 @@ package org.quorate.guest.qemu;
 import java.util.function.Predicate;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.PropertyString;
@@ -23,10 +24,10 @@ public record UefiFirmware(String code, String variables, long bytes) {
   private static final long LARGE = 528 << 10;
 
   /** What Debian 13 has for a 2 MB flash, and the remedy. */
-  static final String NO_SMALL_CODE =
-      "no firmware for an efidisk0 without efitype=4m: convert the disk, which keeps its boot"
-          + " entries and keys, with 'qm set VMID --efidisk0"
-          + " STORAGE:0,efitype=4m,import-from=VOLUME'";
+  static final Message NO_SMALL_CODE =
+      Message.of(
+          "start.ovmf.no-2m",
+          "no firmware for an efidisk0 without efitype=4m: convert the disk, which keeps its boot entries and keys, with 'qm set VMID --efidisk0 STORAGE:0,efitype=4m,import-from=VOLUME'");
 
   /** The firmware for variables that are kept in this drive. */
   public static UefiFirmware of(Drive efidisk) {
@@ -38,7 +39,11 @@ public record UefiFirmware(String code, String variables, long bytes) {
       case "4m" -> of("_4M", keys, LARGE);
       default ->
           throw new InvalidInput(
-              efidisk.key() + ": efitype '" + Quoted.of(type) + "' is not known: use 4m");
+              Message.of(
+                  "option.efi.type",
+                  "{key}: efitype '{type}' is not known: use 4m",
+                  efidisk.key(),
+                  Quoted.of(type)));
     };
   }
 
@@ -57,12 +62,18 @@ public record UefiFirmware(String code, String variables, long bytes) {
     }
     if (!wanted.isSmall() || !exists.test(withoutDisk().code())) {
       throw new Refused(
-          efidisk.key() + ": '" + withoutDisk().code() + "' is missing: install the package ovmf");
+          Message.of(
+              "option.efi.no-firmware",
+              "{key}: '{file}' is missing: install the package ovmf",
+              efidisk.key(),
+              withoutDisk().code()));
     }
     if (properties.get("efitype").isPresent()) {
       throw new Refused(
-          efidisk.key()
-              + ": this node's package ovmf has no firmware for efitype=2m: use efitype=4m");
+          Message.of(
+              "option.efi.no-2m",
+              "{key}: this node's package ovmf has no firmware for efitype=2m: use efitype=4m",
+              efidisk.key()));
     }
     return properties.with("efitype", "4m");
   }
@@ -96,10 +107,16 @@ public record UefiFirmware(String code, String variables, long bytes) {
 
   /** The host requirement for this firmware. */
   public HostRequirement need() {
-    String remedy =
+    Message remedy =
         isSmall()
-            ? "on Debian 12, install the package ovmf. Debian 13 has " + NO_SMALL_CODE
-            : "install the package ovmf";
-    return new HostRequirement(code, "bios ovmf: '" + code + "' is missing: " + remedy);
+            ? Message.of(
+                "start.ovmf.install-2m",
+                "on Debian 12, install the package ovmf. Debian 13 has {lack}",
+                NO_SMALL_CODE)
+            : Message.of("start.ovmf.install", "install the package ovmf");
+    return new HostRequirement(
+        code,
+        Message.of(
+            "start.ovmf.code-absent", "bios ovmf: '{file}' is missing: {remedy}", code, remedy));
   }
 }

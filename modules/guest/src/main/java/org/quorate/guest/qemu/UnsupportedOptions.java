@@ -13,6 +13,7 @@ import org.quorate.guest.config.Net;
 import org.quorate.guest.config.Throttle;
 import org.quorate.guest.config.VmOption;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
@@ -111,30 +112,32 @@ public final class UnsupportedOptions {
    *
    * @param values all options of the VM, this one included
    */
-  public static Optional<String> refusal(String key, SortedMap<String, String> values) {
+  public static Optional<Message> refusal(String key, SortedMap<String, String> values) {
     String value = values.getOrDefault(key, "");
     return switch (key) {
       case "arch" ->
           value.equals("x86_64")
               ? Optional.empty()
               : Optional.of(
-                  "arch '"
-                      + Quoted.of(value)
-                      + "': only the host's architecture is supported: use 'x86_64'");
+                  Message.of(
+                      "option.arch",
+                      "arch '{value}': only the host's architecture is supported: use 'x86_64'",
+                      Quoted.of(value)));
       default -> Drive.of(key, value).flatMap(UnsupportedOptions::refusal);
     };
   }
 
-  private static Optional<String> refusal(Drive drive) {
+  private static Optional<Message> refusal(Drive drive) {
     PropertyString p = drive.properties();
     String cache = p.get("cache").orElse("none");
     boolean cached = !cache.equals("none") && !cache.equals("directsync");
     if (cached && !drive.cdrom() && p.get("aio").filter("native"::equals).isPresent()) {
       return Optional.of(
-          drive.key()
-              + ": aio=native is incompatible with cache="
-              + cache
-              + ": use cache=none, or another aio mode");
+          Message.of(
+              "drive.aio-native",
+              "{key}: aio=native is incompatible with cache={cache}: use cache=none, or another aio mode",
+              drive.key(),
+              cache));
     }
     return Optional.empty();
   }

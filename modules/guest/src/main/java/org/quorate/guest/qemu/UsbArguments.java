@@ -3,6 +3,7 @@ package org.quorate.guest.qemu;
 import java.util.List;
 import org.quorate.guest.config.HostUsb;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * The guest's USB devices: host devices, which attach as soon as they are plugged in, and devices
@@ -36,13 +37,19 @@ final class UsbArguments {
       return "usb-redir,chardev=" + usb.key() + "-viewer" + port;
     }
     if (usb.mapping().isPresent()) {
-      throw new InvalidInput(usb.key() + ": cannot resolve mapping '" + usb.mapping().get() + "'");
+      throw new InvalidInput(
+          Message.of(
+              "option.mapping.unresolved",
+              "{key}: cannot resolve mapping '{mapping}'",
+              usb.key(),
+              usb.mapping().get()));
     }
     if (!host.parts().contains("usb-host")) {
       throw new InvalidInput(
-          usb.key()
-              + ": this node's QEMU does not support USB passthrough: install qemu-system-common's"
-              + " module hw-usb-host");
+          Message.of(
+              "qemu.no-usb",
+              "{key}: this node's QEMU does not support USB passthrough: install qemu-system-common's module hw-usb-host",
+              usb.key()));
     }
     return "usb-host" + port + "," + usb.place();
   }

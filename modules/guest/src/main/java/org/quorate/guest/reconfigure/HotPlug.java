@@ -28,6 +28,7 @@ import org.quorate.guest.runtime.HostResources;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.volume.CdImages;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -138,7 +139,10 @@ public final class HotPlug {
     return RunningHardware.of(
         processes
             .find(vmid)
-            .orElseThrow(() -> new Refused("VM " + vmid + " is not running"))
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of("hotplug.not-running", "VM {vmid} is not running", vmid)))
             .argv());
   }
 
@@ -155,7 +159,12 @@ public final class HotPlug {
     DeviceDiff parts =
         DeviceDiff.between(before.argv(), after.argv())
             .filter(diff -> !diff.replacesOtherThan(device))
-            .orElseThrow(() -> new Refused("it affects hardware that is not hot-pluggable"));
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of(
+                            "hotplug.unsupported",
+                            "it affects hardware that is not hot-pluggable")));
     HostResources.require(after.needs());
     List<Tap> cables = after.taps().stream().filter(t -> !before.taps().contains(t)).toList();
     taps.requireBridges(cables);
@@ -181,7 +190,8 @@ public final class HotPlug {
       release(vmid, then, key, false, qmp);
       add(plan(vmid, key, now, then), qmp);
     } else if (!repeated) {
-      throw new Refused("the running VM already has a device '" + key + "'");
+      throw new Refused(
+          Message.of("hotplug.device-exists", "the running VM already has a device '{key}'", key));
     }
     processes.tryRecordDisks(vmid);
     for (Drive drive : Drive.in(then)) {

@@ -32,6 +32,7 @@ import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -297,10 +298,10 @@ public record Reattach(
     }
     for (Drive drive : Drive.in(config.values())) {
       try {
-        Optional<String> mismatch = new OpenVolumes(storages, processes).mismatch(vmid, drive);
+        Optional<Message> mismatch = new OpenVolumes(storages, processes).mismatch(vmid, drive);
         if (mismatch.isPresent()) {
           log.error("VM {}: {}", vmid, mismatch.get());
-          faults.accept(mismatch.get());
+          faults.accept(mismatch.get().text());
         }
       } catch (IOException | InvalidInput | Refused unknown) {
         log.warn(

@@ -20,6 +20,7 @@ import org.quorate.guest.runtime.GuestFreeze;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.Allocation;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -146,7 +147,11 @@ public final class ReleasedMarkers {
 
   private static Operation migration(OperationKind kind, String name, List<String> lines) {
     return parseMigration(String.join("\n", lines))
-        .orElseThrow(() -> new InvalidInput("expected a node, a migration ID and a phase"))
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "guest.migration-marker", "expected a node, a migration ID and a phase")))
         .toOperation(kind, VmId.parse(name));
   }
 

@@ -18,6 +18,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.migration.nodes.ContainerTarget;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -173,7 +174,12 @@ public record RestartRecovery(
   /** The journal shows the reason and retries. */
   private static void requireNone(List<StartObstacle> obstacles, String guest) {
     if (!obstacles.isEmpty()) {
-      throw new Refused("cannot start " + guest + ": " + StartObstacle.text(obstacles));
+      throw new Refused(
+          Message.of(
+              "start.blocked",
+              "cannot start {guest}: {obstacles}",
+              guest,
+              StartObstacle.joined(obstacles)));
     }
   }
 

@@ -14,6 +14,7 @@ import org.quorate.guest.LockOwners;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.disk.ReassignmentRecord;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Journal;
@@ -36,10 +37,16 @@ public final class UnfinishedOperations {
     List<StartObstacle> found = new ArrayList<>();
     Optional<String> lock = config.get("lock").filter(_ -> !ConfigLock.isHibernated(config));
     if (lock.isPresent() && mayUnlock(journal, vmid)) {
-      found.add(obstacle("lock", "it is locked (" + lock.get() + ")"));
+      found.add(
+          obstacle(
+              "lock", Message.of("start.unfinished.lock", "it is locked ({lock})", lock.get())));
     }
     if (ReassignmentRecord.isPendingFor(journal, vmid)) {
-      found.add(obstacle("reassign", "the reassignment of a disk has not finished"));
+      found.add(
+          obstacle(
+              "reassign",
+              Message.of(
+                  "start.unfinished.reassignment", "the reassignment of a disk has not finished")));
     }
     return found;
   }
@@ -50,7 +57,8 @@ public final class UnfinishedOperations {
     Optional<String> lock = store.read(vmid).flatMap(config -> config.get("lock"));
     Optional<String> task =
         lock.flatMap(name -> LockOwners.describe(vmid, name))
-            .or(() -> locker.holder(vmid).map(Upid::phrase));
+            .or(() -> locker.holder(vmid).map(Upid::phrase))
+            .map(Message::text);
     if (task.isPresent() || lock.isEmpty()) {
       return task;
     }
@@ -72,8 +80,10 @@ public final class UnfinishedOperations {
             .anyMatch(operation -> operation.mainSubject().equals(vmid.toString()));
   }
 
-  private static StartObstacle obstacle(String name, String text) {
+  private static StartObstacle obstacle(String name, Message text) {
     return new StartObstacle(
-        StartObstacle.Kind.OPERATION, name, text + ", see 'quorate operations'");
+        StartObstacle.Kind.OPERATION,
+        name,
+        Message.of("start.unfinished", "{reason}, see 'quorate operations'", text));
   }
 }

@@ -16,6 +16,7 @@ import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -108,7 +109,7 @@ public abstract class GuestRestores<C extends GuestConfig> {
           label + " already exists: choose another VMID, or use --force 1 to replace it");
     }
     C old = guests.unlocked(vmid, Optional.empty(), false);
-    Protection.requireOff(vmid, old, "replace it");
+    Protection.requireOff(vmid, old, Message.of("guest.protected.replace", "replace it"));
     guests.requireNoClones(guests.owned(vmid, old));
     if (guests.isRunning(vmid)) {
       throw new Refused(

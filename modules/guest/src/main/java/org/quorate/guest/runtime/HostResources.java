@@ -19,6 +19,7 @@ import org.quorate.guest.qemu.LaunchSpec;
 import org.quorate.guest.qemu.MediatedDevice;
 import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qemu.SharedDirectory;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -40,14 +41,14 @@ public final class HostResources {
    * @throws Refused names the first thing that the host lacks
    */
   public static void require(List<HostRequirement> needs) {
-    List<String> missing = missing(needs);
+    List<Message> missing = missing(needs);
     if (!missing.isEmpty()) {
       throw new Refused(missing.getFirst());
     }
   }
 
   /** What the host lacks, one sentence each; paths below a missing device are not listed. */
-  public static List<String> missing(List<HostRequirement> needs) {
+  public static List<Message> missing(List<HostRequirement> needs) {
     return absent(needs).stream().map(HostRequirement::otherwise).toList();
   }
 

@@ -19,6 +19,7 @@ import org.quorate.guest.qemu.RunFiles;
 import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -90,7 +91,7 @@ public final class QemuProcesses {
     holds.requireNotHeld(vmid);
     var ours = store.require(vmid);
     if (find(vmid).isEmpty()) {
-      throw new Refused("VM " + vmid + " is not running");
+      throw new Refused(Message.of("hotplug.not-running", "VM {vmid} is not running", vmid));
     }
   }
 
@@ -121,8 +122,13 @@ public final class QemuProcesses {
       Optional<String> pending = awaitWrites(vmid, limit);
       if (pending.isPresent()) {
         throw new Refused(
-            "VM %s has not ended on node '%s': its QEMU process has exited, but %s. %s"
-                .formatted(vmid, settings.node(), pending.get(), PendingWrites.REMEDY));
+            Message.of(
+                "qemu.not-ended",
+                "VM {vmid} has not ended on node '{node}': its QEMU process has exited, but {pending}. {remedy}",
+                vmid,
+                settings.node(),
+                pending.get(),
+                PendingWrites.REMEDY));
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

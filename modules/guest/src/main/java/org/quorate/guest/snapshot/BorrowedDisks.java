@@ -8,6 +8,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.BorrowedVolumes;
 import org.quorate.guest.volume.GuestDisks;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -33,12 +34,17 @@ record BorrowedDisks(Storages storages) {
       storages.requireExclusive("take a snapshot of", volume, vmid);
     }
     for (Drive drive : BorrowedVolumes.independent(vmid, config.values())) {
-      String why = drive.key() + " belongs to another VMID and has backup=0";
+      Message why =
+          Message.of(
+              "snapshot.independent-disk",
+              "{key} belongs to another VMID and has backup=0",
+              drive.key());
       if (memory) {
         throw new Refused(
-            why
-                + ", so the saved memory would not match its data after a rollback: omit"
-                + " --vmstate, or detach the disk");
+            Message.of(
+                "snapshot.memory-mismatch",
+                "{reason}, so the saved memory would not match its data after a rollback: omit --vmstate, or detach the disk",
+                why));
       }
       progress.line("WARN: " + why + ": the snapshot does not include it");
     }

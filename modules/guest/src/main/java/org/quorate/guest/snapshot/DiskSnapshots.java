@@ -15,6 +15,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
@@ -49,19 +50,26 @@ public final class DiskSnapshots extends StorageSnapshots {
                 .orElseThrow(
                     () ->
                         new Refused(
-                            drive.key()
-                                + " is a host device, which does not support snapshots: remove it first")));
+                            Message.of(
+                                "snapshot.host-device",
+                                "{key} is a host device, which does not support snapshots: remove it first",
+                                drive.key()))));
       }
     }
     return disks;
   }
 
   @Override
-  protected String unsupported(String key) {
-    return "is raw and does not support snapshots: "
-        + (key.startsWith("tpmstate")
-            ? "remove it first, or move it to thin LVM, ZFS or btrfs"
-            : "use 'qm disk move' with --format qcow2 and a file-based storage");
+  protected Message unsupported(String key) {
+    return Message.of(
+        "snapshot.volume.raw",
+        "is raw and does not support snapshots: {remedy}",
+        (key.startsWith("tpmstate")
+            ? Message.of(
+                "snapshot.volume.move-tpm", "remove it first, or move it to thin LVM, ZFS or btrfs")
+            : Message.of(
+                "snapshot.volume.convert",
+                "use 'qm disk move' with --format qcow2 and a file-based storage")));
   }
 
   /** Takes the snapshots at one point in time. After a failure, the caller deletes them. */
@@ -72,7 +80,10 @@ public final class DiskSnapshots extends StorageSnapshots {
       return;
     }
     Drive.in(store.require(vmid).values())
-        .forEach(drive -> DiskMove.requireKept(drive, "take a snapshot"));
+        .forEach(
+            drive ->
+                DiskMove.requireKept(
+                    drive, Message.of("drive.action.snapshot", "take a snapshot")));
     List<VolumeId> outside = new ArrayList<>();
     List<Map<String, ?>> inside = new ArrayList<>();
     BlockLayer blocks = processes.blocks(vmid);

@@ -26,6 +26,7 @@ import org.quorate.guest.config.EditableConfig;
 import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -155,7 +156,11 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
       C config = guests.unlocked(vmid, Optional.empty(), false);
       if (config.snapshot(name).isPresent()) {
         throw new Refused(
-            store.type().label(vmid) + " already has a snapshot '" + name + "': delete it first");
+            Message.of(
+                "snapshot.exists",
+                "{guest} already has a snapshot '{name}': delete it first",
+                store.type().label(vmid),
+                name));
       }
       SortedMap<String, String> options = SnapshotTree.options(included(vmid, config));
       SortedMap<String, VolumeId> volumes = volumes(options);
@@ -190,9 +195,10 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
     boolean reserved = name.equalsIgnoreCase("current") || name.equalsIgnoreCase("pending");
     if (reserved || !NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(name)
-              + "' is not a valid snapshot name: use 2 to 40 letters, digits, - and _, starting with a letter");
+          Message.of(
+              "snapshot.name",
+              "'{name}' is not a valid snapshot name: use 2 to 40 letters, digits, - and _, starting with a letter",
+              Quoted.of(name)));
     }
   }
 
@@ -285,7 +291,7 @@ public abstract class GuestSnapshots<C extends EditableConfig<C>> {
         }
         fresh.undoEvenIfCancelled();
         if (rollback.isMixed() && failed instanceof IOException) {
-          String remedy = ConfigLock.rollbackMessage(store.type(), vmid, name);
+          Message remedy = ConfigLock.rollbackMessage(store.type(), vmid, name);
           throw new IOException(ErrorText.describe(failed) + "; " + remedy, failed);
         }
         throw failed;

@@ -10,6 +10,7 @@ import org.quorate.guest.ConfigLock;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.ConfigFile;
 import org.quorate.guest.config.EditableConfig;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -40,7 +41,12 @@ public final class SnapshotTree {
 
   /** The options of a snapshot; refused if there is none of that name. */
   static SortedMap<String, String> require(VmId vmid, GuestConfig config, String name) {
-    String missing = config.type().label(vmid) + " has no snapshot '" + Quoted.of(name) + "'";
+    Message missing =
+        Message.of(
+            "snapshot.absent",
+            "{guest} has no snapshot '{name}'",
+            config.type().label(vmid),
+            Quoted.of(name));
     return config.snapshot(name).orElseThrow(() -> new Refused(missing));
   }
 
@@ -48,13 +54,19 @@ public final class SnapshotTree {
   public static void requireComplete(VmId vmid, GuestConfig config, String name) {
     String state = require(vmid, config, name).get(ConfigLock.SNAPSHOT_STATE);
     if (state != null) {
-      String why =
-          state.equals(LocalDisks.LOST)
-              ? "was lost in a failover: snapshots are not replicated. Delete"
-              : "is incomplete: delete";
+      String command = config.type().command("delsnapshot", vmid);
       throw new Refused(
-          "snapshot '%s' %s it with '%s %s'"
-              .formatted(name, why, config.type().command("delsnapshot", vmid), name));
+          state.equals(LocalDisks.LOST)
+              ? Message.of(
+                  "snapshot.lost",
+                  "snapshot '{name}' was lost in a failover: snapshots are not replicated. Delete it with '{command} {name}'",
+                  name,
+                  command)
+              : Message.of(
+                  "snapshot.incomplete",
+                  "snapshot '{name}' is incomplete: delete it with '{command} {name}'",
+                  name,
+                  command));
     }
   }
 

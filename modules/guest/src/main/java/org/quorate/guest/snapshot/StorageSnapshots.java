@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.blocks.DurableWrites;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -34,19 +35,27 @@ public abstract class StorageSnapshots {
   }
 
   /** The end of the message that the volume of this option has no snapshots, with the remedy. */
-  protected abstract String unsupported(String key);
+  protected abstract Message unsupported(String key);
 
   /** The snapshots of a volume; refused if it cannot have any. */
   public VolumeSnapshots of(VolumeId volume) throws IOException {
     return supported(volume)
-        .orElseThrow(() -> new Refused("'" + volume + "' does not support snapshots"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "snapshot.unsupported", "'{volume}' does not support snapshots", volume)));
   }
 
   /** Refuses if one of the volumes cannot have snapshots. */
   protected void requireAble(SortedMap<String, VolumeId> volumes) throws IOException {
     for (Map.Entry<String, VolumeId> entry : volumes.entrySet()) {
       if (entry.getValue().isBase()) {
-        throw refused(entry, "is a template's read-only base image: clone the template");
+        throw refused(
+            entry,
+            Message.of(
+                "snapshot.volume.base",
+                "is a template's read-only base image: clone the template"));
       }
       new VolumeChains(storages).require(Operation.SNAPSHOT, entry.getValue());
       if (supported(entry.getValue()).isEmpty()) {
@@ -62,7 +71,10 @@ public abstract class StorageSnapshots {
       if (of(entry.getValue()).has(name)) {
         throw refused(
             entry,
-            "already has a snapshot '" + name + "' of another guest or program: use another name");
+            Message.of(
+                "snapshot.volume.name-taken",
+                "already has a snapshot '{name}' of another guest or program: use another name",
+                name));
       }
     }
   }
@@ -77,28 +89,44 @@ public abstract class StorageSnapshots {
       if ((snapshots.inside() && storages.find(volume).isEmpty()) || !snapshots.has(name)) {
         String list = type.command("listsnapshot", vmid);
         throw refused(
-            entry, "has no snapshot '" + name + "': choose another one, see '" + list + "'");
+            entry,
+            Message.of(
+                "snapshot.volume.absent",
+                "has no snapshot '{name}': choose another one, see '{command}'",
+                name,
+                list));
       }
       List<String> newer = snapshots.inTheWay(name);
       if (!newer.isEmpty()) {
         throw refused(
             entry,
-            "can only be rolled back to its most recent snapshot: delete %s first, with '%s', or with 'zfs destroy' if another program created it"
-                .formatted(String.join(", ", newer), type.command("delsnapshot", vmid)));
+            Message.of(
+                "snapshot.volume.not-latest",
+                "can only be rolled back to its most recent snapshot: delete {newer} first, with '{command}', or with 'zfs destroy' if another program created it",
+                newer,
+                type.command("delsnapshot", vmid)));
       }
       List<String> emptied = snapshots.emptiedByRollback(name);
       if (!emptied.isEmpty()) {
         throw refused(
             entry,
-            "has the nested btrfs subvolume '%s', whose content is in no snapshot and would be lost: save and empty it first"
-                .formatted(Quoted.of(emptied.getFirst())));
+            Message.of(
+                "snapshot.volume.nested",
+                "has the nested btrfs subvolume '{subvolume}', whose content is in no snapshot and would be lost: save and empty it first",
+                Quoted.of(emptied.getFirst())));
       }
       storages.requireExclusive("roll back", volume, vmid);
     }
   }
 
-  private static Refused refused(Map.Entry<String, VolumeId> option, String why) {
-    return new Refused(option.getKey() + ": '" + option.getValue() + "' " + why);
+  private static Refused refused(Map.Entry<String, VolumeId> option, Message why) {
+    return new Refused(
+        Message.of(
+            "snapshot.volume",
+            "{key}: '{volume}' {problem}",
+            option.getKey(),
+            option.getValue(),
+            why));
   }
 
   /** Refuses a snapshot that is a member of a volume chain; one inside its top file is usable. */

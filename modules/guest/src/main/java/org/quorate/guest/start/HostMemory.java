@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.qemu.HugePages;
+import org.quorate.model.Message;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -27,12 +28,16 @@ public record HostMemory(String meminfo, String overcommit) {
   /** Why one private mapping of this size would be refused. */
   public Optional<StartObstacle> refusal(long mebibytes) {
     return switch (overcommit) {
-      case "0" -> shortage(mebibytes, of("MemTotal") + of("SwapTotal"), "of memory and swap");
+      case "0" ->
+          shortage(
+              mebibytes,
+              of("MemTotal") + of("SwapTotal"),
+              Message.of("start.memory.total", "of memory and swap"));
       case "2" ->
           shortage(
               mebibytes,
               of("CommitLimit") - of("Committed_AS"),
-              "left under the kernel's commit limit");
+              Message.of("start.memory.commit", "left under the kernel's commit limit"));
       default -> Optional.empty();
     };
   }
@@ -45,18 +50,25 @@ public record HostMemory(String meminfo, String overcommit) {
   public Optional<StartObstacle> refusal(HugePages pages, long freePages) {
     long pageMebibytes = pages.kibibytes() / 1024;
     long obtainable = of("MemAvailable") + of("SwapFree") + freePages * pageMebibytes;
-    return shortage(pages.count() * pageMebibytes, obtainable, "available for hugepages");
+    return shortage(
+        pages.count() * pageMebibytes,
+        obtainable,
+        Message.of("start.memory.hugepages", "available for hugepages"));
   }
 
-  private static Optional<StartObstacle> shortage(long needed, long present, String what) {
+  private static Optional<StartObstacle> shortage(long needed, long present, Message what) {
     return needed <= present
         ? Optional.empty()
         : Optional.of(
             new StartObstacle(
                 StartObstacle.Kind.MEMORY,
                 "memory",
-                "the VM needs %d MiB and this node has %d MiB %s"
-                    .formatted(needed, Math.max(0, present), what)));
+                Message.of(
+                    "start.memory",
+                    "the VM needs {needed} MiB and this node has {present} MiB {kind}",
+                    needed,
+                    Math.max(0, present),
+                    what)));
   }
 
   private long of(String key) {

@@ -24,6 +24,7 @@ import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.recovery.UnfinishedOperations;
 import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -237,7 +238,11 @@ public final class QemuDriver implements GuestDriver {
     try (GuestLocks.Held held = wiring.runtime.locker.lock(vmid)) {
       if (wiring.runtime.processes.find(vmid).isPresent()
           || wiring.runtime.migrationRecords.has(vmid)) {
-        throw new Refused("VM " + vmid + " is running: there is nothing to clean up");
+        throw new Refused(
+            Message.of(
+                "qemu.cleanup-running",
+                "VM {vmid} is running: there is nothing to clean up",
+                vmid));
       }
       wiring.runtime.cleanup.afterExit(vmid);
     }

@@ -10,6 +10,7 @@ import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -55,24 +56,35 @@ public record BorrowedVolumes(NodeName node, VmConfigStore store, Storages stora
    */
   public void requireAttachable(Drive drive, VolumeId volume) throws IOException {
     VmId owner = volume.owner().orElseThrow();
-    Optional<String> why = refusal(drive, volume, owner);
+    Optional<Message> why = refusal(drive, volume, owner);
     if (why.isPresent()) {
       throw new InvalidInput(
-          "%s: volume '%s' belongs to VMID %s and %s"
-              .formatted(drive.key(), volume, owner, why.get()));
+          Message.of(
+              "drive.borrowed",
+              "{key}: volume '{volume}' belongs to VMID {owner} and {problem}",
+              drive.key(),
+              volume,
+              owner,
+              why.get()));
     }
   }
 
-  private Optional<String> refusal(Drive drive, VolumeId volume, VmId owner) throws IOException {
+  private Optional<Message> refusal(Drive drive, VolumeId volume, VmId owner) throws IOException {
     if (Drive.isSeedVolume(volume)) {
-      return Optional.of("is its cloud-init drive: use STORAGE:cloudinit");
+      return Optional.of(
+          Message.of("drive.borrowed.cloudinit", "is its cloud-init drive: use STORAGE:cloudinit"));
     }
     if (drive.cdrom()) {
-      return Optional.of("cannot be a CD: remove media=cdrom, or use an ISO image");
+      return Optional.of(
+          Message.of(
+              "drive.borrowed.cdrom", "cannot be a CD: remove media=cdrom, or use an ISO image"));
     }
     if (volume.isBase()) {
       return Optional.of(
-          "is a read-only base image: clone the template, or use STORAGE:0,import-from=" + volume);
+          Message.of(
+              "drive.borrowed.base",
+              "is a read-only base image: clone the template, or use STORAGE:0,import-from={volume}",
+              volume));
     }
     NodeName home = store.everywhere().get(owner);
     if (home == null) {
@@ -80,14 +92,21 @@ public record BorrowedVolumes(NodeName node, VmConfigStore store, Storages stora
     }
     if (!home.equals(node) && !storages.definition(volume.storage()).shared()) {
       return Optional.of(
-          "may be a replica, because that guest is on node '%s': move the volume to a shared storage"
-              .formatted(home));
+          Message.of(
+              "drive.borrowed.replica",
+              "may be a replica, because that guest is on node '{node}': move the volume to a shared storage",
+              home));
     }
     // An operation records the disks that it is filling only when it ends.
     return store
         .read(home, owner)
         .filter(config -> GuestDisks.named(config).stream().noneMatch(volume::isSameAs))
         .flatMap((VmConfig config) -> config.get("lock"))
-        .map(lock -> "that VM is locked (" + lock + "): wait for the operation to end");
+        .map(
+            lock ->
+                Message.of(
+                    "drive.borrowed.locked",
+                    "that VM is locked ({lock}): wait for the operation to end",
+                    lock));
   }
 }

@@ -16,6 +16,7 @@ import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.blocks.ViewCopy;
 import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -89,7 +90,13 @@ public final class DiskCopy {
         storages
             .find(from)
             .orElseThrow(
-                () -> new Refused(key + ": volume '" + from + "' does not exist on this node"));
+                () ->
+                    new Refused(
+                        Message.of(
+                            "drive.volume-absent",
+                            "{key}: volume '{volume}' does not exist on this node",
+                            key,
+                            from)));
     try (Source image = open(source, snapshot)) {
       Volume made = allocate(key, source, image.size(), owner, target, format, allocated, progress);
       fill(key, image.arguments(), made, progress);

@@ -127,7 +127,11 @@ public final class GuestDisks {
     Storage.Space space = space(storages, storages.definition(storage));
     long free = space.available() >> 20;
     if (space.total() > 0 && free == 0) {
-      throw new Refused("storage '" + storage + "' is full: free up space, or use another storage");
+      throw new Refused(
+          Message.of(
+              "drive.storage-full",
+              "storage '{storage}' is full: free up space, or use another storage",
+              storage));
     }
     if (space.total() > 0 && size.bytes() > space.available()) {
       // Logged as a plain line: clients treat a task that ends with warnings as failed.
@@ -164,7 +168,10 @@ public final class GuestDisks {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "the limit of " + MAX_UNUSED + " unused disks is reached: delete some"));
+                        Message.of(
+                            "drive.unused-limit",
+                            "the limit of {max} unused disks is reached: delete some",
+                            MAX_UNUSED)));
     return config.with(free, volume.toString());
   }
 
@@ -180,10 +187,11 @@ public final class GuestDisks {
           var place = storages.address(volume);
         } catch (InvalidInput unusable) {
           throw new InvalidInput(
-              "cannot free '"
-                  + volume
-                  + "', so nothing was changed: "
-                  + ErrorText.describe(unusable));
+              Message.of(
+                  "drive.not-freed",
+                  "cannot free '{volume}', so nothing was changed: {cause}",
+                  volume,
+                  ErrorText.message(unusable)));
         }
       }
     }
@@ -214,13 +222,18 @@ public final class GuestDisks {
         .get(key)
         .flatMap(value -> Drive.of(key, value))
         .flatMap(Drive::volume)
-        .orElseThrow(() -> new Refused("the VM has no disk '" + key + "'"));
+        .orElseThrow(
+            () -> new Refused(Message.of("drive.not-in-vm", "the VM has no disk '{key}'", key)));
   }
 
   /** The snapshots of a volume; refused if its storage has none. */
   public VolumeSnapshots snapshots(VolumeId volume) throws IOException {
     return storages
         .snapshots(volume)
-        .orElseThrow(() -> new Refused("'" + volume + "' does not support snapshots"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "snapshot.unsupported", "'{volume}' does not support snapshots", volume)));
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.quorate.guest.config.Drive;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DirectoryLayout;
@@ -41,7 +42,7 @@ public final class GuestImages {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
       Optional<VolumeId> volume = drive.volume();
-      Optional<String> base = baseRefusal(drive);
+      Optional<Message> base = baseRefusal(drive);
       if (base.isPresent()) {
         throw new Refused(base.get());
       }
@@ -69,7 +70,7 @@ public final class GuestImages {
    *
    * @param missing receives a sentence for each missing disk
    */
-  public Map<String, Image> expected(SortedMap<String, String> values, List<String> missing)
+  public Map<String, Image> expected(SortedMap<String, String> values, List<Message> missing)
       throws IOException {
     Map<String, Image> images = new HashMap<>();
     for (Drive drive : Drive.in(values)) {
@@ -84,10 +85,10 @@ public final class GuestImages {
           throw unknown;
         }
         VolumeId volume = drive.volume().get();
-        missing.add(drive.key() + ": " + ErrorText.describe(unknown));
+        missing.add(ErrorText.message(unknown).about(drive.key()));
         images.put(drive.key(), new Image(volume.toString(), DirectoryLayout.format(volume)));
       } catch (Refused never) {
-        missing.add(ErrorText.describe(never));
+        missing.add(ErrorText.message(never));
         images.put(drive.key(), new Image(drive.toString(), DiskFormat.RAW));
       }
     }
@@ -101,7 +102,11 @@ public final class GuestImages {
     }
     if (drive.newDisk().isPresent()) {
       throw new Refused(
-          drive.key() + ": disk '" + drive + "' was never allocated: set the option again");
+          Message.of(
+              "drive.unallocated",
+              "{key}: disk '{drive}' was never allocated: set the option again",
+              drive.key(),
+              drive));
     }
     return drive
         .device()
@@ -109,35 +114,38 @@ public final class GuestImages {
   }
 
   /** Why a VM cannot run on this drive's volume; empty unless it is a template's. */
-  public static Optional<String> baseRefusal(Drive drive) {
+  public static Optional<Message> baseRefusal(Drive drive) {
     return drive
         .volume()
         .filter(VolumeId::isBase)
         .map(
             volume ->
-                drive.key()
-                    + ": '"
-                    + volume
-                    + "' is a template's read-only base image: clone the template, or convert it to a"
-                    + " regular disk with 'qm disk move'");
+                Message.of(
+                    "drive.base",
+                    "{key}: '{volume}' is a template's read-only base image: clone the template, or convert it to a regular disk with 'qm disk move'",
+                    drive.key(),
+                    volume));
   }
 
   /** swtpm would take such an image for an empty state, and overwrite it. */
-  public static String tpmNotRaw(VolumeId volume) {
-    return "tpmstate0: a TPM state in qcow2 ('%s') is not supported: convert it with 'qm disk move VMID tpmstate0 STORAGE --format raw'"
-        .formatted(volume);
+  public static Message tpmNotRaw(VolumeId volume) {
+    return Message.of(
+        "drive.tpm-qcow2",
+        "tpmstate0: a TPM state in qcow2 ('{volume}') is not supported: convert it with 'qm disk move VMID tpmstate0 STORAGE --format raw'",
+        volume);
   }
 
-  private static Optional<String> obstacle(Drive drive, Image image) {
+  private static Optional<Message> obstacle(Drive drive, Image image) {
     if (drive.isRawOnly() && image.format() != DiskFormat.RAW) {
       return Optional.of(tpmNotRaw(drive.volume().orElseThrow()));
     }
     if (drive.bus() == Drive.Bus.TPMSTATE && "nfs".equals(image.layer(false).get("driver"))) {
       // With its state exported through QEMU's own NFS client, a TPM makes a live migration fail.
       return Optional.of(
-          "tpmstate0: cannot store the TPM state on '"
-              + drive
-              + "', because this node cannot mount NFS: move it with 'qm disk move'");
+          Message.of(
+              "drive.tpm-nfs",
+              "tpmstate0: cannot store the TPM state on '{drive}', because this node cannot mount NFS: move it with 'qm disk move'",
+              drive));
     }
     if (!image.isLocal()) {
       return Optional.empty(); // its storage reported that during activation
@@ -147,10 +155,19 @@ public final class GuestImages {
       return Files.isReadable(path)
           ? Optional.empty()
           : Optional.of(
-              drive.key() + ": volume '" + drive.volume().get() + "' does not exist on this node");
+              Message.of(
+                  "drive.volume-absent",
+                  "{key}: volume '{volume}' does not exist on this node",
+                  drive.key(),
+                  drive.volume().get()));
     }
     return Files.exists(path)
         ? Optional.empty()
-        : Optional.of(drive.key() + ": '" + image.address() + "' does not exist on this node");
+        : Optional.of(
+            Message.of(
+                "start.path-absent",
+                "{key}: '{path}' does not exist on this node",
+                drive.key(),
+                image.address()));
   }
 }

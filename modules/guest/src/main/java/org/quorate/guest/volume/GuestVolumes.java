@@ -16,6 +16,7 @@ import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.Operation;
@@ -38,7 +39,7 @@ public interface GuestVolumes<C extends GuestConfig> {
   BooleanSupplier quorate();
 
   /** {@code disk} or {@code volume}, for messages. */
-  String noun();
+  Message noun();
 
   /** Whether the guest has a process; refused if it has none, but its writes are still pending. */
   boolean isRunning(VmId vmid) throws IOException;

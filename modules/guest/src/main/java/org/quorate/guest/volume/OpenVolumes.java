@@ -16,6 +16,7 @@ import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.process.QemuProcess;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -44,17 +45,17 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
   public void requireConfigured(VmId vmid, VmConfig config, Predicate<String> keys)
       throws InterruptedException {
     for (Drive drive : Drive.in(config.values())) {
-      Optional<String> proven =
+      Optional<Message> proven =
           keys.test(drive.key()) ? provenMismatch(vmid, drive) : Optional.empty();
       if (proven.isPresent()) {
-        throw new Refused("VM " + vmid + ": " + proven.get());
+        throw new Refused(proven.get().about("VM " + vmid));
       }
     }
   }
 
-  private Optional<String> provenMismatch(VmId vmid, Drive drive) throws InterruptedException {
+  private Optional<Message> provenMismatch(VmId vmid, Drive drive) throws InterruptedException {
     try {
-      Optional<String> mismatch = mismatch(vmid, drive);
+      Optional<Message> mismatch = mismatch(vmid, drive);
       if (mismatch.isEmpty()) {
         return mismatch;
       }
@@ -105,7 +106,7 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
    * Describes a disk whose device does not use the configured volume. Call when no leftover block
    * node exists, because one may have that volume open.
    */
-  public Optional<String> mismatch(VmId vmid, Drive drive)
+  public Optional<Message> mismatch(VmId vmid, Drive drive)
       throws IOException, InterruptedException {
     Optional<QemuProcess> process = processes.find(vmid);
     if (process.isEmpty() || drive.cdrom() || drive.volume().isEmpty()) {
@@ -137,12 +138,18 @@ public record OpenVolumes(Storages storages, QemuProcesses processes) {
     if (matches) {
       return Optional.empty();
     }
-    String actual =
-        Image.isShownAs(address, file) ? "a deleted file of the same name" : "another image";
+    Message actual =
+        Image.isShownAs(address, file)
+            ? Message.of("drive.mismatch.deleted", "a deleted file of the same name")
+            : Message.of("drive.mismatch.other", "another image");
     return Optional.of(
-        ("%s does not use its configured volume '%s', but %s (block node '%s'). Its writes may be lost when the VM stops."
-                + " Do not migrate or back up the VM: see 'Check for interrupted disk moves' in the upgrade guide")
-            .formatted(drive.key(), volume, actual, node.get()));
+        Message.of(
+            "drive.mismatch",
+            "{key} does not use its configured volume '{volume}', but {actual} (block node '{node}'). Its writes may be lost when the VM stops. Do not migrate or back up the VM: see 'Check for interrupted disk moves' in the upgrade guide",
+            drive.key(),
+            volume,
+            actual,
+            node.get()));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -19,12 +20,14 @@ public final class Protection {
   /**
    * @param action completes "set its option 'protection' to 0 to …"
    */
-  public static void requireOff(VmId vmid, GuestConfig config, String action) {
+  public static void requireOff(VmId vmid, GuestConfig config, Message action) {
     if (Flag.guards(config.get("protection"))) {
       throw new Refused(
-          config.type().label(vmid)
-              + " is protected: set its option 'protection' to 0 to "
-              + action);
+          Message.of(
+              "guest.protected",
+              "{guest} is protected: set its option 'protection' to 0 to {action}",
+              config.type().label(vmid),
+              action));
     }
   }
 
@@ -47,7 +50,11 @@ public final class Protection {
               Optional<String> disk = disk(key, value);
               boolean replaced = set.containsKey(key) && !disk(key, set.get(key)).equals(disk);
               if (disk.isPresent() && (delete.contains(key) || replaced)) {
-                requireOff(vmid, config, "remove its disk '" + disk.get() + "'");
+                requireOff(
+                    vmid,
+                    config,
+                    Message.of(
+                        "guest.protected.remove-disk", "remove its disk '{volume}'", disk.get()));
               }
             });
   }
@@ -68,7 +75,10 @@ public final class Protection {
   public static void requireRemovable(VmId vmid, VmConfig config, Collection<VolumeId> volumes) {
     for (VolumeId volume : volumes) {
       if (covers(config, volume)) {
-        requireOff(vmid, config, "remove its disk '" + volume + "'");
+        requireOff(
+            vmid,
+            config,
+            Message.of("guest.protected.remove-disk", "remove its disk '{volume}'", volume));
       }
     }
   }

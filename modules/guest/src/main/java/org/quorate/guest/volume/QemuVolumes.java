@@ -11,6 +11,7 @@ import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.runtime.QemuProcesses;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -29,8 +30,8 @@ public record QemuVolumes(
   }
 
   @Override
-  public String noun() {
-    return "disk";
+  public Message noun() {
+    return Message.of("guest.noun.disk", "disk");
   }
 
   @Override

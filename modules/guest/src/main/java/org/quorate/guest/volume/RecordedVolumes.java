@@ -14,6 +14,7 @@ import org.quorate.guest.GuestLocks;
 import org.quorate.guest.NoQuorumException;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -144,7 +145,11 @@ public abstract class RecordedVolumes<C extends GuestConfig>
       held = allocationLocks.take(vmid, settings.lockWait());
     }
     if (held == null) {
-      throw new Refused(label() + " is still being created: try again when that has finished");
+      throw new Refused(
+          Message.of(
+              "guest.being-created",
+              "{guest} is still being created: try again when that has finished",
+              label()));
     }
   }
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.StoppedGuests;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.testing.SharedData;
 
@@ -46,6 +47,7 @@ class CommandPreviewTest {
         .anyMatch(word -> word.contains("filename=local-lvm:vm-100-disk-0"))
         .anyMatch(word -> word.contains("store/images/100/vm-100-disk-1.qcow2"));
     assertThat(preview.missing())
+        .map(Message::text)
         .contains(
             "scsi0: storage 'local-lvm' does not exist",
             "scsi1: volume 'store:100/vm-100-disk-1.qcow2' does not exist on this node",

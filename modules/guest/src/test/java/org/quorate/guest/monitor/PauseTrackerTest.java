@@ -24,6 +24,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
@@ -152,7 +153,10 @@ class PauseTrackerTest implements PauseTracker.Listener {
         StandardOpenOption.APPEND);
     assertThat(node.guests.startCheck().of(VM).obstacles())
         .containsExactly(
-            new StartObstacle(StartObstacle.Kind.STORAGE_FULL, "store", "storage 'store' is full"));
+            new StartObstacle(
+                StartObstacle.Kind.STORAGE_FULL,
+                "store",
+                Message.verbatim("storage 'store' is full")));
     assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(IOException.class);
   }

@@ -25,9 +25,9 @@ class MissingBridgeReasonTest {
         Files.createDirectories(root.resolve("sdn")).resolve("vnets.cfg"), "vnet: dmz\n\tzone z\n");
     Files.createDirectories(root.resolve("sys/class/net/eno1"));
     MissingBridgeReason absence = new MissingBridgeReason(root, root);
-    assertThat(absence.of("vmbr0")).isEqualTo("bridge 'vmbr0' does not exist on this node");
-    assertThat(absence.of("vmbr1")).contains("is an Open vSwitch bridge");
-    assertThat(absence.of("dmz")).contains("it is an SDN vnet");
-    assertThat(absence.of("eno1")).startsWith("interface 'eno1' is not a Linux bridge:");
+    assertThat(absence.of("vmbr0").text()).isEqualTo("bridge 'vmbr0' does not exist on this node");
+    assertThat(absence.of("vmbr1").text()).contains("is an Open vSwitch bridge");
+    assertThat(absence.of("dmz").text()).contains("it is an SDN vnet");
+    assertThat(absence.of("eno1").text()).startsWith("interface 'eno1' is not a Linux bridge:");
   }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.config.Layout;
+import org.quorate.model.Message;
 
 /** Which hardware a guest gets, and what a host refuses. */
 class GuestHardwareTest {
@@ -31,6 +32,7 @@ class GuestHardwareTest {
     return build(values(config), host).needs().stream()
         .filter(need -> need.path().isEmpty())
         .map(HostRequirement::otherwise)
+        .map(Message::text)
         .toList();
   }
 

@@ -105,7 +105,7 @@ class QemuCommandTest {
   void aMachineOfALaterQemuIsNeeded() {
     assertThat(build(values("machine: pc-q35-9.2"), host("7.2.22", false)).needs())
         .singleElement()
-        .extracting(HostRequirement::otherwise)
+        .extracting(need -> need.otherwise().text())
         .asString()
         .startsWith("machine type 'pc-q35-9.2' is newer than this node's QEMU 7.2.22");
     assertThat(build(values("machine: pc-q35-7.2"), host("7.2.22", false)).needs()).isEmpty();
@@ -230,7 +230,7 @@ class QemuCommandTest {
         .contains("monitor-qmp,id=monitor,chardev=qmp")
         .doesNotContain("-mon");
     assertThat(build(values("vga: qxl"), newer).needs())
-        .extracting(HostRequirement::otherwise)
+        .extracting(need -> need.otherwise().text())
         .anyMatch(why -> why.contains("install the package qemu-system-modules-spice"));
   }
 

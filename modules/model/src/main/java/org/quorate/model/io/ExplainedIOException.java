@@ -6,7 +6,7 @@ import org.quorate.model.Explained;
 import org.quorate.model.Message;
 
 /** An I/O failure whose text has a code. */
-public final class ExplainedIOException extends IOException implements Explained {
+public class ExplainedIOException extends IOException implements Explained {
   private static final long serialVersionUID = 1L;
 
   private final transient Message message;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -133,7 +134,7 @@ final class BackupQueue {
           throw new InterruptedException();
         }
         thread = Thread.currentThread();
-        name = CurrentTask.upid().map(Upid::phrase).orElse(name);
+        name = CurrentTask.upid().map(Upid::phrase).map(Message::text).orElse(name);
         BackupQueue.this.notifyAll();
       }
     }

@@ -11,6 +11,7 @@ import org.quorate.guest.hotplug.LiveDevices;
 import org.quorate.guest.qemu.DeviceTopology;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.qmp.QmpClient;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import tools.jackson.databind.JsonNode;
 
@@ -41,7 +42,7 @@ public final class DeviceTopologyReader {
     List<Integer> dimms = new ArrayList<>();
     for (JsonNode module : qmp.execute("query-memory-devices", LIMIT)) {
       if (module.at("/data/slot").asInt(0) > dimms.size()) {
-        throw irreproducible("has ejected a DIMM");
+        throw irreproducible(Message.of("hotplug.ejected-dimm", "has ejected a DIMM"));
       }
       dimms.add((int) (module.at("/data/size").asLong(0) >> 20));
     }
@@ -54,7 +55,7 @@ public final class DeviceTopologyReader {
       added += path.matches(".*/cpu[0-9]+") ? 1 : 0;
     }
     if (!slots.stream().limit(processors).allMatch(slot -> slot.has("qom-path"))) {
-      throw irreproducible("has ejected a vCPU");
+      throw irreproducible(Message.of("hotplug.ejected-vcpu", "has ejected a vCPU"));
     }
     return started
         .with(
@@ -72,16 +73,21 @@ public final class DeviceTopologyReader {
       throws IOException, InterruptedException {
     for (String id : inventory.marked(DeviceInventory.Mark.UNPLUGGING)) {
       if (!LiveDevices.isOption(id) && !id.startsWith("cpu") && inventory.devices().contains(id)) {
-        throw irreproducible("has not yet released the unplugged controller '" + id + "'");
+        throw irreproducible(
+            Message.of(
+                "hotplug.controller-kept",
+                "has not yet released the unplugged controller '{id}'",
+                id));
       }
     }
   }
 
-  private static Refused irreproducible(String reason) {
+  private static Refused irreproducible(Message reason) {
     return new Refused(
-        "cannot migrate or save the VM's memory: the guest OS "
-            + reason
-            + ". If that persists, restart the VM with 'qm reboot'");
+        Message.of(
+            "hotplug.irreproducible",
+            "cannot migrate or save the VM's memory: the guest OS {reason}. If that persists, restart the VM with 'qm reboot'",
+            reason));
   }
 
   /** The command line does not show NICs that were plugged in or replaced since the start. */

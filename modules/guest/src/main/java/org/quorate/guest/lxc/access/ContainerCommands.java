@@ -10,6 +10,7 @@ import org.quorate.guest.lxc.files.ContainerStore;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.process.SystemdScope;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -32,7 +33,11 @@ public record ContainerCommands(
   public List<String> exec(VmId vmid, List<String> command, boolean keepEnvironment)
       throws IOException {
     if (command.isEmpty()) {
-      throw new InvalidInput("no command was given: use 'pct exec " + vmid + " -- COMMAND'");
+      throw new InvalidInput(
+          Message.of(
+              "ct.exec.no-command",
+              "no command was given: use 'pct exec {vmid} -- COMMAND'",
+              vmid));
     }
     List<String> argv = new ArrayList<>(enter(vmid, keepEnvironment));
     argv.add("--");
@@ -69,8 +74,11 @@ public record ContainerCommands(
     boolean tty = config.consoleMode().equals("tty");
     if (tty ? config.ttys() == 0 : !config.hasConsole()) {
       throw new Refused(
-          "CT %s has no %s: use 'pct enter %s', or change the option 'cmode'"
-              .formatted(vmid, tty ? "tty" : "console", vmid));
+          Message.of(
+              "ct.console.absent",
+              "CT {vmid} has no {mode}: use 'pct enter {vmid}', or change the option 'cmode'",
+              vmid,
+              tty ? "tty" : "console"));
     }
     List<String> argv = lxc("lxc-console", vmid);
     if (!tty) { // otherwise LXC takes the first free one
@@ -79,7 +87,10 @@ public record ContainerCommands(
     if (escape.isPresent()) {
       if (!escape.get().matches("\\^?[a-z]")) {
         throw new InvalidInput(
-            "'" + Quoted.of(escape.get()) + "' is not an escape key: use ^a to ^z");
+            Message.of(
+                "ct.console.escape",
+                "'{escape}' is not an escape key: use ^a to ^z",
+                Quoted.of(escape.get())));
       }
       argv.addAll(List.of("-e", escape.get()));
     }
@@ -106,7 +117,9 @@ public record ContainerCommands(
     store.require(vmid);
     processes.requireRunning(vmid);
     if (processes.cgroup(vmid).isFrozen()) {
-      throw new Refused("CT %s is suspended: resume it with 'pct resume %s'".formatted(vmid, vmid));
+      throw new Refused(
+          Message.of(
+              "ct.suspended", "CT {vmid} is suspended: resume it with 'pct resume {vmid}'", vmid));
     }
   }
 }

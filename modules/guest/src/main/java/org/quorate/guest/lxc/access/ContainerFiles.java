@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.guest.process.SystemdScope;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
@@ -32,12 +33,18 @@ public record ContainerFiles(ContainerCommands commands) {
       for (Optional<String> name : List.of(user, group)) {
         if (name.isPresent() && !name.get().matches("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}")) {
           throw new InvalidInput(
-              "'" + Quoted.of(name.get()) + "' is not a user or group name or ID");
+              Message.of(
+                  "ct.file.owner",
+                  "'{name}' is not a user or group name or ID",
+                  Quoted.of(name.get())));
         }
       }
       if (permissions.isPresent() && !permissions.get().matches("0?[0-7]{1,4}")) {
         throw new InvalidInput(
-            "'" + Quoted.of(permissions.get()) + "' is not an octal mode such as 0640");
+            Message.of(
+                "ct.file.mode",
+                "'{permissions}' is not an octal mode such as 0640",
+                Quoted.of(permissions.get())));
       }
     }
 
@@ -147,7 +154,10 @@ public record ContainerFiles(ContainerCommands commands) {
   private static String absolute(String path) {
     if (path.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "the path '" + Quoted.of(path) + "' has a control character: use another name");
+          Message.of(
+              "ct.file.path",
+              "the path '{path}' has a control character: use another name",
+              Quoted.of(path)));
     }
     return path.startsWith("/") ? path : "/" + path;
   }

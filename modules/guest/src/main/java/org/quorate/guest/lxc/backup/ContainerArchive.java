@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -69,9 +70,11 @@ public final class ContainerArchive {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        ("'%s' is not a container's backup: it does not begin with %s. Use 'pct create' for a"
-                                + " template, and 'qmrestore' for a VM's backup")
-                            .formatted(archive.getFileName(), CONFIG))));
+                        Message.of(
+                            "ct.backup.wrong-type",
+                            "'{archive}' is not a container's backup: it does not begin with {config}. Use 'pct create' for a template, and 'qmrestore' for a VM's backup",
+                            archive.getFileName(),
+                            CONFIG))));
   }
 
   static boolean hasFirewallRules(Path archive) throws IOException {
@@ -81,7 +84,10 @@ public final class ContainerArchive {
   private static Optional<byte[]> leading(Path archive, String name) throws IOException {
     if (!Files.isRegularFile(archive)) {
       throw new InvalidInput(
-          "backup '" + archive + "' does not exist. List backups with 'pvesm list STORAGE'");
+          Message.of(
+              "ct.backup.missing",
+              "backup '{archive}' does not exist. List backups with 'pvesm list STORAGE'",
+              archive));
     }
     try (InputStream file = Files.newInputStream(archive);
         TarReader entries = new TarReader(file, new ArchiveBudget(UnpackOptions.BACKUP))) {
@@ -121,9 +127,10 @@ public final class ContainerArchive {
           .orElseThrow(
               () ->
                   new InvalidInput(
-                      "backup '"
-                          + archive
-                          + "' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it"));
+                      Message.of(
+                          "ct.backup.damaged",
+                          "backup '{archive}' is damaged: it does not match its SHA-256 digest. Use another backup or another copy of it",
+                          archive)));
     } catch (IOException failed) {
       throw unreadable(archive, failed);
     }
@@ -133,7 +140,12 @@ public final class ContainerArchive {
     if (failed instanceof InterruptedIOException || Thread.currentThread().isInterrupted()) {
       throw failed;
     }
-    return new InvalidInput("cannot read backup '" + archive + "': " + ErrorText.describe(failed));
+    return new InvalidInput(
+        Message.of(
+            "ct.backup.unreadable",
+            "cannot read backup '{archive}': {cause}",
+            archive,
+            ErrorText.message(failed)));
   }
 
   private static InputStream reporting(InputStream file, long bytes, IntConsumer percent) {

@@ -29,6 +29,7 @@ import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -162,9 +163,10 @@ public record ContainerBackups(
       throws IOException {
     if (config.rootfs().flatMap(MountPoint::volume).isEmpty()) {
       throw new Refused(
-          "cannot back up CT "
-              + vmid
-              + ": its rootfs is not a storage volume. Back up that path on the host");
+          Message.of(
+              "ct.backup.rootfs",
+              "cannot back up CT {vmid}: its rootfs is not a storage volume. Back up that path on the host",
+              vmid));
     }
     ContainerConfig saved = SnapshotSections.plain(config);
     for (MountPoint mount : config.mountPoints()) {
@@ -178,7 +180,13 @@ public record ContainerBackups(
           storages
               .find(VolumeId.parse(mount.source()))
               .orElseThrow(
-                  () -> new Refused(mount.key() + ": '" + mount.source() + "' does not exist"));
+                  () ->
+                      new Refused(
+                          Message.of(
+                              "ct.backup.source-missing",
+                              "{key}: '{source}' does not exist",
+                              mount.key(),
+                              mount.source())));
       new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, volume.id());
       progress.line("including" + what);
       if (!mount.size().equals(Optional.of(volume.size()))) {

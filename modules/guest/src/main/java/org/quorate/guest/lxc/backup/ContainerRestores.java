@@ -27,6 +27,7 @@ import org.quorate.guest.restore.GuestRestores;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -137,12 +138,13 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
                       usable,
                       progress);
             });
-    List<String> invalid = config.invalidOptions();
+    List<Message> invalid = config.invalidOptions();
     if (!invalid.isEmpty()) {
       throw new InvalidInput(
-          "the configuration in the backup is invalid: "
-              + invalid.getFirst()
-              + ". Override the option on the command line");
+          Message.of(
+              "ct.restore.invalid",
+              "the configuration in the backup is invalid: {reason}. Override the option on the command line",
+              invalid.getFirst()));
     }
     for (MountPoint mount : config.mountPoints()) {
       MountPoint.NewVolume wanted = mount.newVolume().orElse(null);
@@ -152,11 +154,11 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
         }
       } catch (InvalidInput unusable) {
         throw new Refused(
-            mount.key()
-                + ": "
-                + ErrorText.describe(unusable)
-                + "; see --storage and --"
-                + mount.key());
+            Message.of(
+                "ct.restore.storage",
+                "{key}: {cause}; see --storage and --{key}",
+                mount.key(),
+                ErrorText.message(unusable)));
       }
     }
     return config.withMacs(() -> ContainerClones.randomMac(settings), request.unique());
@@ -209,10 +211,10 @@ public final class ContainerRestores extends GuestRestores<ContainerConfig> {
     plan.saved()
         .problems()
         .forEach(problem -> progress.warn("configuration in the backup: " + problem));
-    List<String> reaching = RootOnly.inConfig(plan.inherited());
+    List<Message> reaching = RootOnly.inConfig(plan.inherited());
     if (!reaching.isEmpty()) {
       progress.line(
-          "the backup gives the container access to the host: " + String.join(", ", reaching));
+          "the backup gives the container access to the host: " + Message.joined(", ", reaching));
     }
     if (ContainerArchive.hasFirewallRules(archive)) {
       progress.warn("the firewall rules in the backup are not restored: Quorate has no firewall");

@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.config.RootOnly;
 import org.quorate.guest.lxc.snapshot.SnapshotSections;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -61,14 +62,19 @@ record RestorePlan(
 
   /** Refuses what only root@pam may take from an archive. */
   void requireHarmless() {
-    List<String> found = new ArrayList<>(RootOnly.inConfig(inherited()));
+    List<Message> found = new ArrayList<>(RootOnly.inConfig(inherited()));
     if (!saved.isUnprivileged()
         && !Flag.parse(options.getOrDefault("unprivileged", "")).orElse(false)) {
-      found.add("a privileged container (--unprivileged 1 converts it)");
+      found.add(
+          Message.of(
+              "ct.root-only.privileged", "a privileged container (--unprivileged 1 converts it)"));
     }
     if (!found.isEmpty()) {
       throw new Refused(
-          "only root@pam can restore this backup, because it has " + String.join(", ", found));
+          Message.of(
+              "ct.restore.root-only",
+              "only root@pam can restore this backup, because it has {settings}",
+              found));
     }
   }
 
@@ -97,25 +103,28 @@ record RestorePlan(
     for (Map.Entry<String, String> option : options.entrySet()) {
       if (ContainerConfig.isUnusedKey(option.getKey()) || option.getKey().equals("lock")) {
         throw new InvalidInput(
-            "option '"
-                + option.getKey()
-                + "' cannot be set by a restore: use 'pct set' afterwards");
+            Message.of(
+                "ct.restore.option",
+                "option '{option}' cannot be set by a restore: use 'pct set' afterwards",
+                option.getKey()));
       }
       config = config.withOption(option.getKey(), option.getValue());
     }
     if (config.rootfs().flatMap(MountPoint::newVolume).isEmpty()) {
       throw new InvalidInput(
-          "cannot restore CT "
-              + vmid
-              + ": its rootfs must be a new volume. Specify --rootfs STORAGE:SIZE");
+          Message.of(
+              "ct.restore.rootfs",
+              "cannot restore CT {vmid}: its rootfs must be a new volume. Specify --rootfs STORAGE:SIZE",
+              vmid));
     }
     for (MountPoint mount : config.mountPoints()) {
       if (mount.volume().filter(volume -> !owns(volume)).isPresent()) {
         throw new InvalidInput(
-            mount.key()
-                + ": a restore cannot attach '"
-                + mount.source()
-                + "'. Specify STORAGE:SIZE, or attach it afterwards with 'pct set'");
+            Message.of(
+                "ct.restore.attach",
+                "{key}: a restore cannot attach '{source}'. Specify STORAGE:SIZE, or attach it afterwards with 'pct set'",
+                mount.key(),
+                mount.source()));
       }
     }
     requireDistinctPaths(config);
@@ -144,8 +153,12 @@ record RestorePlan(
       String other = keys.put(mount.path(), mount.key());
       if (other != null) {
         throw new InvalidInput(
-            "%s and %s both have the path '%s': override one of them, or specify --rootfs and all mount points"
-                .formatted(other, mount.key(), Quoted.of(mount.path())));
+            Message.of(
+                "ct.restore.same-path",
+                "{other} and {key} both have the path '{path}': override one of them, or specify --rootfs and all mount points",
+                other,
+                mount.key(),
+                Quoted.of(mount.path())));
       }
     }
   }

@@ -11,6 +11,7 @@ import java.util.UUID;
 import org.quorate.guest.blocks.FleecingSpace;
 import org.quorate.model.ByteSize;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -37,7 +38,11 @@ record TemporaryCopy(Path directory) {
 
   TemporaryCopy {
     if (!directory.isAbsolute() || !String.valueOf(directory.getFileName()).startsWith(PREFIX)) {
-      throw new InvalidInput("'" + directory + "' is not the temporary directory of a backup");
+      throw new InvalidInput(
+          Message.of(
+              "ct.backup.not-temporary",
+              "'{directory}' is not the temporary directory of a backup",
+              directory));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -86,11 +87,12 @@ record ApplianceIndex(List<Appliance> appliances, List<String> problems) {
     URI location = location(mirror, fields.getOrDefault("location", ""));
     String name = location.getPath().substring(location.getPath().lastIndexOf('/') + 1);
     if (!FILE_NAME.matcher(name).matches() || !Content.TEMPLATES.takes(name)) {
-      throw new InvalidInput("its Location does not name a tar archive");
+      throw new InvalidInput(
+          Message.of("ct.catalog.not-tar", "its Location does not name a tar archive"));
     }
     String sha512 = fields.getOrDefault("sha512sum", "");
     if (!SHA_512.matcher(sha512).matches()) {
-      throw new InvalidInput("it has no valid sha512sum");
+      throw new InvalidInput(Message.of("ct.catalog.no-checksum", "it has no valid sha512sum"));
     }
     return new Appliance(mirror, name, location, sha512.toLowerCase(Locale.ROOT), fields);
   }
@@ -99,7 +101,8 @@ record ApplianceIndex(List<Appliance> appliances, List<String> problems) {
     try {
       return Download.uri(mirror.index().resolve(text).toString());
     } catch (IllegalArgumentException malformed) {
-      throw new InvalidInput("its Location is not a valid HTTP or HTTPS URL");
+      throw new InvalidInput(
+          Message.of("ct.catalog.location", "its Location is not a valid HTTP or HTTPS URL"));
     }
   }
 }

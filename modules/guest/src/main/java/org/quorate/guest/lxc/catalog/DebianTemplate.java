@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -65,7 +66,10 @@ public final class DebianTemplate {
   /** The template appears on the storage only when it is complete. */
   public void build(StorageId storage, Progress log) throws IOException, InterruptedException {
     if (!building.tryLock()) {
-      throw new Refused("this node is already building a template: wait for that task to end");
+      throw new Refused(
+          Message.of(
+              "ct.catalog.building",
+              "this node is already building a template: wait for that task to end"));
     }
     try {
       removeWork();

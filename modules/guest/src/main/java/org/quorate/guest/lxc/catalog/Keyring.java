@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
@@ -77,7 +78,9 @@ public record Keyring(String base64) {
 
   private static InvalidInput invalid() {
     return new InvalidInput(
-        "the keyring contains no public OpenPGP key: give the output of 'gpg --export'");
+        Message.of(
+            "ct.mirror.empty-keyring",
+            "the keyring contains no public OpenPGP key: give the output of 'gpg --export'"));
   }
 
   /** Requires a detached signature of the data by one of these keys that is still valid. */

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 import org.quorate.storage.download.AddressGuard;
@@ -24,9 +25,10 @@ public record Mirror(String id, URI index, Optional<Keyring> keyring) {
   public Mirror {
     if (!ID_PATTERN.matcher(id).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(id)
-              + "' is not a valid mirror name: use up to 40 letters, digits, '-' and '_'");
+          Message.of(
+              "ct.mirror.name",
+              "'{id}' is not a valid mirror name: use up to 40 letters, digits, '-' and '_'",
+              Quoted.of(id)));
     }
   }
 
@@ -36,13 +38,19 @@ public record Mirror(String id, URI index, Optional<Keyring> keyring) {
   public static Mirror of(String id, String url, Optional<String> keyring, boolean verified) {
     URI given = Download.uri(url);
     if (given.getRawQuery() != null || given.getRawFragment() != null) {
-      throw new InvalidInput("a mirror's URL cannot have a query or a fragment: remove it");
+      throw new InvalidInput(
+          Message.of(
+              "ct.mirror.url", "a mirror's URL cannot have a query or a fragment: remove it"));
     }
     if (keyring.isPresent() != verified) {
       throw new InvalidInput(
           verified
-              ? "a mirror needs the key that signs its index: set 'keyring', or set 'verify-signature' to 0"
-              : "'keyring' has no effect if 'verify-signature' is 0: remove one of them");
+              ? Message.of(
+                  "ct.mirror.no-key",
+                  "a mirror needs the key that signs its index: set 'keyring', or set 'verify-signature' to 0")
+              : Message.of(
+                  "ct.mirror.unused-key",
+                  "'keyring' has no effect if 'verify-signature' is 0: remove one of them"));
     }
     boolean file = given.getPath().matches(".*\\.(dat|gz)");
     URI index = file ? given : URI.create(given.toString().replaceFirst("/?$", "/aplinfo.dat"));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
@@ -71,12 +72,17 @@ public final class Mirrors {
         config -> {
           if (config.section(mirror.id()).isPresent()) {
             throw new Refused(
-                "mirror '"
-                    + mirror.id()
-                    + "' already exists: remove it first, or choose another name");
+                Message.of(
+                    "ct.mirror.exists",
+                    "mirror '{id}' already exists: remove it first, or choose another name",
+                    mirror.id()));
           }
           if (config.sections().size() >= MAX_MIRRORS) {
-            throw new Refused("cannot add more than " + MAX_MIRRORS + " mirrors: remove one first");
+            throw new Refused(
+                Message.of(
+                    "ct.mirror.limit",
+                    "cannot add more than {max} mirrors: remove one first",
+                    MAX_MIRRORS));
           }
           return config.with(mirror.section());
         });
@@ -88,7 +94,10 @@ public final class Mirrors {
         config -> {
           if (config.section(id).isEmpty()) {
             throw Refused.missing(
-                "mirror '" + Quoted.of(id) + "' does not exist: see 'pveam mirror list'");
+                Message.of(
+                    "ct.mirror.missing",
+                    "mirror '{id}' does not exist: see 'pveam mirror list'",
+                    Quoted.of(id)));
           }
           return config.without(id);
         });

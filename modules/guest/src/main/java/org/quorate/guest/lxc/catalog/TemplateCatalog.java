@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -36,11 +37,13 @@ import org.quorate.storage.transfer.FileTransfers;
 /** The templates of all mirrors, as this node knows them. */
 public final class TemplateCatalog {
   /** The commands are those of the container guide. */
-  private static final String WITHOUT_MIRROR =
-      "To build a Debian 13 template instead, install mmdebstrap and zstd, and run"
-          + " 'mkdir -p /var/lib/vz/template/cache && mmdebstrap"
-          + " --include=ca-certificates,dbus,openssh-server trixie"
-          + " /var/lib/vz/template/cache/debian-13.tar.zst'";
+  private static final Message WITHOUT_MIRROR =
+      Message.of(
+          "ct.catalog.build",
+          "To build a Debian 13 template instead, install mmdebstrap and zstd, and run '{command}'",
+          "mkdir -p /var/lib/vz/template/cache && mmdebstrap"
+              + " --include=ca-certificates,dbus,openssh-server trixie"
+              + " /var/lib/vz/template/cache/debian-13.tar.zst");
 
   /** Mirrors replace their templates every few weeks. */
   public static final Duration REFRESH_INTERVAL = Duration.ofDays(1);
@@ -112,8 +115,10 @@ public final class TemplateCatalog {
     List<Mirror> all = mirrors.list(log::warn);
     if (all.isEmpty()) {
       throw new Refused(
-          "no template mirror is configured: add one with 'pveam mirror add NAME URL --keyring FILE'. "
-              + WITHOUT_MIRROR);
+          Message.of(
+              "ct.mirror.none",
+              "no template mirror is configured: add one with 'pveam mirror add NAME URL --keyring FILE'. {alternative}",
+              WITHOUT_MIRROR));
     }
     return all;
   }
@@ -197,9 +202,10 @@ public final class TemplateCatalog {
             .orElseThrow(
                 () ->
                     new Refused(
-                        "no mirror offers the template '"
-                            + Quoted.of(template)
-                            + "': see 'pveam available'"));
+                        Message.of(
+                            "ct.catalog.not-offered",
+                            "no mirror offers the template '{template}': see 'pveam available'",
+                            Quoted.of(template))));
     VolumeId volume = new VolumeId(storage, Content.TEMPLATES.word() + "/" + template);
     Path file = storages.path(volume);
     if (Files.isRegularFile(file)) {
@@ -226,9 +232,10 @@ public final class TemplateCatalog {
     try (InputStream in = Files.newInputStream(file)) {
       if (!DigestUtils.sha512Hex(in).equals(appliance.sha512())) {
         throw new Refused(
-            "'"
-                + volume
-                + "' already exists with another checksum: remove it first with 'pveam remove'");
+            Message.of(
+                "ct.catalog.other-checksum",
+                "'{volume}' already exists with another checksum: remove it first with 'pveam remove'",
+                volume));
       }
     }
   }

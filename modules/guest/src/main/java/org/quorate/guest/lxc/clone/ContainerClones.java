@@ -16,6 +16,7 @@ import org.quorate.guest.lxc.volume.Access;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.lxc.volume.MountedTree;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -62,24 +63,32 @@ public final class ContainerClones extends GuestClones<ContainerConfig> {
       throws IOException {
     if (request.snapshot().isEmpty() && processes.isRunning(vmid)) {
       throw new Refused(
-          "CT " + vmid + " is running: shut it down, or clone a snapshot with --snapname");
+          Message.of(
+              "ct.clone.running",
+              "CT {vmid} is running: shut it down, or clone a snapshot with --snapname",
+              vmid));
     }
     request.name().ifPresent(name -> ContainerOption.normal("hostname", name));
     if (source.rootfs().isEmpty()) {
-      throw new Refused("CT " + vmid + " has no rootfs to clone");
+      throw new Refused(Message.of("ct.clone.no-rootfs", "CT {vmid} has no rootfs to clone", vmid));
     }
     for (MountPoint mount : source.mountPoints()) {
       if (!isClonable(mount)) {
         throw new Refused(
-            mount.key()
-                + " is not a storage volume, and two containers cannot share it: remove or replace it first");
+            Message.of(
+                "ct.clone.not-volume",
+                "{key} is not a storage volume, and two containers cannot share it: remove or replace it first",
+                mount.key()));
       }
       if (mount.volume().isPresent()) {
         storages.requireContainers(request.storage().orElse(mount.volume().get().storage()));
       } else if (request.target().isPresent() && !mount.shared()) {
         throw new Refused(
-            "%s is a bind mount of this node: set its shared=1 if node '%s' has the same directory, or clone without --target"
-                .formatted(mount.key(), request.target().get()));
+            Message.of(
+                "ct.clone.bind-mount",
+                "{key} is a bind mount of this node: set its shared=1 if node '{target}' has the same directory, or clone without --target",
+                mount.key(),
+                request.target().get()));
       }
     }
   }

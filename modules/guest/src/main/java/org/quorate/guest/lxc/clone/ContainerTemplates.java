@@ -10,6 +10,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.lifecycle.ContainerProcesses;
 import org.quorate.guest.lxc.volume.ContainerMounts;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.operations.journal.OperationKind;
 import org.quorate.storage.Volume;
@@ -31,7 +32,8 @@ public final class ContainerTemplates extends GuestTemplates<ContainerConfig> {
 
   @Override
   protected void requireStopped(VmId vmid) throws IOException {
-    processes.requireStopped(vmid, "cannot convert CT " + vmid + " to a template");
+    processes.requireStopped(
+        vmid, Message.of("ct.cannot-convert", "cannot convert CT {vmid} to a template", vmid));
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.config.RawLine;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -242,7 +243,9 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
       String name, SortedMap<String, String> values, List<RawLine> rawLines, String description) {
     if (!name.matches("[A-Za-z][A-Za-z0-9_-]*")) {
       throw new InvalidInput(
-          "a snapshot's name must begin with a letter, followed by letters, digits, '_' and '-'");
+          Message.of(
+              "ct.snapshot.name",
+              "a snapshot's name must begin with a letter, followed by letters, digits, '_' and '-'"));
     }
     return new ContainerConfig(
         file.withSnapshot(name, values, description).withRawLines(name, rawLines));
@@ -455,28 +458,29 @@ public final class ContainerConfig implements EditableConfig<ContainerConfig> {
             .orElseThrow(
                 () ->
                     new Refused(
-                        "cannot keep '"
-                            + volume
-                            + "' as an unused volume: all entries are taken. Remove unused volumes first."));
+                        Message.of(
+                            "ct.volume.unused-limit",
+                            "cannot keep '{volume}' as an unused volume: all entries are taken. Remove unused volumes first.",
+                            volume)));
     return with(key, volume.toString());
   }
 
   /** One message for each known current option whose value cannot be used, and for the ID map. */
-  public List<String> invalidOptions() {
-    List<String> messages = new ArrayList<>();
+  public List<Message> invalidOptions() {
+    List<Message> messages = new ArrayList<>();
     for (var option : values().entrySet()) {
       try {
         read(option.getKey(), option.getValue());
       } catch (InvalidInput invalid) {
-        String message = ErrorText.describe(invalid);
+        Message message = ErrorText.message(invalid);
         messages.add(
-            message.contains(option.getKey()) ? message : option.getKey() + ": " + message);
+            message.text().contains(option.getKey()) ? message : message.about(option.getKey()));
       }
     }
     try {
       idMap();
     } catch (InvalidInput invalid) {
-      messages.add(ErrorText.describe(invalid));
+      messages.add(ErrorText.message(invalid));
     }
     return messages;
   }

@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.MacAddress;
 import org.quorate.guest.config.Net;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -59,7 +60,7 @@ public record ContainerNet(int index, PropertyString properties) {
     net.gateway6();
     net.firewall();
     net.hostManaged();
-    net.read().matching("type", Pattern.compile("veth"), "use veth");
+    net.read().matching("type", Pattern.compile("veth"), Message.of("ct.use.veth", "use veth"));
     return net;
   }
 
@@ -83,7 +84,10 @@ public record ContainerNet(int index, PropertyString properties) {
   /** The interface's name in the container. */
   public String name() {
     return read()
-        .matching("name", NAME, "use at most 15 letters, digits, '_', '.' and '-'")
+        .matching(
+            "name",
+            NAME,
+            Message.of("ct.use.interface-name", "use at most 15 letters, digits, '_', '.' and '-'"))
         .orElseThrow(() -> read().missing("name", "eth" + index));
   }
 
@@ -181,7 +185,13 @@ public record ContainerNet(int index, PropertyString properties) {
   ContainerNet normal() {
     read().requireOnly(KNOWN);
     if (name().equals("lo")) {
-      throw read().wrong("name", "that is the loopback interface, use a name such as eth" + index);
+      throw read()
+          .wrong(
+              "name",
+              Message.of(
+                  "ct.use.not-loopback",
+                  "that is the loopback interface, use a name such as eth{index}",
+                  index));
     }
     return new ContainerNet(index, properties.with("type", "veth")).sorted();
   }
@@ -204,7 +214,13 @@ public record ContainerNet(int index, PropertyString properties) {
         && !words.contains(text.get())
         && !Addresses.isCidr(text.get(), version6)) {
       throw read()
-          .wrong(key, "use " + String.join(", ", words) + " or an address such as " + example);
+          .wrong(
+              key,
+              Message.of(
+                  "ct.use.address",
+                  "use {choices} or an address such as {example}",
+                  words,
+                  example));
     }
     return text;
   }
@@ -213,7 +229,12 @@ public record ContainerNet(int index, PropertyString properties) {
     Optional<String> text = properties.get(key).filter(value -> !value.isEmpty());
     if (text.isPresent() && !Addresses.is(text.get(), version6)) {
       throw read()
-          .wrong(key, "use an IPv" + (version6 ? 6 : 4) + " address without a prefix length");
+          .wrong(
+              key,
+              Message.of(
+                  "ct.use.gateway",
+                  "use an IPv{version} address without a prefix length",
+                  version6 ? 6 : 4));
     }
     return text;
   }

@@ -13,6 +13,7 @@ import org.quorate.guest.Startup;
 import org.quorate.guest.config.OptionValidator;
 import org.quorate.guest.config.VmOption.Kind;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 import org.quorate.storage.VolumeId;
@@ -57,7 +58,11 @@ public record ContainerOption(String name, int family, Kind kind) {
   /** As {@link #of}; throws {@link InvalidInput} for an unknown key. */
   public static ContainerOption require(String key) {
     return of(key)
-        .orElseThrow(() -> new InvalidInput("'" + Quoted.of(key) + "' is not a container option"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "ct.option.unknown", "'{key}' is not a container option", Quoted.of(key))));
   }
 
   /** A regular expression for the keys of this option. */
@@ -93,19 +98,27 @@ public record ContainerOption(String name, int family, Kind kind) {
     }
     if (value.length() > OptionValidator.MAX_LENGTH) {
       throw new InvalidInput(
-          "option '" + key + "' is longer than " + OptionValidator.MAX_LENGTH + " characters");
+          Message.of(
+              "option.too-long",
+              "option '{key}' is longer than {max} characters",
+              key,
+              OptionValidator.MAX_LENGTH));
     }
     if (!(option.kind instanceof Kind.Text(String regex))) {
       String plain = OptionValidator.normal(key, option.kind, value);
       if (key.equals("cpulimit")
           && new BigDecimal(plain).compareTo(BigDecimal.valueOf(MAX_CPUS)) > 0) {
-        throw wrong(key, value, "use a number from 0 to " + MAX_CPUS);
+        throw wrong(
+            key, value, Message.of("ct.use.number", "use a number from 0 to {max}", MAX_CPUS));
       }
       return key.equals(Environment.KEY) ? String.join("\0", Environment.parse(plain)) : plain;
     }
     String text = value.strip();
     if (!text.matches(regex) || text.chars().anyMatch(Character::isISOControl)) {
-      throw wrong(key, value, "see the option's format in the documentation");
+      throw wrong(
+          key,
+          value,
+          Message.of("option.use.format", "see the option's format in the documentation"));
     }
     return option.structured(key, text);
   }
@@ -130,12 +143,21 @@ public record ContainerOption(String name, int family, Kind kind) {
       }
       case "hostname" -> {
         if (!isDnsName(text)) {
-          throw wrong(key, text, "use a DNS name of letters, digits, '-' and '.'");
+          throw wrong(
+              key,
+              text,
+              Message.of("ct.use.hostname", "use a DNS name of letters, digits, '-' and '.'"));
         }
         yield text;
       }
-      case "searchdomain" -> list(key, text, ContainerOption::isDnsName, "DNS names");
-      case "nameserver" -> list(key, text, ContainerOption::isNameServer, "IP addresses");
+      case "searchdomain" ->
+          list(key, text, ContainerOption::isDnsName, Message.of("ct.use.list.names", "DNS names"));
+      case "nameserver" ->
+          list(
+              key,
+              text,
+              ContainerOption::isNameServer,
+              Message.of("ct.use.list.addresses", "IP addresses"));
       default -> text;
     };
   }
@@ -161,15 +183,21 @@ public record ContainerOption(String name, int family, Kind kind) {
     return given.toString();
   }
 
-  private static String list(String key, String text, Predicate<String> valid, String what) {
+  private static String list(String key, String text, Predicate<String> valid, Message what) {
     if (words(text).isEmpty() || !words(text).stream().allMatch(valid)) {
-      throw wrong(key, text, "use " + what + " separated by spaces");
+      throw wrong(key, text, Message.of("ct.use.list", "use {items} separated by spaces", what));
     }
     return String.join(" ", words(text));
   }
 
-  private static InvalidInput wrong(String key, String value, String remedy) {
-    return new InvalidInput("option '" + key + "' cannot be '" + Quoted.of(value) + "': " + remedy);
+  private static InvalidInput wrong(String key, String value, Message remedy) {
+    return new InvalidInput(
+        Message.of(
+            "option.wrong-value",
+            "option '{key}' cannot be '{value}': {remedy}",
+            key,
+            Quoted.of(value),
+            remedy));
   }
 
   private static List<ContainerOption> table() {

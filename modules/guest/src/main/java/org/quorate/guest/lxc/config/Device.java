@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.config.PropertyString;
 
 /**
@@ -28,14 +29,16 @@ public record Device(
   public static Device parse(String key, String text) {
     Properties read = new Properties(key, PropertyString.parse(text, "path"));
     String path =
-        read.matching("path", PATH, "use a device node below /dev")
+        read.matching("path", PATH, Message.of("ct.use.device", "use a device node below /dev"))
             .orElseThrow(() -> read.missing("path", "/dev/NAME"));
     return new Device(
         Integer.parseInt(key.substring("dev".length())),
         read.path("path", path),
         read.number("uid", 0, Integer.MAX_VALUE),
         read.number("gid", 0, Integer.MAX_VALUE),
-        read.matching("mode", MODE, "use an octal mode such as 0660").stream()
+        read
+            .matching("mode", MODE, Message.of("ct.use.mode", "use an octal mode such as 0660"))
+            .stream()
             .mapToInt(octal -> Integer.parseInt(octal, 8))
             .findFirst(),
         read.all().flag("deny-write", false));

@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.config;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The option {@code env}: {@code NAME=value} separated by NUL, and stored as raw lines. */
@@ -23,9 +24,10 @@ public final class Environment {
     for (String variable : variables) {
       if (!isVariable(variable)) {
         throw new InvalidInput(
-            "env: '"
-                + Quoted.of(variable.replaceFirst("(?s)=.*", "=…"))
-                + "' is not a valid variable: use NAME=value on one line");
+            Message.of(
+                "ct.option.env",
+                "env: '{variable}' is not a valid variable: use NAME=value on one line",
+                Quoted.of(variable.replaceFirst("(?s)=.*", "=…"))));
       }
     }
     return variables;

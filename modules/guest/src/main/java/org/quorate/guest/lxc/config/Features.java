@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.config;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -36,7 +37,10 @@ public record Features(
     PropertyString given = properties(text);
     String types =
         new Properties(KEY, given)
-            .matching("mount", TYPES, "separate file system types with ';'")
+            .matching(
+                "mount",
+                TYPES,
+                Message.of("ct.use.file-systems", "separate file system types with ';'"))
             .orElse("");
     return new Features(
         given.flag("nesting", false),
@@ -52,8 +56,10 @@ public record Features(
     for (String part : text.split(",", -1)) {
       if (!part.isBlank() && !part.contains("=")) {
         throw new InvalidInput(
-            "features: '%s' has no value: use the format nesting=1,mount=nfs;cifs"
-                .formatted(Quoted.of(part.strip())));
+            Message.of(
+                "ct.option.features",
+                "features: '{feature}' has no value: use the format nesting=1,mount=nfs;cifs",
+                Quoted.of(part.strip())));
       }
     }
     return PropertyString.parse(text, "feature");

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.RawLine;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -51,26 +52,37 @@ public record IdMap(List<Range> ranges) {
     ranges = List.copyOf(ranges);
     if (ranges.size() > MAX_RANGES) {
       throw new InvalidInput(
-          "lxc.idmap: more than " + MAX_RANGES + " ranges: merge adjacent ranges");
+          Message.of(
+              "ct.idmap.too-many",
+              "lxc.idmap: more than {max} ranges: merge adjacent ranges",
+              MAX_RANGES));
     }
     for (int i = 0; i < ranges.size(); i++) {
       Range range = ranges.get(i);
       if (range.count < 1 || Math.max(range.container, range.host) + range.count > MAX_END) {
         throw new InvalidInput(
-            "lxc.idmap: range '" + range + "' is empty or exceeds the highest ID");
+            Message.of(
+                "ct.idmap.range",
+                "lxc.idmap: range '{range}' is empty or exceeds the highest ID",
+                range));
       }
       for (Range earlier : ranges.subList(0, i)) {
         if (earlier.overlaps(range)) {
           throw new InvalidInput(
-              "lxc.idmap: ranges '%s' and '%s' overlap: map each ID once"
-                  .formatted(earlier, range));
+              Message.of(
+                  "ct.idmap.overlap",
+                  "lxc.idmap: ranges '{earlier}' and '{range}' overlap: map each ID once",
+                  earlier,
+                  range));
         }
       }
     }
     if (!ranges.isEmpty()
         && (toHost(ranges, 'u', 0).isEmpty() || toHost(ranges, 'g', 0).isEmpty())) {
       throw new InvalidInput(
-          "lxc.idmap: the container's root is not mapped: add ranges that begin with 'u 0' and 'g 0'");
+          Message.of(
+              "ct.idmap.no-root",
+              "lxc.idmap: the container's root is not mapped: add ranges that begin with 'u 0' and 'g 0'"));
     }
   }
 
@@ -90,9 +102,10 @@ public record IdMap(List<Range> ranges) {
                 Long.parseLong(m.group(4))));
       } else {
         throw new InvalidInput(
-            "lxc.idmap: cannot parse '"
-                + Quoted.of(line.value())
-                + "': use the format u 0 100000 65536");
+            Message.of(
+                "ct.idmap.format",
+                "lxc.idmap: cannot parse '{line}': use the format u 0 100000 65536",
+                Quoted.of(line.value())));
       }
     }
     return !ranges.isEmpty() ? new IdMap(ranges) : unprivileged ? UNPRIVILEGED : PRIVILEGED;

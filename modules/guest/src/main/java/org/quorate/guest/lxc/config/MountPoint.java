@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Flag;
@@ -82,22 +83,30 @@ public record MountPoint(String key, PropertyString properties) {
       read.path(VOLUME, source);
     } else if (WITH_UNIT.matcher(source).matches()) {
       throw read.wrong(
-          VOLUME, "use STORAGE:SIZE with the size in GiB and no unit, such as local:8");
+          VOLUME,
+          Message.of(
+              "ct.use.new-volume",
+              "use STORAGE:SIZE with the size in GiB and no unit, such as local:8"));
     } else if (newVolume(source).isEmpty()) {
       VolumeId.parse(source);
     }
     if (!key.equals(ROOTFS)) {
       String path = properties.get("mp").orElseThrow(() -> read.missing("mp", "/PATH"));
       if (read.path("mp", path).equals("/")) {
-        throw read.wrong("mp", "use a directory below the container's root");
+        throw read.wrong(
+            "mp", Message.of("ct.use.directory", "use a directory below the container's root"));
       }
     }
     properties.get("size").ifPresent(DiskSize::parse);
     read.matching(
-        "idmap", ID_MAP, "use passthrough, or entries such as u:1000:1005:1 separated by ';'");
+        "idmap",
+        ID_MAP,
+        Message.of(
+            "ct.use.idmap", "use passthrough, or entries such as u:1000:1005:1 separated by ';'"));
     if (!MOUNT_OPTIONS.containsAll(mountOptions(properties))) {
       throw read.wrong(
-          "mountoptions", "separate any of " + String.join(", ", MOUNT_OPTIONS) + " with ';'");
+          "mountoptions",
+          Message.of("ct.use.mount-options", "separate any of {choices} with ';'", MOUNT_OPTIONS));
     }
     for (String flag :
         List.of("acl", "backup", "keepattrs", "quota", "replicate", "ro", "shared")) {

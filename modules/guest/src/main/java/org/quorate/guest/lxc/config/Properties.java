@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -13,7 +14,7 @@ record Properties(String option, PropertyString all) {
   /** Linux's PATH_MAX, without the terminating NUL. */
   private static final int MAX_PATH = 4095;
 
-  Optional<String> matching(String key, Pattern form, String remedy) {
+  Optional<String> matching(String key, Pattern form, Message remedy) {
     Optional<String> text = all.get(key);
     if (text.isPresent() && !form.matcher(text.get()).matches()) {
       throw wrong(key, remedy);
@@ -27,7 +28,9 @@ record Properties(String option, PropertyString all) {
       return OptionalInt.empty();
     }
     if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
-      throw wrong(key, "use a whole number from " + min + " to " + max);
+      throw wrong(
+          key,
+          Message.of("option.use.integer", "use a whole number from {min} to {max}", min, max));
     }
     return OptionalInt.of(Integer.parseInt(text));
   }
@@ -37,7 +40,7 @@ record Properties(String option, PropertyString all) {
     List<String> parts =
         Pattern.compile("/").splitAsStream(text).filter(part -> !part.isEmpty()).toList();
     if (text.length() > MAX_PATH || parts.contains("..") || parts.contains(".")) {
-      throw wrong(key, "use an absolute path without '.' and '..'");
+      throw wrong(key, Message.of("ct.use.path", "use an absolute path without '.' and '..'"));
     }
     return "/" + String.join("/", parts);
   }
@@ -46,20 +49,34 @@ record Properties(String option, PropertyString all) {
     for (String key : all.asMap().keySet()) {
       if (!known.contains(key)) {
         throw new InvalidInput(
-            "%s: unknown property '%s': use %s"
-                .formatted(option, Quoted.of(key), String.join(", ", known)));
+            Message.of(
+                "ct.property.unknown",
+                "{option}: unknown property '{key}': use {known}",
+                option,
+                Quoted.of(key),
+                known));
       }
     }
   }
 
-  InvalidInput wrong(String key, String remedy) {
+  InvalidInput wrong(String key, Message remedy) {
     return new InvalidInput(
-        "%s: '%s' cannot be '%s': %s"
-            .formatted(option, key, Quoted.of(all.get(key).orElse("")), remedy));
+        Message.of(
+            "ct.property.invalid",
+            "{option}: '{key}' cannot be '{value}': {remedy}",
+            option,
+            key,
+            Quoted.of(all.get(key).orElse("")),
+            remedy));
   }
 
   InvalidInput missing(String key, String example) {
     return new InvalidInput(
-        "%s: property '%s' is missing: add %s=%s".formatted(option, key, key, example));
+        Message.of(
+            "ct.property.missing",
+            "{option}: property '{key}' is missing: add {key}={example}",
+            option,
+            key,
+            example));
   }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.quorate.guest.ConfigChange;
 import org.quorate.guest.config.RawLine;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -25,7 +26,7 @@ public final class RootOnly {
   private RootOnly() {}
 
   /** In the options of a new container, or those that override an archive's. */
-  public static List<String> inOptions(Map<String, String> values) {
+  public static List<Message> inOptions(Map<String, String> values) {
     return new TreeMap<>(values)
         .entrySet().stream()
             .flatMap(option -> inOption(option.getKey(), option.getValue()).stream())
@@ -36,8 +37,8 @@ public final class RootOnly {
    * In a whole file, with its pending changes and snapshots: an archive's configuration. For a
    * clone, pass the part that is copied.
    */
-  public static List<String> inConfig(ContainerConfig config) {
-    List<String> found = new ArrayList<>(inOptions(config.values()));
+  public static List<Message> inConfig(ContainerConfig config) {
+    List<Message> found = new ArrayList<>(inOptions(config.values()));
     found.addAll(inRawLines(config.rawLines()));
     found.addAll(inOptions(config.pending().values()));
     found.addAll(inRawLines(config.pendingRawLines()));
@@ -46,13 +47,19 @@ public final class RootOnly {
       found.addAll(inRawLines(config.snapshotRawLines(name)));
     }
     // A skipped line or section may take effect after an edit, or on another reader.
-    config.problems().forEach(problem -> found.add("line " + problem.line() + " (unreadable)"));
+    config
+        .problems()
+        .forEach(
+            problem ->
+                found.add(
+                    Message.of(
+                        "ct.root-only.unreadable", "line {line} (unreadable)", problem.line())));
     return found.stream().distinct().toList();
   }
 
   /** In a change: the new values, and the current and pending ones that it replaces or removes. */
-  public static List<String> inChange(ContainerConfig config, ConfigChange change) {
-    List<String> found = new ArrayList<>();
+  public static List<Message> inChange(ContainerConfig config, ConfigChange change) {
+    List<Message> found = new ArrayList<>();
     Stream.of(change.set().keySet(), change.delete(), change.revert())
         .flatMap(keys -> keys.stream())
         .distinct()
@@ -104,59 +111,69 @@ public final class RootOnly {
     };
   }
 
-  private static List<String> inRawLines(List<RawLine> lines) {
+  private static List<Message> inRawLines(List<RawLine> lines) {
     return lines.stream()
         .filter(line -> !isHarmless(line))
-        .map(line -> Quoted.of(line.key()) + " (a raw LXC line)")
+        .map(
+            line ->
+                Message.of("ct.root-only.raw-key", "{key} (a raw LXC line)", Quoted.of(line.key())))
         .toList();
   }
 
   /** Others may switch nesting and leave the rest as it is, unless the container is privileged. */
-  private static Optional<String> inFeatures(List<String> values, boolean unprivileged) {
+  private static Optional<Message> inFeatures(List<String> values, boolean unprivileged) {
     try {
       List<Features> all = values.stream().map(Features::parse).toList();
       if (all.stream().map(Features::withoutNesting).distinct().count() > 1) {
-        return Optional.of("features (other than nesting)");
+        return Optional.of(Message.of("ct.root-only.features", "features (other than nesting)"));
       }
       return !unprivileged && all.stream().distinct().count() > 1
-          ? Optional.of("features (of a privileged container)")
+          ? Optional.of(
+              Message.of(
+                  "ct.root-only.privileged-features", "features (of a privileged container)"))
           : Optional.empty();
     } catch (InvalidInput invalid) {
-      return Optional.of("features (an invalid value)");
+      return Optional.of(
+          Message.of("ct.root-only.invalid-features", "features (an invalid value)"));
     }
   }
 
-  private static Optional<String> inOption(String key, String value) {
+  private static Optional<Message> inOption(String key, String value) {
     if (value.isBlank()) {
       return Optional.empty();
     }
     if (key.equals(Features.KEY)) {
       return inFeatures(List.of("", value), true);
     }
-    return reason(key, value).map(reason -> Quoted.of(key) + " (" + reason + ")");
+    return reason(key, value)
+        .map(
+            reason ->
+                Message.of("ct.root-only.option", "{key} ({reason})", Quoted.of(key), reason));
   }
 
-  private static Optional<String> reason(String key, String value) {
+  private static Optional<Message> reason(String key, String value) {
     if (key.startsWith("lxc")) {
-      return Optional.of("a raw LXC line");
+      return Optional.of(Message.of("ct.root-only.raw-line", "a raw LXC line"));
     } else if (Device.isKey(key)) {
-      return Optional.of("a device of the host");
+      return Optional.of(Message.of("ct.root-only.device", "a device of the host"));
     } else if (key.equals("hookscript")) {
-      return Optional.of("a script that runs on the host");
+      return Optional.of(Message.of("ct.root-only.script", "a script that runs on the host"));
     } else if (ContainerConfig.isUnusedKey(key) && MountPoint.volumeIn(value).isEmpty()) {
-      return Optional.of("not a volume");
+      return Optional.of(Message.of("ct.root-only.not-volume", "not a volume"));
     }
     try {
       return MountPoint.of(key, value)
           .flatMap(
               mount ->
                   switch (mount.kind()) {
-                    case BIND -> Optional.of("a bind mount");
-                    case DEVICE -> Optional.of("a device mount");
-                    case NEW, VOLUME -> mount.idMap().map(map -> "an ID map");
+                    case BIND -> Optional.of(Message.of("ct.root-only.bind-mount", "a bind mount"));
+                    case DEVICE ->
+                        Optional.of(Message.of("ct.root-only.device-mount", "a device mount"));
+                    case NEW, VOLUME ->
+                        mount.idMap().map(map -> Message.of("ct.root-only.idmap", "an ID map"));
                   });
     } catch (InvalidInput invalid) {
-      return Optional.of("an invalid value");
+      return Optional.of(Message.of("ct.root-only.invalid", "an invalid value"));
     }
   }
 }

@@ -17,6 +17,7 @@ import org.quorate.guest.lxc.volume.VolumeMaintenance;
 import org.quorate.guest.migration.files.MigrationDiskRecords.Move;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -77,18 +78,30 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
     MountPoint mount = VolumeOptions.mountPoint(vmid, config, key);
     Volume now = existing(storages, key, VolumeOptions.volume(vmid, config, mount.key()));
     if (now.id().isBase()) {
-      throw new Refused("cannot resize '" + now.id() + "': a template's base volume is read-only");
+      throw new Refused(
+          Message.of(
+              "ct.resize.base",
+              "cannot resize '{volume}': a template's base volume is read-only",
+              now.id()));
     }
     if (now.id().isSubvolume() && now.size().bytes() == 0) {
       throw new InvalidInput(
-          "cannot resize " + key + ": it is limited only by its storage's space");
+          Message.of(
+              "ct.resize.unlimited",
+              "cannot resize {key}: it is limited only by its storage's space",
+              key));
     }
     Optional<VolumeRecord> live = node.mounts().mounted(vmid, key);
     if (live.isEmpty()) {
       node.mounts().releaseAbandoned(vmid);
       node.mounts().requireUnmounted(now.id(), true);
     } else if (!now.id().isSubvolume() && !live.get().writable()) {
-      throw new Refused(key + " is mounted read-only: shut CT " + vmid + " down to resize it");
+      throw new Refused(
+          Message.of(
+              "ct.resize.read-only",
+              "{key} is mounted read-only: shut CT {vmid} down to resize it",
+              key,
+              vmid));
     }
     return now;
   }
@@ -130,12 +143,16 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
     String key = move.key();
     VolumeId old = VolumeOptions.volume(move.vmid(), config, key);
     if (!ContainerConfig.isUnusedKey(key)) {
-      requireStopped(move.vmid(), "move " + key);
+      requireStopped(move.vmid(), Message.of("ct.action.move", "move {key}", key));
     }
     // The move turns a linked clone into a full volume.
     if (old.origin().isEmpty() && move.target().equals(old.storage())) {
       throw new InvalidInput(
-          key + " is already on '" + move.target() + "': specify another storage");
+          Message.of(
+              "ct.volume.same-storage",
+              "{key} is already on '{target}': specify another storage",
+              key,
+              move.target()));
     }
     storages.requireContainers(move.target());
     if (move.delete()) {
@@ -174,8 +191,8 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
       MountPoint mount =
           VolumeOptions.mountPoint(vmid, node.unlocked(vmid, Optional.empty(), false), key);
-      requireStopped(vmid, "check " + key);
-      requireOwned(vmid, "check " + key);
+      requireStopped(vmid, Message.of("ct.action.check", "check {key}", key));
+      requireOwned(vmid, Message.of("ct.action.check", "check {key}", key));
       node.mounts().requireReleased(vmid);
       maintenance.check(vmid, mount, force, progress);
     }
@@ -186,7 +203,7 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
       throws IOException, InterruptedException {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
       ContainerConfig config = node.unlocked(vmid, Optional.empty(), false);
-      requireOwned(vmid, "trim the volumes");
+      requireOwned(vmid, Message.of("ct.action.trim", "trim the volumes"));
       for (MountPoint mount : config.mountPoints()) {
         if (onlyRoot && !mount.isRoot()) {
           continue;
@@ -207,7 +224,9 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
       ContainerConfig config = store.require(vmid);
       ConfigLock.requireUnlocked(vmid, config, node.mounts().isMounted(vmid));
       if (!node.mounts().isMounted(vmid)) {
-        requireOwned(vmid, "mount the volumes"); // which replays a dirty journal
+        requireOwned(
+            vmid,
+            Message.of("ct.action.mount", "mount the volumes")); // which replays a dirty journal
       }
       List<Usage> all = new ArrayList<>();
       for (MountPoint mount : config.mountPoints()) {
@@ -226,7 +245,7 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
   public Path mount(VmId vmid, Progress progress) throws IOException, InterruptedException {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
       ContainerConfig config = node.unlocked(vmid, Optional.empty(), false);
-      requireStopped(vmid, "mount its volumes");
+      requireStopped(vmid, Message.of("ct.action.mount-own", "mount its volumes"));
       store.write(vmid, config.with(LOCK, MOUNTED));
       try {
         node.mounts().mountRoot(vmid, config, Optional.empty(), progress);
@@ -243,7 +262,7 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
   /** Releases a stopped container's tree, and then removes the lock of {@link #mount}. */
   public void unmount(VmId vmid) throws IOException, InterruptedException {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
-      requireStopped(vmid, "unmount its volumes");
+      requireStopped(vmid, Message.of("ct.action.unmount-own", "unmount its volumes"));
       node.mounts().releaseAbandoned(vmid);
       boolean mounted = node.mounts().isMounted(vmid);
       node.mounts().release(vmid);
@@ -259,9 +278,14 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
   /**
    * @param action completes "cannot …"
    */
-  private void requireStopped(VmId vmid, String action) throws IOException {
+  private void requireStopped(VmId vmid, Message action) throws IOException {
     if (node.isRunning(vmid)) {
-      throw new Refused("cannot " + action + " while CT " + vmid + " is running: shut it down");
+      throw new Refused(
+          Message.of(
+              "ct.action.running",
+              "cannot {action} while CT {vmid} is running: shut it down",
+              action,
+              vmid));
     }
   }
 
@@ -269,7 +293,8 @@ public final class ContainerDisks extends DiskOperations<ContainerConfig> {
    * For a command that writes to a volume but not to the configuration. Without quorum, HA may have
    * started the container on another node.
    */
-  private void requireOwned(VmId vmid, String action) {
-    ownership.requirePresent("cannot " + action + " of CT " + vmid);
+  private void requireOwned(VmId vmid, Message action) {
+    ownership.requirePresent(
+        Message.of("ct.action.refused", "cannot {action} of CT {vmid}", action, vmid));
   }
 }

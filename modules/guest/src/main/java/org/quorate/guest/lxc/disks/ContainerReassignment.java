@@ -14,6 +14,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.edit.LxcVolumes;
 import org.quorate.guest.lxc.volume.ContainerMounts;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -37,17 +38,26 @@ public final class ContainerReassignment extends VolumeHandover<ContainerConfig>
     VolumeId id = VolumeOptions.volume(from.vmid(), giver, from.key());
     if (from.key().equals(MountPoint.ROOTFS)) {
       throw new InvalidInput(
-          "CT " + from.vmid() + " cannot exist without its rootfs: clone the container instead");
+          Message.of(
+              "ct.reassign.rootfs",
+              "CT {vmid} cannot exist without its rootfs: clone the container instead",
+              from.vmid()));
     }
     boolean unused = isUnused(to.key());
     if (ContainerOption.of(to.key()).isEmpty() || !(unused || to.key().startsWith("mp"))) {
       throw new InvalidInput(
-          "%s cannot be reassigned as '%s': specify a key such as mp1 or unused0"
-              .formatted(from.key(), Quoted.of(to.key())));
+          Message.of(
+              "ct.reassign.key",
+              "{key} cannot be reassigned as '{target}': specify a key such as mp1 or unused0",
+              from.key(),
+              Quoted.of(to.key())));
     }
     if (!unused && isUnused(from.key())) {
       throw new InvalidInput(
-          from.key() + " has no path: reassign it as unusedN, then mount it with 'pct set'");
+          Message.of(
+              "ct.reassign.no-path",
+              "{key} has no path: reassign it as unusedN, then mount it with 'pct set'",
+              from.key()));
     }
     if (!unused) {
       requireFreePath(VolumeOptions.mountPoint(from.vmid(), giver, from.key()), to.vmid(), taker);
@@ -67,8 +77,13 @@ public final class ContainerReassignment extends VolumeHandover<ContainerConfig>
           (key, value) -> {
             if (MountPoint.of(key, value).map(MountPoint::path).equals(Optional.of(given.path()))) {
               throw new Refused(
-                  "%s of CT %s already has the path '%s': change it, or reassign %s as unusedN"
-                      .formatted(key, vmid, given.path(), given.key()));
+                  Message.of(
+                      "ct.reassign.same-path",
+                      "{key} of CT {vmid} already has the path '{path}': change it, or reassign {source} as unusedN",
+                      key,
+                      vmid,
+                      given.path(),
+                      given.key()));
             }
           });
     }

@@ -6,6 +6,7 @@ import org.quorate.guest.config.PendingChanges;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.storage.Volume;
@@ -26,11 +27,20 @@ final class VolumeOptions {
     }
     return mountPoint(vmid, config, key)
         .volume()
-        .orElseThrow(() -> new InvalidInput(key + " is a path of the host, not a volume"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of(
+                        "ct.volume.host-path", "{key} is a path of the host, not a volume", key)));
   }
 
   private static InvalidInput missing(VmId vmid, String key) {
-    return new InvalidInput("CT " + vmid + " has no mount point '" + Quoted.of(key) + "'");
+    return new InvalidInput(
+        Message.of(
+            "ct.volume.no-mount-point",
+            "CT {vmid} has no mount point '{key}'",
+            vmid,
+            Quoted.of(key)));
   }
 
   /** The configuration with a volume updated in all current and pending options. */

@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.migration.ContainerMigrationRequest;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.recovery.UnfinishedOperations;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -182,8 +183,11 @@ public final class LxcDriver implements GuestDriver {
   @Override
   public void hibernate(VmId vmid, Optional<StorageId> storage, Progress progress) {
     throw new Refused(
-        "cannot hibernate %s: a container's memory cannot be saved. Shut it down with '%s'."
-            .formatted(type().label(vmid), type().command("shutdown", vmid)));
+        Message.of(
+            "ct.no-hibernation",
+            "cannot hibernate {guest}: a container's memory cannot be saved. Shut it down with '{command}'.",
+            type().label(vmid),
+            type().command("shutdown", vmid)));
   }
 
   @Override

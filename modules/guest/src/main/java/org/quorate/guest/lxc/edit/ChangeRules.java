@@ -16,6 +16,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.volume.Protection;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
@@ -38,21 +39,33 @@ final class ChangeRules {
     String label = GuestType.CONTAINER.label(vmid);
     if (change.delete().contains(MountPoint.ROOTFS)) {
       throw new InvalidInput(
-          "cannot delete 'rootfs' of " + label + ": a container needs its root file system");
+          Message.of(
+              "ct.change.rootfs",
+              "cannot delete 'rootfs' of {guest}: a container needs its root file system",
+              label));
     }
     if (flag(change, UNPRIVILEGED).filter(on -> on != config.isUnprivileged()).isPresent()) {
       throw new InvalidInput(
-          "cannot change 'unprivileged' of %s: the owners of its files depend on it. Back it up, and restore it with --unprivileged"
-              .formatted(label));
+          Message.of(
+              "ct.change.unprivileged",
+              "cannot change 'unprivileged' of {guest}: the owners of its files depend on it. Back it up, and restore it with --unprivileged",
+              label));
     }
     Optional<Boolean> template = flag(change, TEMPLATE).filter(on -> on != config.isTemplate());
     if (template.orElse(false) && running) {
-      throw new Refused("cannot make " + label + " a template: it is running. Stop it first");
+      throw new Refused(
+          Message.of(
+              "ct.change.to-template",
+              "cannot make {guest} a template: it is running. Stop it first",
+              label));
     }
     if (!template.orElse(true) && config.volumes().stream().anyMatch(VolumeId::isBase)) {
       throw new Refused(
-          "cannot turn template %s into a container: its volumes are read-only. Make a full clone with '%s NEWID --full'"
-              .formatted(label, GuestType.CONTAINER.command("clone", vmid)));
+          Message.of(
+              "ct.change.from-template",
+              "cannot turn template {guest} into a container: its volumes are read-only. Make a full clone with '{command} NEWID --full'",
+              label,
+              GuestType.CONTAINER.command("clone", vmid)));
     }
     ContainerConfig.volumesIn(config.values())
         .forEach(
@@ -61,7 +74,11 @@ final class ChangeRules {
               boolean replaced =
                   value != null && MountPoint.volumeIn(value).filter(volume::isSameAs).isEmpty();
               if (replaced || change.delete().contains(key)) {
-                Protection.requireOff(vmid, config, "remove its volume '" + volume + "'");
+                Protection.requireOff(
+                    vmid,
+                    config,
+                    Message.of(
+                        "guest.protected.remove-volume", "remove its volume '{volume}'", volume));
               }
             });
   }
@@ -72,7 +89,11 @@ final class ChangeRules {
         ContainerOption.require(key);
       }
       if (change.set().containsKey(key)) {
-        throw new InvalidInput("option '" + key + "' cannot be set and removed in one change");
+        throw new InvalidInput(
+            Message.of(
+                "ct.change.set-and-removed",
+                "option '{key}' cannot be set and removed in one change",
+                key));
       }
     }
   }
@@ -92,28 +113,40 @@ final class ChangeRules {
    * @param changed a conflict between other options was there before, and does not count
    */
   static void requireNoConflict(Map<String, String> values, Collection<String> changed) {
-    Map<String, String> holders = new HashMap<>();
+    Map<Message, String> holders = new HashMap<>();
     for (Map.Entry<String, String> option : new TreeMap<>(values).entrySet()) {
       String key = option.getKey();
-      for (String claim : claims(key, option.getValue())) {
+      for (Message claim : claims(key, option.getValue())) {
         String other = holders.put(claim, key);
         if (other != null && (changed.contains(key) || changed.contains(other))) {
           throw new InvalidInput(
-              "%s and %s both have %s: change or delete one of them".formatted(other, key, claim));
+              Message.of(
+                  "ct.conflict",
+                  "{other} and {key} both have {claim}: change or delete one of them",
+                  other,
+                  key,
+                  claim));
         }
       }
     }
   }
 
-  private static List<String> claims(String key, String value) {
-    List<String> claims = new ArrayList<>();
+  private static List<Message> claims(String key, String value) {
+    List<Message> claims = new ArrayList<>();
     try {
       if (MountPoint.isKey(key)) {
         MountPoint.volumeIn(value)
-            .ifPresent(volume -> claims.add("the volume '" + volume.own() + "'"));
-        claims.add("the path '" + MountPoint.parse(key, value).path() + "'");
+            .ifPresent(
+                volume ->
+                    claims.add(
+                        Message.of("ct.conflict.volume", "the volume '{volume}'", volume.own())));
+        claims.add(
+            Message.of(
+                "ct.conflict.path", "the path '{path}'", MountPoint.parse(key, value).path()));
       } else if (ContainerNet.isKey(key)) {
-        claims.add("the name '" + ContainerNet.parse(key, value).name() + "'");
+        claims.add(
+            Message.of(
+                "ct.conflict.name", "the name '{name}'", ContainerNet.parse(key, value).name()));
       }
     } catch (InvalidInput invalid) {
       // An invalid line must not prevent changes of the others.

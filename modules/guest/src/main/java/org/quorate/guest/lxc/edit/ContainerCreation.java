@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestLocker;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.lxc.config.ContainerConfig;
@@ -23,6 +24,7 @@ import org.quorate.guest.lxc.volume.MountedTree;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
@@ -116,8 +118,10 @@ public record ContainerCreation(
             .flatMap(old -> old.volumes().stream())
             .anyMatch(root.get()::isSameAs)) {
       throw new InvalidInput(
-          "rootfs: '%s' belongs to the container that is replaced: use STORAGE:SIZE"
-              .formatted(root.get()));
+          Message.of(
+              "ct.create.replaced-rootfs",
+              "rootfs: '{volume}' belongs to the container that is replaced: use STORAGE:SIZE",
+              root.get()));
     }
     return new Plan(template(request.template()), values, replaced);
   }
@@ -125,21 +129,31 @@ public record ContainerCreation(
   private Path template(String name) throws IOException {
     if (name.startsWith("/")) {
       if (name.contains("\0") || !Files.isRegularFile(Path.of(name))) {
-        throw new InvalidInput("template '" + Quoted.line(name) + "' is not a file on this node");
+        throw new InvalidInput(
+            Message.of(
+                "ct.create.not-file",
+                "template '{name}' is not a file on this node",
+                Quoted.line(name)));
       }
       return Path.of(name);
     }
     VolumeId volume = VolumeId.parse(name);
     if (volume.content() != Content.TEMPLATES) {
       throw new InvalidInput(
-          "'%s' is not a container template: use STORAGE:vztmpl/NAME, or 'pct restore' for a backup"
-              .formatted(volume));
+          Message.of(
+              "ct.create.not-template",
+              "'{volume}' is not a container template: use STORAGE:vztmpl/NAME, or 'pct restore' for a backup",
+              volume));
     }
     DirectoryFiles files = storages.files(volume.storage());
     files.requireContent(Content.TEMPLATES);
     if (files.find(volume).isEmpty()) {
       throw new InvalidInput(
-          "template '%s' does not exist: see 'pveam list %s'".formatted(volume, volume.storage()));
+          Message.of(
+              "ct.create.template-missing",
+              "template '{volume}' does not exist: see 'pveam list {storage}'",
+              volume,
+              volume.storage()));
     }
     return storages.path(volume);
   }
@@ -155,10 +169,7 @@ public record ContainerCreation(
   private Refused exists(VmId vmid) throws IOException {
     NodeName owner = store.everywhere().get(vmid);
     boolean vm = owner != null && store.read(owner, vmid).isEmpty();
-    return new Refused(
-        (vm ? GuestType.VM : GuestType.CONTAINER).label(vmid)
-            + " already exists"
-            + (owner == null ? "" : " on node '" + owner + "'"));
+    return ConfigStore.exists(vm ? GuestType.VM : GuestType.CONTAINER, vmid, owner);
   }
 
   private static ContainerConfig configuration(Map<String, String> values) {

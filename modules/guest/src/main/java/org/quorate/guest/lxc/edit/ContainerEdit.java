@@ -17,6 +17,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
@@ -59,13 +60,20 @@ public record ContainerEdit(
   private void check(VmId vmid, String key, VolumeId volume) throws IOException {
     if (volume.owner().isEmpty() || DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
       throw new InvalidInput(
-          "%s: '%s' cannot be a container's volume: use a raw image or a subvolume, or STORAGE:SIZE for a new one"
-              .formatted(key, volume));
+          Message.of(
+              "ct.volume.format",
+              "{key}: '{volume}' cannot be a container's volume: use a raw image or a subvolume, or STORAGE:SIZE for a new one",
+              key,
+              volume));
     }
     if (!volume.owner().get().equals(vmid)) {
       throw new InvalidInput(
-          "%s: volume '%s' belongs to guest %s: reassign it with 'pct move-volume --target-vmid'"
-              .formatted(key, volume, volume.owner().get()));
+          Message.of(
+              "ct.volume.other-owner",
+              "{key}: volume '{volume}' belongs to guest {owner}: reassign it with 'pct move-volume --target-vmid'",
+              key,
+              volume,
+              volume.owner().get()));
     }
     boolean known =
         store.read(vmid).filter(config -> config.volumes().contains(volume)).isPresent();
@@ -74,8 +82,11 @@ public record ContainerEdit(
     }
     if (storages.find(volume).isEmpty()) {
       throw new InvalidInput(
-          "%s: volume '%s' does not exist: use STORAGE:SIZE to allocate a new volume"
-              .formatted(key, volume));
+          Message.of(
+              "ct.volume.missing",
+              "{key}: volume '{volume}' does not exist: use STORAGE:SIZE to allocate a new volume",
+              key,
+              volume));
     }
     if (!known) {
       storages.requireRealBase(volume);

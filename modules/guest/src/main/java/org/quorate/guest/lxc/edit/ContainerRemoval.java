@@ -12,6 +12,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.guest.lxc.lifecycle.ContainerStop;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -31,7 +32,9 @@ public final class ContainerRemoval extends GuestRemoval<ContainerConfig> {
   @Override
   protected void requireStopped(VmId vmid, boolean force) throws IOException {
     if (!force) {
-      node.processes().requireStopped(vmid, "cannot destroy " + node.label(vmid));
+      node.processes()
+          .requireStopped(
+              vmid, Message.of("guest.cannot-destroy", "cannot destroy {guest}", node.label(vmid)));
     }
   }
 

@@ -17,6 +17,7 @@ import org.quorate.guest.volume.GuestVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -37,8 +38,8 @@ public record LxcVolumes(
   }
 
   @Override
-  public String noun() {
-    return "volume";
+  public Message noun() {
+    return Message.of("guest.noun.volume", "volume");
   }
 
   @Override
@@ -93,8 +94,11 @@ public record LxcVolumes(
       }
       if (!clones.isEmpty()) {
         throw new Refused(
-            "'%s' is in use by linked clones (%s): destroy them first, or convert their volumes to full copies with 'pct move-volume'"
-                .formatted(base, String.join(", ", clones)));
+            Message.of(
+                "ct.volume.linked-clones",
+                "'{base}' is in use by linked clones ({clones}): destroy them first, or convert their volumes to full copies with 'pct move-volume'",
+                base,
+                clones));
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.volume.Protection;
 import org.quorate.guest.volume.RecordedVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
@@ -26,7 +27,12 @@ public final class NewVolumes extends RecordedVolumes<ContainerConfig> {
   protected void requireRemovable(
       VmId guest, ContainerConfig config, Collection<VolumeId> volumes) {
     volumes.forEach(
-        volume -> Protection.requireOff(guest, config, "remove its volume '" + volume + "'"));
+        volume ->
+            Protection.requireOff(
+                guest,
+                config,
+                Message.of(
+                    "guest.protected.remove-volume", "remove its volume '{volume}'", volume)));
   }
 
   @Override

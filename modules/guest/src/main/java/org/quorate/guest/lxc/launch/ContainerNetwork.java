@@ -17,6 +17,7 @@ import org.quorate.guest.network.Taps;
 import org.quorate.guest.network.Veths;
 import org.quorate.guest.qemu.Tap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.process.Program;
@@ -76,7 +77,7 @@ public record ContainerNetwork(Taps taps) {
   }
 
   /** Why the interface cannot be connected on this host now; empty if it can. */
-  public Optional<String> refusal(VmId vmid, ContainerNet net) throws IOException {
+  public Optional<Message> refusal(VmId vmid, ContainerNet net) throws IOException {
     if (net.bridge().isEmpty()) {
       return Optional.empty();
     }
@@ -84,8 +85,13 @@ public record ContainerNetwork(Taps taps) {
     int limit = bridgeMtu(net, bridges).orElse(Integer.MAX_VALUE);
     if (net.mtu().orElse(0) > limit) {
       return Optional.of(
-          "%s: mtu=%d exceeds the MTU %d of bridge '%s': lower it, or raise the bridge's"
-              .formatted(net.key(), net.mtu().orElse(0), limit, net.bridge().get()));
+          Message.of(
+              "ct.net.mtu",
+              "{key}: mtu={mtu} exceeds the MTU {limit} of bridge '{bridge}': lower it, or raise the bridge's",
+              net.key(),
+              net.mtu().orElse(0),
+              limit,
+              net.bridge().get()));
     }
     return taps.refusal(port(vmid, net, bridges));
   }
@@ -99,7 +105,11 @@ public record ContainerNetwork(Taps taps) {
     String name = Veths.name(files.vmid(), net.index());
     if (name.length() > MAX_NAME) {
       throw new InvalidInput(
-          net.key() + ": the interface name '" + name + "' is too long: use net0 to net9");
+          Message.of(
+              "ct.net.name-too-long",
+              "{key}: the interface name '{name}' is too long: use net0 to net9",
+              net.key(),
+              name));
     }
     String script =
         net.bridge().isPresent()

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.Device;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.process.Program;
 
 /**
@@ -64,14 +65,23 @@ final class DeviceNodes {
         id.orElseThrow(
             () ->
                 new InvalidInput(
-                    device.key() + ": " + property + " is not in the container's ID map"));
+                    Message.of(
+                        "ct.device.unmapped",
+                        "{key}: {property} is not in the container's ID map",
+                        device.key(),
+                        property)));
   }
 
   /** The encoding of makedev(3). */
   private static String numbers(Device device, Path node) throws IOException {
     int type = (Integer) Files.getAttribute(node, "unix:mode") & TYPE_MASK;
     if (type != CHARACTER && type != BLOCK) {
-      throw new InvalidInput(device.key() + ": '" + device.path() + "' is not a device node");
+      throw new InvalidInput(
+          Message.of(
+              "ct.device.not-node",
+              "{key}: '{path}' is not a device node",
+              device.key(),
+              device.path()));
     }
     long both = (Long) Files.getAttribute(node, "unix:rdev");
     long major = ((both >> 8) & 0xfff) | ((both >> 32) & 0xfffff000L);

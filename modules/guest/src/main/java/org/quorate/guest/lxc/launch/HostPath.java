@@ -10,6 +10,7 @@ import org.quorate.guest.StartObstacle.Kind;
 import org.quorate.guest.config.RawLine;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.model.Message;
 
 /** A path that must exist on the host for a container to start, and the option that names it. */
 public record HostPath(Kind kind, String option, String path) {
@@ -36,8 +37,11 @@ public record HostPath(Kind kind, String option, String path) {
     return !Files.exists(Path.of(path));
   }
 
-  public StartObstacle obstacle(String problem) {
-    return new StartObstacle(kind, option, option + ": '" + path + "' " + problem);
+  public StartObstacle obstacle(Message problem) {
+    return new StartObstacle(
+        kind,
+        option,
+        Message.of("ct.host.path", "{key}: '{path}' {problem}", option, path, problem));
   }
 
   private static Optional<HostPath> of(RawLine line) {

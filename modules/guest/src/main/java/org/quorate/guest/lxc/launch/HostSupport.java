@@ -12,6 +12,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.config.ContainerNet;
 import org.quorate.guest.lxc.config.IdMap;
+import org.quorate.model.Message;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.io.ReadLimit;
 
@@ -33,7 +34,11 @@ public record HostSupport(Path root) {
   public List<StartObstacle> obstacles(ContainerConfig config) throws IOException {
     List<StartObstacle> found = new ArrayList<>();
     if (!hasProgram(LXC_START)) {
-      found.add(lack("lxc", "LXC is not installed on this node: run 'apt install lxc'"));
+      found.add(
+          lack(
+              "lxc",
+              Message.of(
+                  "ct.host.no-lxc", "LXC is not installed on this node: run 'apt install lxc'")));
     }
     if (read("sys/module/apparmor/parameters/enabled").startsWith("Y")
         && Files.isDirectory(root.resolve("sys/kernel/security/apparmor"))
@@ -41,16 +46,19 @@ public record HostSupport(Path root) {
       found.add(
           lack(
               "apparmor",
-              "apparmor_parser is not installed on this node: run 'apt install apparmor'"));
+              Message.of(
+                  "ct.host.no-apparmor",
+                  "apparmor_parser is not installed on this node: run 'apt install apparmor'")));
     }
     for (String controller : List.of("memory", "cpu")) {
       if (!hasController(controller)) {
         found.add(
             lack(
                 "cgroup",
-                "this node has no cgroup controller '"
-                    + controller
-                    + "': enable it on the kernel's command line"));
+                Message.of(
+                    "ct.host.no-controller",
+                    "this node has no cgroup controller '{controller}': enable it on the kernel's command line",
+                    controller)));
       }
     }
     found.addAll(idMap(config.idMap()));
@@ -60,7 +68,7 @@ public record HostSupport(Path root) {
     return found;
   }
 
-  private static StartObstacle lack(String name, String text) {
+  private static StartObstacle lack(String name, Message text) {
     return new StartObstacle(StartObstacle.Kind.MACHINE, name, text);
   }
 
@@ -92,7 +100,9 @@ public record HostSupport(Path root) {
       found.add(
           lack(
               "unprivileged",
-              "user namespaces are disabled on this node: raise the sysctl 'user.max_user_namespaces'"));
+              Message.of(
+                  "ct.host.no-user-namespaces",
+                  "user namespaces are disabled on this node: raise the sysctl 'user.max_user_namespaces'")));
     }
     if (hasProgram("usr/bin/newuidmap") && hasProgram("usr/bin/newgidmap")) {
       for (IdMap.Range range : map.ranges()) {
@@ -101,8 +111,13 @@ public record HostSupport(Path root) {
           found.add(
               lack(
                   "lxc.idmap",
-                  "root may not map the IDs '%s' on this node: add the line 'root:%d:%d' to /%s"
-                      .formatted(range, range.host(), range.count(), file)));
+                  Message.of(
+                      "ct.host.subordinate-ids",
+                      "root may not map the IDs '{range}' on this node: add the line 'root:{first}:{count}' to /{file}",
+                      range,
+                      range.host(),
+                      range.count(),
+                      file)));
         }
       }
     }
@@ -110,11 +125,13 @@ public record HostSupport(Path root) {
   }
 
   /** Why the host cannot obtain the interface's address; empty if it can, or need not. */
-  public Optional<String> dhcpClient(ContainerNet net) throws IOException {
+  public Optional<Message> dhcpClient(ContainerNet net) throws IOException {
     return ContainerNetwork.usesDhcp(net) && !hasStaticBusybox()
         ? Optional.of(
-            net.key()
-                + ": ip=dhcp with host-managed=1 needs a DHCP client on this node: run 'apt install busybox-static'")
+            Message.of(
+                "ct.host.no-dhcp-client",
+                "{key}: ip=dhcp with host-managed=1 needs a DHCP client on this node: run 'apt install busybox-static'",
+                net.key()))
         : Optional.empty();
   }
 

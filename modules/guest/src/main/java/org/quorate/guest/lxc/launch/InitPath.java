@@ -17,6 +17,7 @@ import org.quorate.guest.config.RawLine;
 import org.quorate.guest.config.ShellWords;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.rootfs.GuestRoot;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 
@@ -77,8 +78,10 @@ public final class InitPath {
       }
     } catch (InvalidPathException unreadable) {
       throw new Refused(
-          "init '%s' leads to a name that cannot be checked: rename that file"
-              .formatted(Quoted.of(init)),
+          Message.of(
+              "ct.init.unchecked",
+              "init '{init}' leads to a name that cannot be checked: rename that file",
+              Quoted.of(init)),
           unreadable);
     }
   }
@@ -127,12 +130,17 @@ public final class InitPath {
     while (!rest.isEmpty()) {
       String name = rest.removeFirst();
       if (++steps > MAX_STEPS) {
-        throw refusal("has too many directories and links in its path");
+        throw refusal(
+            Message.of("ct.init.too-deep", "has too many directories and links in its path"));
       }
       if (name.equals("..")) {
         walked.pollLast();
       } else if (walked.isEmpty() && OF_LXC.contains(name)) {
-        throw refusal("leads into /" + name + ", and from there it could reach the host");
+        throw refusal(
+            Message.of(
+                "ct.init.escapes",
+                "leads into /{name}, and from there it could reach the host",
+                name));
       } else if (!name.isEmpty() && !name.equals(".")) {
         walked.addLast(name);
         Optional<String> target = root.readLink("/" + String.join("/", walked));
@@ -151,10 +159,13 @@ public final class InitPath {
     return Optional.of("/" + String.join("/", walked));
   }
 
-  private Refused refusal(String why) {
+  private Refused refusal(Message why) {
     return new Refused(
-        "init '%s' %s: correct 'entrypoint', or the link or interpreter in the container"
-            .formatted(Quoted.of(init), why));
+        Message.of(
+            "ct.init.refused",
+            "init '{init}' {problem}: correct 'entrypoint', or the link or interpreter in the container",
+            Quoted.of(init),
+            why));
   }
 
   /** The program that the kernel runs for a file that begins with these bytes. */

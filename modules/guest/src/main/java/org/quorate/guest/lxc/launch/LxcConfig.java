@@ -14,6 +14,7 @@ import org.quorate.guest.lxc.config.Device;
 import org.quorate.guest.lxc.config.Features;
 import org.quorate.guest.network.Veths;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.container.ContainerCgroup;
 
@@ -102,7 +103,11 @@ public final class LxcConfig {
     String line = key + " = " + value;
     if (line.chars().anyMatch(c -> c != '\t' && Character.isISOControl(c))) {
       throw new InvalidInput(
-          key + ": '" + Quoted.of(value.toString()) + "' has a control character");
+          Message.of(
+              "ct.option.control-character",
+              "{key}: '{value}' has a control character",
+              key,
+              Quoted.of(value.toString())));
     }
     text.append(line.stripTrailing()).append('\n');
   }
@@ -153,7 +158,11 @@ public final class LxcConfig {
     }
     for (String type : features.mount()) {
       if (!type.matches("[A-Za-z0-9_.-]+")) {
-        throw new InvalidInput("features: '" + Quoted.of(type) + "' is not a file system type");
+        throw new InvalidInput(
+            Message.of(
+                "ct.option.file-system",
+                "features: '{type}' is not a file system type",
+                Quoted.of(type)));
       }
       set("lxc.apparmor.raw", "mount fstype=" + type + ",");
     }
@@ -275,9 +284,10 @@ public final class LxcConfig {
     for (RawLine line : config.rawLines()) {
       if (HOOKS_WITH_ENVIRONMENT.contains(line.key()) && !line.value().isEmpty()) {
         throw new InvalidInput(
-            ("env cannot be combined with '%s', which would run on the host with these variables:"
-                    + " set them with raw 'lxc.environment' lines")
-                .formatted(line.key()));
+            Message.of(
+                "ct.option.env-with-hook",
+                "env cannot be combined with '{key}', which would run on the host with these variables: set them with raw 'lxc.environment' lines",
+                line.key()));
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
@@ -34,20 +35,22 @@ public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
 
   public void requireRunning(VmId vmid) throws IOException {
     if (!isRunning(vmid)) {
-      throw new Refused(GuestType.CONTAINER.label(vmid) + " not running");
+      throw new Refused(
+          Message.of("ct.not-running", "{guest} not running", GuestType.CONTAINER.label(vmid)));
     }
   }
 
   /**
    * @param undone the consequence of a refusal: {@code cannot destroy CT 100}
    */
-  public void requireStopped(VmId vmid, String undone) throws IOException {
+  public void requireStopped(VmId vmid, Message undone) throws IOException {
     if (!cgroup(vmid).isEmpty()) {
       throw new Refused(
-          undone
-              + ": stop it with '"
-              + GuestType.CONTAINER.command("shutdown", vmid)
-              + "' first, it is running"); // clients compare the end
+          Message.of(
+              "ct.running",
+              "{failure}: stop it with '{command}' first, it is running",
+              undone,
+              GuestType.CONTAINER.command("shutdown", vmid))); // clients compare the end
     }
   }
 
@@ -59,6 +62,9 @@ public record ContainerProcesses(ContainerPaths paths, Path cgroups) {
         .orElseThrow(
             () ->
                 new Refused(
-                    GuestType.CONTAINER.label(vmid) + " is starting or stopping: try again"));
+                    Message.of(
+                        "ct.in-transition",
+                        "{guest} is starting or stopping: try again",
+                        GuestType.CONTAINER.label(vmid))));
   }
 }

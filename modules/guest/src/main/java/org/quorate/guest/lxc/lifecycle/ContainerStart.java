@@ -21,6 +21,7 @@ import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.launch.LxcLog;
 import org.quorate.guest.lxc.setup.GuestSetup;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -82,14 +83,14 @@ public record ContainerStart(
       throws IOException, InterruptedException {
     ContainerConfig stored = store.require(vmid);
     if (!processes.cgroup(vmid).isEmpty()) {
-      throw new Refused("CT " + vmid + GuestDriver.ALREADY_RUNNING);
+      throw new Refused(GuestDriver.alreadyRunning(store.type(), vmid));
     }
     cleanup.end(vmid, progress);
     stored.problems().forEach(problem -> progress.warn(vmid + ".conf " + problem));
     ContainerConfig config = pending.apply(vmid, stored, progress);
     if (!config.invalidOptions().isEmpty()) {
       throw new InvalidInput(
-          ownership.notStarted(vmid) + ": " + String.join("; ", config.invalidOptions()));
+          ownership.notStarted(vmid).then(": ", Message.joined("; ", config.invalidOptions())));
     }
     IgnoredSettings.in(config).forEach(ignored -> progress.line("WARN: " + ignored));
     new UnenforcedFirewall(store.root()).warn(store.type(), vmid, config.values(), progress);
@@ -97,11 +98,11 @@ public record ContainerStart(
     try {
       cleanup.hooks().run(vmid, config, HookScript.Phase.PRE_START, progress);
     } catch (IOException no) {
-      throw new Refused(ownership.notStarted(vmid) + ": " + ErrorText.describe(no), no);
+      throw new Refused(ownership.notStarted(vmid).then(": ", ErrorText.message(no)), no);
     }
     List<StartObstacle> obstacles = check.beforeMount(vmid, config);
     if (!obstacles.isEmpty()) {
-      throw new Refused(ownership.notStarted(vmid) + ": " + StartObstacle.text(obstacles));
+      throw new Refused(ownership.notStarted(vmid).then(": ", StartObstacle.joined(obstacles)));
     }
     options.beforeRun().run();
     boolean running =

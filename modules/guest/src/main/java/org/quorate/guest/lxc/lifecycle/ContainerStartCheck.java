@@ -23,6 +23,7 @@ import org.quorate.guest.lxc.launch.HostSupport;
 import org.quorate.guest.lxc.launch.LxcHost;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -83,14 +84,14 @@ public final class ContainerStartCheck {
   }
 
   /** What would make the start after a shutdown fail, apart from the volumes. */
-  public List<String> rebootObstacles(VmId vmid) throws IOException, InterruptedException {
+  public List<Message> rebootObstacles(VmId vmid) throws IOException, InterruptedException {
     ContainerConfig next = withPending(store.require(vmid));
-    List<String> obstacles = new ArrayList<>(next.invalidOptions());
+    List<Message> obstacles = new ArrayList<>(next.invalidOptions());
     if (obstacles.isEmpty() && next.get("hookscript").isEmpty()) {
       // A physical interface is in the container now, and returns to the host at its stop.
       ofHost(vmid, next).stream()
           .filter(obstacle -> !obstacle.name().startsWith("lxc.net."))
-          .forEach(obstacle -> obstacles.add(obstacle.text()));
+          .forEach(obstacle -> obstacles.add(obstacle.message()));
     }
     return obstacles;
   }
@@ -154,10 +155,21 @@ public final class ContainerStartCheck {
             .start(needs, needs, LIMIT, () -> needs.stream().filter(HostPath::isMissing).toList())
             .get();
     if (absent.isPresent()) {
-      absent.get().forEach(need -> found.add(need.obstacle("does not exist on this node")));
+      absent
+          .get()
+          .forEach(
+              need ->
+                  found.add(
+                      need.obstacle(
+                          Message.of("ct.host.path.absent", "does not exist on this node"))));
     } else {
       found.add(
-          needs.getFirst().obstacle("or another host path of the container does not respond"));
+          needs
+              .getFirst()
+              .obstacle(
+                  Message.of(
+                      "ct.host.path.silent",
+                      "or another host path of the container does not respond")));
     }
     return found;
   }

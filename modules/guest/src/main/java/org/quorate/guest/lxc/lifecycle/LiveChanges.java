@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.launch.Launcher;
 import org.quorate.guest.lxc.launch.Limits;
 import org.quorate.guest.lxc.launch.LxcHost;
 import org.quorate.guest.network.NicReconnect;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
 
@@ -78,12 +79,12 @@ public record LiveChanges(ContainerStore store, ContainerProcesses processes, La
       VmId vmid, ContainerConfig config, Optional<ContainerNet> old, ContainerNet now)
       throws IOException, InterruptedException {
     ContainerNetwork network = launcher.network();
-    Optional<String> refusal = network.refusal(vmid, now);
+    Optional<Message> refusal = network.refusal(vmid, now);
     if (refusal.isEmpty()) {
       refusal = HostSupport.THIS_HOST.dhcpClient(now);
     }
     if (refusal.isPresent()) {
-      return refusal;
+      return refusal.map(Message::text);
     }
     if (old.isPresent() && inside(old.get()).equals(inside(now))) {
       network.reconnect(processes.files(vmid), now);

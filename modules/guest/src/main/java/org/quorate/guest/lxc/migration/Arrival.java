@@ -10,6 +10,7 @@ import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
 import org.quorate.guest.migration.nodes.VolumeRequest;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -41,7 +42,11 @@ public record Arrival(Migration migration, List<Copy> copies, boolean complete) 
     static Copy parse(String line) {
       String[] words = line.split(" ", 3);
       if (words.length < 3) {
-        throw new InvalidInput("invalid volume in a migration record: " + Quoted.of(line));
+        throw new InvalidInput(
+            Message.of(
+                "ct.migration.record",
+                "invalid volume in a migration record: {line}",
+                Quoted.of(line)));
       }
       return new Copy(
           VolumeRequest.parse(words[2]), VolumeId.parse(words[0]), VolumeId.parse(words[1]));

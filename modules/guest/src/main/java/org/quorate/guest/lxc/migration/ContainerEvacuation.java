@@ -23,7 +23,9 @@ import org.quorate.model.VmId;
  */
 public record ContainerEvacuation(ContainerMigration migration, Supplier<String> datacenter)
     implements EvacuationDriver {
-  private static final String NO_COPIES = "add --with-local-disks, or move it to shared storage";
+  private static final Message NO_COPIES =
+      Message.of(
+          "ct.migration.allow-copies", "add --with-local-disks, or move it to shared storage");
 
   @Override
   public Collection<NodeName> targets() {

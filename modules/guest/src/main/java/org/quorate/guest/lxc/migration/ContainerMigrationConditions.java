@@ -54,7 +54,7 @@ public record ContainerMigrationConditions(
    * @param noCopies why local volumes may not be copied; empty if they may
    */
   MigrationVerdict forecast(
-      VmId vmid, NodeName target, TargetStorages mapping, Optional<String> noCopies)
+      VmId vmid, NodeName target, TargetStorages mapping, Optional<Message> noCopies)
       throws IOException {
     ContainerConfig config = store.require(vmid);
     try {
@@ -69,18 +69,20 @@ public record ContainerMigrationConditions(
   }
 
   /** What keeps HA from migrating a container of any node, according to the configurations. */
-  public List<String> haObstacles(VmId vmid, ContainerConfig config, NodeName target)
+  public List<Message> haObstacles(VmId vmid, ContainerConfig config, NodeName target)
       throws IOException {
     return route(
             vmid, config, target, TargetStorages.SAME, noCopies(MigrationRequest.HaRole.CALLER))
         .obstacles();
   }
 
-  private static Optional<String> noCopies(MigrationRequest.HaRole ha) {
+  private static Optional<Message> noCopies(MigrationRequest.HaRole ha) {
     return ha == MigrationRequest.HaRole.NONE
         ? Optional.empty()
         : Optional.of(
-            "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'");
+            Message.of(
+                "ct.migration.ha-no-copies",
+                "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'"));
   }
 
   /** The route of a request; refused with the first obstacle here or on the target. */
@@ -96,16 +98,18 @@ public record ContainerMigrationConditions(
             && !route.sendsData()
             && !processes.isRunning(vmid)
             && cluster.migratesInSinglePass(request.target());
-    List<String> reasons =
+    List<Message> reasons =
         movesFile
             ? route.obstacles()
-            : verdict(vmid, config, request.target(), route).all().stream()
-                .map(Message::text)
-                .toList();
+            : verdict(vmid, config, request.target(), route).all();
     if (!reasons.isEmpty()) {
       throw new Refused(
-          "cannot migrate CT %s to node '%s': %s"
-              .formatted(vmid, request.target(), reasons.getFirst()));
+          Message.of(
+              "ct.migration.refused",
+              "cannot migrate CT {vmid} to node '{target}': {reason}",
+              vmid,
+              request.target(),
+              reasons.getFirst()));
     }
     return route;
   }
@@ -117,7 +121,7 @@ public record ContainerMigrationConditions(
   private MigrationVerdict verdict(
       VmId vmid, ContainerConfig config, NodeName target, VolumeRoute route) throws IOException {
     if (!route.obstacles().isEmpty()) {
-      return MigrationVerdict.refusing(route.obstacles().stream().map(Message::verbatim).toList());
+      return MigrationVerdict.refusing(route.obstacles());
     }
     List<StartObstacle> obstacles;
     try {
@@ -135,8 +139,7 @@ public record ContainerMigrationConditions(
                     script.isEmpty()
                         || script.get().equals(obstacle.name())
                         || !obstacle.kind().isTransient())
-            .map(StartObstacle::text)
-            .map(Message::verbatim)
+            .map(StartObstacle::message)
             .toList());
   }
 
@@ -145,7 +148,7 @@ public record ContainerMigrationConditions(
       ContainerConfig stored,
       NodeName target,
       TargetStorages mapping,
-      Optional<String> noCopies)
+      Optional<Message> noCopies)
       throws IOException {
     ContainerConfig config = LostSnapshots.without(stored);
     StorageConfig known = storages.config();
@@ -158,87 +161,123 @@ public record ContainerMigrationConditions(
       }
       StorageDefinition from = known.storage(volume.storage()).orElse(null);
       if (from == null) {
-        route.obstacles().add("the storage of '" + volume + "' does not exist");
+        route
+            .obstacles()
+            .add(
+                Message.of(
+                    "ct.migration.no-storage", "the storage of '{volume}' does not exist", volume));
         continue;
       }
       StorageId to = mapping.of(from.id(), from.shared()).orElse(null);
       if (to == null) {
-        from.refusal(target).map(Message::text).ifPresent(route.obstacles()::add);
+        from.refusal(target).ifPresent(route.obstacles()::add);
       } else if (synced.contains(volume)) {
         route.replicated().add(volume);
         if (!to.equals(from.id())) {
           route
               .obstacles()
               .add(
-                  "'%s' has a replica on node '%s', which the migration reuses: omit --target-storage, or remove the replica with 'pvesr delete'"
-                      .formatted(volume, target));
+                  Message.of(
+                      "ct.migration.replica",
+                      "'{volume}' has a replica on node '{target}', which the migration reuses: omit --target-storage, or remove the replica with 'pvesr delete'",
+                      volume,
+                      target));
         }
       } else {
         route.copied().put(volume, to);
         noCopies
-            .map(why -> "'" + volume + "' is on local storage: " + why)
+            .map(
+                why ->
+                    Message.of(
+                        "ct.migration.local-volume",
+                        "'{volume}' is on local storage: {remedy}",
+                        volume,
+                        why))
             .or(() -> copyObstacle(vmid, config, volume, known, to))
             .or(
                 () ->
                     storageObstacle(known, to, target)
-                        .map(why -> why + "; choose another storage with --target-storage"))
+                        .map(
+                            why ->
+                                Message.of(
+                                    "ct.migration.target-storage",
+                                    "{reason}; choose another storage with --target-storage",
+                                    why)))
             .ifPresent(route.obstacles()::add);
       }
     }
     if (!route.replicated().isEmpty()) {
       GuestReplicas.snapshotObstacle(store.catalogs().lookup().disks(config.text()))
-          .map(Message::text)
           .ifPresent(route.obstacles()::add);
     }
     return route;
   }
 
-  private static List<String> hostPaths(ContainerConfig config) {
-    List<String> obstacles = new ArrayList<>();
+  private static List<Message> hostPaths(ContainerConfig config) {
+    List<Message> obstacles = new ArrayList<>();
     try {
       for (Map<String, String> values :
           List.<Map<String, String>>of(config.values(), config.pending().values())) {
         for (MountPoint mount : MountPoint.in(values)) {
           if (mount.hostPath().isPresent() && !mount.shared()) {
             obstacles.add(
-                "%s: '%s' is a path of this host: set shared=1 if every node has it, or remove the mount point"
-                    .formatted(mount.key(), mount.source()));
+                Message.of(
+                    "ct.migration.host-path",
+                    "{key}: '{source}' is a path of this host: set shared=1 if every node has it, or remove the mount point",
+                    mount.key(),
+                    mount.source()));
           }
         }
       }
     } catch (InvalidInput invalid) {
-      obstacles.add(ErrorText.describe(invalid));
+      obstacles.add(ErrorText.message(invalid));
     }
     return obstacles;
   }
 
-  private static Optional<String> copyObstacle(
+  private static Optional<Message> copyObstacle(
       VmId vmid, ContainerConfig config, VolumeId volume, StorageConfig known, StorageId to) {
     if (volume.own().isBase() || !volume.owner().equals(Optional.of(vmid))) {
       return Optional.of(
-          "'%s' belongs to %s, and is not copied: move it to shared storage first"
-              .formatted(volume, volume.own().isBase() ? "a template" : "another guest"));
+          Message.of(
+              "ct.migration.owner",
+              "'{volume}' belongs to {owner}, and is not copied: move it to shared storage first",
+              volume,
+              volume.own().isBase()
+                  ? Message.of("ct.migration.owner.template", "a template")
+                  : Message.of("ct.migration.owner.guest", "another guest")));
     }
     if (DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
-      return Optional.of("'" + volume + "' is not a container's volume: remove its entry");
+      return Optional.of(
+          Message.of(
+              "ct.migration.format",
+              "'{volume}' is not a container's volume: remove its entry",
+              volume));
     }
     return config.snapshotVolumes().stream().anyMatch(volume::isSameAs)
             && CopyMethod.of(known, volume, to) != CopyMethod.DATASET
         ? Optional.of(
-            "'"
-                + volume
-                + "' has snapshots, which are copied only between ZFS storages: delete them first with 'pct delsnapshot'")
+            Message.of(
+                "ct.migration.snapshots",
+                "'{volume}' has snapshots, which are copied only between ZFS storages: delete them first with 'pct delsnapshot'",
+                volume))
         : Optional.empty();
   }
 
-  private static Optional<String> storageObstacle(
+  private static Optional<Message> storageObstacle(
       StorageConfig known, StorageId id, NodeName target) {
     StorageDefinition storage = known.storage(id).orElse(null);
     if (storage == null) {
-      return Optional.of(known.absence(id).text());
+      return Optional.of(known.absence(id));
     }
     return storage.holdsContainers()
-        ? storage.refusal(target).map(Message::text)
-        : Optional.of("storage '" + id + "' does not have content type 'rootdir'");
+        ? storage.refusal(target)
+        : Optional.of(
+            Message.of(
+                "ct.migration.content",
+                "storage '{storage}' does not have content type 'rootdir'",
+                id));
   }
+
+  
 }

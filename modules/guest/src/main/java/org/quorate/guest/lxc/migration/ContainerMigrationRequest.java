@@ -3,6 +3,7 @@ package org.quorate.guest.lxc.migration;
 import java.time.Duration;
 import org.quorate.guest.migration.MigrationOptions;
 import org.quorate.guest.migration.MigrationRequest.HaRole;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -39,8 +40,15 @@ public record ContainerMigrationRequest(
   void validate(boolean running) {
     if (running && !restart) {
       throw new Refused(
-          (online ? "CT %s cannot be migrated live" : "CT %s is running").formatted(vmid)
-              + ": use --restart to shut it down and start it on the target node");
+          online
+              ? Message.of(
+                  "ct.migration.live",
+                  "CT {vmid} cannot be migrated live: use --restart to shut it down and start it on the target node",
+                  vmid)
+              : Message.of(
+                  "ct.migration.running",
+                  "CT {vmid} is running: use --restart to shut it down and start it on the target node",
+                  vmid));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.nodes.VolumeRequest;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -56,8 +57,11 @@ record CopyNames(Storages storages, NodeName node) {
   private VolumeId requireFree(VolumeId end) throws IOException {
     if (exists(end)) {
       throw new Refused(
-          ("'%s' already exists on node '%s': mark the storage as shared if both nodes access the same data, or remove the volume there with 'pvesm free --force 1'")
-              .formatted(end, node));
+          Message.of(
+              "ct.migration.volume-exists",
+              "'{volume}' already exists on node '{node}': mark the storage as shared if both nodes access the same data, or remove the volume there with 'pvesm free --force 1'",
+              end,
+              node));
     }
     return end;
   }

@@ -20,6 +20,7 @@ import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.guest.stream.StreamServer;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -63,8 +64,11 @@ public final class IncomingContainers {
         .orElseThrow(
             () ->
                 new Refused(
-                    "node '%s' does not expect this migration of CT %s"
-                        .formatted(node.name(), migration.vmid())));
+                    Message.of(
+                        "ct.migration.unexpected",
+                        "node '{node}' does not expect this migration of CT {vmid}",
+                        node.name(),
+                        migration.vmid())));
   }
 
   /** As {@link ContainerTarget#allocate}. */
@@ -77,11 +81,22 @@ public final class IncomingContainers {
               .read(migration.source(), vmid)
               .filter(_ -> !migration.source().equals(node.name()))
               .orElseThrow(
-                  () -> new Refused("CT " + vmid + " is not on node '" + migration.source() + "'"));
+                  () ->
+                      new Refused(
+                          Message.of(
+                              "ct.migration.wrong-source",
+                              "CT {vmid} is not on node '{source}'",
+                              vmid,
+                              migration.source())));
       for (VolumeRequest request : requests) {
         if (!request.volume().owner().equals(Optional.of(vmid))
             || config.volumes().stream().noneMatch(request.volume()::isSameAs)) {
-          throw new Refused("'" + request.volume() + "' is not a volume of CT " + vmid);
+          throw new Refused(
+              Message.of(
+                  "ct.migration.foreign-volume",
+                  "'{volume}' is not a volume of CT {vmid}",
+                  request.volume(),
+                  vmid));
         }
       }
       Optional<Arrival> earlier = read(vmid);
@@ -107,7 +122,9 @@ public final class IncomingContainers {
     try (GuestLocks.Held held = node.locker().lock(vmid)) {
       Arrival arrival = require(migration);
       if (arrival.complete() || servers.containsKey(vmid)) {
-        throw new Refused("the volumes of CT " + vmid + " were already sent");
+        throw new Refused(
+            Message.of(
+                "ct.migration.already-sent", "the volumes of CT {vmid} were already sent", vmid));
       }
       List<Transfer> receivers = new ArrayList<>();
       for (Arrival.Copy copy : arrival.copies()) {
@@ -130,7 +147,11 @@ public final class IncomingContainers {
       Arrival arrival = require(migration);
       boolean received = stopReceiving(migration.vmid());
       if (!received && !arrival.complete() && !arrival.copies().isEmpty()) {
-        throw new Refused("not all volumes have arrived on node '" + node.name() + "'");
+        throw new Refused(
+            Message.of(
+                "ct.migration.incomplete",
+                "not all volumes have arrived on node '{node}'",
+                node.name()));
       }
       node.journal().write(new Arrival(migration, arrival.copies(), true).toOperation());
     }

@@ -22,6 +22,7 @@ import org.quorate.guest.replication.source.SourceDisks;
 import org.quorate.guest.stream.StreamClient;
 import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -108,7 +109,11 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
   @Override
   protected void requireReleased() throws IOException {
     if (!parts.stop().processes().cgroup(vmid).isEmpty()) {
-      throw new Refused("cannot migrate CT " + vmid + ": it still has processes on this node");
+      throw new Refused(
+          Message.of(
+              "ct.migration.processes",
+              "cannot migrate CT {vmid}: it still has processes on this node",
+              vmid));
     }
     parts.node().volumes().mounts().requireReleased(vmid);
   }

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.quorate.guest.StartObstacle;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.storage.VolumeId;
 
@@ -16,7 +17,7 @@ import org.quorate.storage.VolumeId;
  * @param obstacles why the container cannot migrate, one sentence each, with the remedy
  */
 record VolumeRoute(
-    SortedMap<VolumeId, StorageId> copied, Set<VolumeId> replicated, List<String> obstacles) {
+    SortedMap<VolumeId, StorageId> copied, Set<VolumeId> replicated, List<Message> obstacles) {
   /** Whether the target has to do anything before it can use the container. */
   boolean sendsData() {
     return !copied.isEmpty() || !replicated.isEmpty();

@@ -27,6 +27,7 @@ import org.quorate.guest.stream.Transfer;
 import org.quorate.guest.stream.TreeTransfer;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -89,10 +90,11 @@ public final class ContainerSync implements SourceDisks {
                 volume.id().own(), volume.format(), volume.size().bytes(), SyncBase.NOTHING);
         if (volume.format() == DiskFormat.QCOW2) {
           throw new Refused(
-              disk.key()
-                  + ": '"
-                  + volume.id()
-                  + "' is not a container's volume: remove that entry");
+              Message.of(
+                  "ct.replication.format",
+                  "{key}: '{volume}' is not a container's volume: remove that entry",
+                  disk.key(),
+                  volume.id()));
         }
         SyncBase basis =
             !there.holds(full, catalog, request.target())
@@ -107,7 +109,11 @@ public final class ContainerSync implements SourceDisks {
       }
     }
     if (entries.isEmpty()) {
-      throw new Refused("CT " + request.guest() + " has no local volumes to replicate");
+      throw new Refused(
+          Message.of(
+              "ct.replication.no-volumes",
+              "CT {vmid} has no local volumes to replicate",
+              request.guest()));
     }
   }
 

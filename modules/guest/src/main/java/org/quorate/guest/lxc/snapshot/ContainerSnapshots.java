@@ -11,6 +11,7 @@ import org.quorate.guest.lxc.volume.ContainerVolumes;
 import org.quorate.guest.snapshot.GuestSnapshots;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -46,7 +47,10 @@ public final class ContainerSnapshots extends GuestSnapshots<ContainerConfig> {
     super.requireValidName(name);
     if (name.equals(SnapshotSections.BACKUP)) {
       throw new InvalidInput(
-          "the snapshot name '" + name + "' is reserved for backups: use another name");
+          Message.of(
+              "ct.snapshot.reserved",
+              "the snapshot name '{name}' is reserved for backups: use another name",
+              name));
     }
   }
 

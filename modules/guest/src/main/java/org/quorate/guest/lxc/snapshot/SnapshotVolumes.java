@@ -10,6 +10,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.snapshot.StorageSnapshots;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -51,7 +52,7 @@ public final class SnapshotVolumes extends StorageSnapshots {
   @Override
   protected void requireAble(SortedMap<String, VolumeId> volumes) throws IOException {
     if (!volumes.containsKey(MountPoint.ROOTFS)) {
-      throw new Refused("rootfs is not a storage volume");
+      throw new Refused(Message.of("ct.snapshot.rootfs", "rootfs is not a storage volume"));
     }
     super.requireAble(volumes);
   }
@@ -62,8 +63,10 @@ public final class SnapshotVolumes extends StorageSnapshots {
   }
 
   @Override
-  protected String unsupported(String key) {
-    return "does not support snapshots: move it to thin LVM, ZFS, RBD or btrfs with 'pct move-volume'";
+  protected Message unsupported(String key) {
+    return Message.of(
+        "snapshot.volume.unsupported",
+        "does not support snapshots: move it to thin LVM, ZFS, RBD or btrfs with 'pct move-volume'");
   }
 
   /**

@@ -19,6 +19,7 @@ import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerPaths;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -149,7 +150,11 @@ public final class ContainerMounts {
       throws IOException, InterruptedException {
     MountUse use = assembly.use();
     if (mounts.isEmpty() || !mounts.getFirst().isRoot()) {
-      throw new InvalidInput("CT " + use.vmid() + " has no root volume: set its option 'rootfs'");
+      throw new InvalidInput(
+          Message.of(
+              "ct.mount.no-rootfs",
+              "CT {vmid} has no root volume: set its option 'rootfs'",
+              use.vmid()));
     }
     try (PathHandle lock = use.lockRecords()) {
       Path tree = use.tree(assembly.ids());
@@ -163,9 +168,13 @@ public final class ContainerMounts {
   private static void add(
       VolumeAttachment attachment, TreeAssembly assembly, Path tree, MountPoint mount)
       throws IOException, InterruptedException {
-    String what =
-        "cannot mount %s of CT %s ('%s'): "
-            .formatted(mount.key(), assembly.use().vmid(), mount.source());
+    Message what =
+        Message.of(
+            "ct.mount.failed",
+            "cannot mount {key} of CT {vmid} ('{source}')",
+            mount.key(),
+            assembly.use().vmid(),
+            mount.source());
     try {
       if (mount.isRoot()) {
         assembly.root(tree, mount, attachment.mount(mount, assembly.access()));
@@ -175,9 +184,9 @@ public final class ContainerMounts {
         assembly.bind(target, mount, attachment.mount(mount, assembly.access()));
       }
     } catch (IOException failed) {
-      throw new IOException(what + ErrorText.describe(failed), failed);
+      throw new IOException(what + ": " + ErrorText.describe(failed), failed);
     } catch (InvalidInput invalid) {
-      throw new InvalidInput(what + ErrorText.describe(invalid));
+      throw new InvalidInput(what.then(": ", ErrorText.message(invalid)));
     }
   }
 
@@ -288,8 +297,10 @@ public final class ContainerMounts {
     releaseAbandoned(vmid);
     if (records.hasAny(vmid)) {
       throw new Refused(
-          "the volumes of CT %s are still mounted: stop it, wait for its tasks, or run 'pct unmount %s'"
-              .formatted(vmid, vmid));
+          Message.of(
+              "ct.mount.still-mounted",
+              "the volumes of CT {vmid} are still mounted: stop it, wait for its tasks, or run 'pct unmount {vmid}'",
+              vmid));
     }
   }
 
@@ -481,7 +492,11 @@ public final class ContainerMounts {
       long start = System.nanoTime();
       while (!lock.tryLock()) {
         if (System.nanoTime() - start > USE_LIMIT.toNanos()) {
-          throw new Refused("another task is using the volumes of CT " + vmid + ": wait for it");
+          throw new Refused(
+              Message.of(
+                  "ct.mount.busy",
+                  "another task is using the volumes of CT {vmid}: wait for it",
+                  vmid));
         }
         Thread.sleep(POLL);
       }

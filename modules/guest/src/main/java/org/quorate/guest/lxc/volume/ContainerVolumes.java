@@ -9,6 +9,7 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.volume.GuestDisks;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -143,7 +144,11 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
   }
 
   static VmId owner(VolumeId id) {
-    return id.owner().orElseThrow(() -> new InvalidInput("'" + id + "' belongs to no guest"));
+    return id.owner()
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of("ct.volume.no-owner", "'{volume}' belongs to no guest", id)));
   }
 
   /**
@@ -195,6 +200,10 @@ public record ContainerVolumes(Storages storages, ContainerMounts mounts) {
   public Volume existing(VolumeId id) throws IOException {
     return storages
         .find(id)
-        .orElseThrow(() -> new Refused("volume '" + id + "' does not exist on this node"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "ct.volume.absent", "volume '{volume}' does not exist on this node", id)));
   }
 }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.kernel.PathHandle;
 
@@ -55,7 +56,8 @@ final class MountIdMap {
                 range.host() + first - range.container(),
                 end - first);
         if (first < end && !addFreeParts(extents, extent)) {
-          throw new InvalidInput("idmap: entries overlap: map each ID once");
+          throw new InvalidInput(
+              Message.of("ct.mount.idmap-overlap", "idmap: entries overlap: map each ID once"));
         }
       }
     }
@@ -78,8 +80,10 @@ final class MountIdMap {
       Matcher m = ENTRY.matcher(text.strip());
       if (!m.matches() || Long.parseLong(m.group(3)) + Long.parseLong(m.group(4)) > END) {
         throw new InvalidInput(
-            "idmap: cannot parse '%s': use 'passthrough', or entries such as u:1000:1005:1"
-                .formatted(Quoted.of(text)));
+            Message.of(
+                "ct.mount.idmap-format",
+                "idmap: cannot parse '{value}': use 'passthrough', or entries such as u:1000:1005:1",
+                Quoted.of(text)));
       }
       entries.add(
           new IdMap.Range(

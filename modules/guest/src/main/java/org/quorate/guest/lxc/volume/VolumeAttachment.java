@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.container.BlockDevice;
@@ -72,7 +73,9 @@ record VolumeAttachment(
   VolumeRecord mount(MountPoint mount, Access access) throws IOException, InterruptedException {
     boolean writable = access.writes(mount);
     return switch (mount.kind()) {
-      case NEW -> throw new InvalidInput("the volume has not been allocated");
+      case NEW ->
+          throw new InvalidInput(
+              Message.of("ct.mount.unallocated", "the volume has not been allocated"));
       case BIND -> hostDirectory(mount, writable);
       case DEVICE -> access.mode() == Access.Mode.LIVE ? view(mount) : hostDevice(mount, writable);
       case VOLUME ->
@@ -151,7 +154,8 @@ record VolumeAttachment(
       throws IOException, InterruptedException {
     VolumeId volume = mount.volume().orElseThrow();
     if (writable && volume.isBase()) {
-      throw new InvalidInput("it is a template's base volume: clone the template");
+      throw new InvalidInput(
+          Message.of("ct.mount.base", "it is a template's base volume: clone the template"));
     }
     MountSource source = storages.mountSource(volume, snapshot);
     String label = label(volume, snapshot);
@@ -218,7 +222,8 @@ record VolumeAttachment(
               () -> {});
       case MountSource.RbdImage image -> rbd(key, volume, label, image, writable);
       case MountSource.Directory _, MountSource.Dataset _ ->
-          throw new InvalidInput("'" + volume + "' is a directory, not an image");
+          throw new InvalidInput(
+              Message.of("ct.mount.directory", "'{volume}' is a directory, not an image", volume));
     };
   }
 

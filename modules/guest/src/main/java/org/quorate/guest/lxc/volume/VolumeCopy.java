@@ -12,6 +12,7 @@ import org.quorate.guest.lxc.rootfs.NestedSubvolumes;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.VolumeRecorder;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -89,7 +90,10 @@ record VolumeCopy(
       return new VolumeSnapshots.RawImage(
           storages().open(id).fileName(), source.size(), () -> volumes.mounts().deactivate(id));
     }
-    Supplier<InvalidInput> none = () -> new InvalidInput("'" + id + "' does not support snapshots");
+    Supplier<InvalidInput> none =
+        () ->
+            new InvalidInput(
+                Message.of("snapshot.unsupported", "'{volume}' does not support snapshots", id));
     return storages().snapshots(id).orElseThrow(none).open(snapshot.get()).orElseThrow(none);
   }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -62,8 +63,11 @@ public record VolumeMaintenance(ContainerVolumes volumes) {
     if (record.isPresent()
         && !MountNamespace.named(record.get().namespace()).isMounted(record.get().mount())) {
       throw new Refused(
-          "%s of CT %s is not released yet: run 'pct unmount %s'"
-              .formatted(mount.key(), vmid, vmid));
+          Message.of(
+              "ct.volume.not-released",
+              "{key} of CT {vmid} is not released yet: run 'pct unmount {vmid}'",
+              mount.key(),
+              vmid));
     }
     return record;
   }
@@ -137,10 +141,16 @@ public record VolumeMaintenance(ContainerVolumes volumes) {
       check(mount.source(), Path.of(mount.source()), force, progress);
     } else if (volume == null || volume.isSubvolume()) {
       throw new InvalidInput(
-          "cannot check '%s': it is a directory, without a file system of its own"
-              .formatted(mount.source()));
+          Message.of(
+              "ct.fsck.directory",
+              "cannot check '{source}': it is a directory, without a file system of its own",
+              mount.source()));
     } else if (volume.isBase()) {
-      throw new Refused("cannot check '" + volume + "': a template's base volume is read-only");
+      throw new Refused(
+          Message.of(
+              "ct.fsck.base",
+              "cannot check '{volume}': a template's base volume is read-only",
+              volume));
     } else {
       mounts()
           .withDevice(vmid, USE, volume, device -> check(mount.source(), device, force, progress));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.guest.lxc.files.ContainerPaths;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.container.VolumeRecord;
@@ -33,8 +34,11 @@ record VolumeUsers(ContainerPaths paths) {
                 .filter(volume::isSameAs)
                 .isPresent()) {
           throw new Refused(
-              "'%s' is already mounted for CT %s: stop or unmount that container, or wait for its task"
-                  .formatted(volume, vmid));
+              Message.of(
+                  "ct.mount.in-use",
+                  "'{volume}' is already mounted for CT {vmid}: stop or unmount that container, or wait for its task",
+                  volume,
+                  vmid));
         }
       }
     }

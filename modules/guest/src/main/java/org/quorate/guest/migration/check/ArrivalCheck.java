@@ -123,9 +123,7 @@ public record ArrivalCheck(
             launches
                 .arrivalObstacles(
                     vmid, arrival.hardware(), arrival.copied(), arrival.needsFreeMemory())
-                .stream()
-                .map(Message::verbatim)
-                .toList());
+                );
     try {
       var unused = Cidr.localAddress(settings.node(), cluster, arrival.network());
     } catch (Refused | InvalidInput none) {

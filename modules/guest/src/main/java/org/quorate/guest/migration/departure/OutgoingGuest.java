@@ -245,7 +245,8 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
   protected void commit() throws IOException, InterruptedException {
     requireReleased();
     awaitMembership();
-    node.ownership().requirePresent("cannot migrate " + guest);
+    node.ownership()
+        .requirePresent(Message.of("guest.cannot-migrate", "cannot migrate {guest}", guest));
     try {
       node.store().handOver(vmid, there);
     } catch (IOException unknown) { // it has succeeded if the file is seen on the target
@@ -261,7 +262,12 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
   /** Completes or rolls back, by where the file is. The journal repeats what fails. */
   private void end(RunningOperation operation) throws InterruptedException {
     try (GuestLocks.Held again = held == null ? node.locker().lock(vmid) : null) {
-      node.ownership().await(vmid, "cannot determine the node of " + guest, true, progress);
+      node.ownership()
+          .await(
+              vmid,
+              Message.of("guest.cannot-locate", "cannot determine the node of {guest}", guest),
+              true,
+              progress);
       if (departures.end(operation.operation(), progress)) {
         operation.finish();
       } else {
@@ -277,7 +283,12 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
   /** A node that joins or leaves the cluster is no reason to fail. */
   private void awaitMembership() throws InterruptedException {
     if (!node.ownership().isLost()) {
-      node.ownership().await(vmid, "cannot migrate " + guest, true, progress);
+      node.ownership()
+          .await(
+              vmid,
+              Message.of("guest.cannot-migrate", "cannot migrate {guest}", guest),
+              true,
+              progress);
     }
   }
 

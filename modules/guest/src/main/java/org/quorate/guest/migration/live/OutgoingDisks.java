@@ -26,6 +26,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.OpenVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -138,7 +139,9 @@ public final class OutgoingDisks {
     OpenVolumes open = new OpenVolumes(nodeStorages, processes);
     for (Drive drive : Drive.in(store.require(vmid).values())) {
       Optional<String> mismatch =
-          mirrored.contains(drive.key()) ? open.mismatch(vmid, drive) : Optional.empty();
+          mirrored.contains(drive.key())
+              ? open.mismatch(vmid, drive).map(Message::text)
+              : Optional.empty();
       if (mismatch.isPresent()) {
         throw new IOException(mismatch.get());
       }

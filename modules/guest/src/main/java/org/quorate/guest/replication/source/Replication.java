@@ -34,6 +34,7 @@ import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.stream.StreamEndpoint;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -186,6 +187,7 @@ public final class Replication {
           store.label(vmid)
               + " is locked: replication waits for "
               + LockOwners.describe(vmid, lock)
+                  .map(Message::text)
                   .orElse("the removal of the lock '" + lock + "', which no task holds"));
       return Optional.empty();
     }

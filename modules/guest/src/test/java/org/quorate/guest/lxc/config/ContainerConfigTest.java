@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorate.model.Message;
 import org.quorate.model.config.LineNotice;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
@@ -90,6 +91,7 @@ class ContainerConfigTest {
     ContainerConfig config =
         SAMPLE.with("memory", "lots").with("mp0", "size=big,volume=tank:subvol-300-disk-1");
     assertThat(config.invalidOptions())
+        .map(Message::text)
         .hasSize(2)
         .anyMatch(text -> text.contains("memory"))
         .anyMatch(text -> text.contains("mp0"));

@@ -10,11 +10,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.guest.ConfigChange;
+import org.quorate.model.Message;
 
 class RootOnlyTest {
   private static final String TENANT = "rootfs: local:100/vm-100-disk-0.raw\nunprivileged: 1\n";
 
-  private static List<String> change(String more, ConfigChange change) {
+  private static List<Message> change(String more, ConfigChange change) {
     return RootOnly.inChange(ContainerConfig.parse(TENANT + more), change);
   }
 

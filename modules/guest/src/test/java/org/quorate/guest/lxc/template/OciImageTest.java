@@ -24,6 +24,7 @@ import org.quorate.guest.lxc.rootfs.Tar;
 import org.quorate.guest.lxc.rootfs.TestRoot;
 import org.quorate.guest.lxc.rootfs.UnpackOptions;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
 import org.quorate.testing.property.Generators;
@@ -202,7 +203,9 @@ class OciImageTest {
       ContainerConfig config = applied(JSON.writeValueAsString(Map.of(field, value)), "");
       ContainerConfig read = ContainerConfig.parse(config.bytes());
       assertThat(read.problems()).isEmpty();
-      assertThat(read.invalidOptions()).noneMatch(problem -> !problem.contains("rootfs"));
+      assertThat(read.invalidOptions())
+          .map(Message::text)
+          .noneMatch(problem -> !problem.contains("rootfs"));
       assertThat(read.values().keySet()).isSubsetOf("arch", "cmode", "entrypoint", "unprivileged");
       assertThat(read.rawLines())
           .extracting(RawLine::key)
