@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
@@ -62,12 +63,16 @@ public final class DirectoryLayout {
                       .orElseThrow(
                           () ->
                               new InvalidInput(
-                                  "content-dirs: '" + Quoted.of(word) + "' is not a content type"));
+                                  Message.of(
+                                      "storage.content-dirs.type",
+                                      "content-dirs: '{value}' is not a content type",
+                                      Quoted.of(word))));
               if (!DIRECTORY.matcher(directory).matches()) {
                 throw new InvalidInput(
-                    "content-dirs: '"
-                        + Quoted.of(directory)
-                        + "' is not a directory below the storage's path");
+                    Message.of(
+                        "storage.content-dirs.outside",
+                        "content-dirs: '{directory}' is not a directory below the storage's path",
+                        Quoted.of(directory)));
               }
               directories.put(content, directory);
             });
@@ -95,10 +100,10 @@ public final class DirectoryLayout {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "'"
-                            + volume
-                            + "' is not a valid volume name for a directory storage: use ID/vm-ID-disk-N.raw,"
-                            + " .qcow2 or iso/NAME"));
+                        Message.of(
+                            "volume.invalid-file-name",
+                            "'{volume}' is not a valid volume name for a directory storage: use ID/vm-ID-disk-N.raw, .qcow2 or iso/NAME",
+                            volume)));
     return directory(content) + volume.name().substring(volume.name().indexOf('/'));
   }
 

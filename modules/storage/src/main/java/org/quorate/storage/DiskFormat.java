@@ -1,6 +1,7 @@
 package org.quorate.storage;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The image format of a disk. */
@@ -28,6 +29,10 @@ public enum DiskFormat {
         return format;
       }
     }
-    throw new InvalidInput("unknown disk format '" + Quoted.of(text) + "': use raw or qcow2");
+    throw new InvalidInput(
+        Message.of(
+            "volume.unknown-format",
+            "unknown disk format '{value}': use raw or qcow2",
+            Quoted.of(text)));
   }
 }

@@ -5,6 +5,7 @@ import java.math.RoundingMode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -24,7 +25,10 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   public DiskSize {
     if (bytes < 0 || bytes > MAX_BYTES) {
       throw new InvalidInput(
-          "a disk size of " + bytes + " bytes is outside the supported range of 0 to 128 TiB");
+          Message.of(
+              "volume.size-out-of-range",
+              "a disk size of {bytes} bytes is outside the supported range of 0 to 128 TiB",
+              bytes));
     }
   }
 
@@ -33,9 +37,10 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
     Matcher m = FORM.matcher(text);
     if (!m.matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(text)
-              + "' is not a disk size: use a number with a unit, such as 8G, 512M or 64K");
+          Message.of(
+              "volume.invalid-size",
+              "'{value}' is not a disk size: use a number with a unit, such as 8G, 512M or 64K",
+              Quoted.of(text)));
     }
     int power = m.group(2).isEmpty() ? 0 : UNITS.indexOf(m.group(2)) + 1;
     return of(new BigDecimal(m.group(1)).multiply(BigDecimal.valueOf(1L << (10 * power))), 1);
@@ -45,7 +50,10 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
   public static DiskSize gibibytes(String text) {
     if (!text.matches("[0-9]{1,6}(\\.[0-9]{1,9})?") || new BigDecimal(text).signum() == 0) {
       throw new InvalidInput(
-          "'" + Quoted.of(text) + "' is not a disk size in GiB: use a number such as 8 or 0.5");
+          Message.of(
+              "volume.invalid-size-gib",
+              "'{value}' is not a disk size in GiB: use a number such as 8 or 0.5",
+              Quoted.of(text)));
     }
     return of(new BigDecimal(text).multiply(BigDecimal.valueOf(1L << 30)), MEBI);
   }
@@ -60,7 +68,10 @@ public record DiskSize(long bytes) implements Comparable<DiskSize> {
     BigDecimal rounded = units.multiply(BigDecimal.valueOf(step));
     if (rounded.compareTo(BigDecimal.valueOf(MAX_BYTES)) > 0) {
       throw new InvalidInput(
-          "a disk size of " + rounded + " bytes is outside the supported range of 0 to 128 TiB");
+          Message.of(
+              "volume.size-out-of-range",
+              "a disk size of {bytes} bytes is outside the supported range of 0 to 128 TiB",
+              rounded));
     }
     return new DiskSize(rounded.longValueExact());
   }

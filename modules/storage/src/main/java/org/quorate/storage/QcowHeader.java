@@ -3,6 +3,7 @@ package org.quorate.storage;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * The header of a qcow2 file (QEMU's docs/interop/qcow2.txt).
@@ -37,10 +38,12 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
   public void requireAlone(String what) {
     if (backed() || external) {
       throw new InvalidInput(
-          what
-              + " refers to another file"
-              + (backed() ? ", its backing file" : "")
-              + ": convert it to a standalone image with 'qemu-img convert' on the source system");
+          backed()
+              ? Message.of(
+                  "image.has-base",
+                  "{image} refers to another file, its backing file: convert it to a standalone image with 'qemu-img convert' on the source system",
+                  what)
+              : notStandalone(what));
     }
   }
 
@@ -65,5 +68,12 @@ public record QcowHeader(long virtualBytes, long backingAt, int backingLength, b
                 buffer.getInt(VERSION_OFFSET) > 2
                     && (buffer.getLong(FEATURES_OFFSET) & EXTERNAL) != 0))
         : Optional.empty();
+  }
+
+  public static Message notStandalone(String what) {
+    return Message.of(
+        "image.not-standalone",
+        "{image} refers to another file: convert it to a standalone image with 'qemu-img convert' on the source system",
+        what);
   }
 }

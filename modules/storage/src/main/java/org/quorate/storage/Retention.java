@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.PropertyString;
@@ -78,9 +79,10 @@ public record Retention(Map<Rule, Integer> counts) {
       }
       if (rule == null || !part.getValue().matches("[0-9]{1,6}")) {
         throw new InvalidInput(
-            "'"
-                + Quoted.of(part.getKey() + "=" + part.getValue())
-                + "' is not a valid retention option: use keep-last=3,keep-daily=7, or keep-all=1");
+            Message.of(
+                "backup.invalid-retention",
+                "'{option}' is not a valid retention option: use keep-last=3,keep-daily=7, or keep-all=1",
+                Quoted.of(part.getKey() + "=" + part.getValue())));
       }
       int count = Integer.parseInt(part.getValue());
       if (count > 0) {
@@ -88,7 +90,10 @@ public record Retention(Map<Rule, Integer> counts) {
       }
     }
     if (all && !counts.isEmpty()) {
-      throw new InvalidInput("keep-all=1 cannot be combined with other retention options");
+      throw new InvalidInput(
+          Message.of(
+              "backup.keep-all-combined",
+              "keep-all=1 cannot be combined with other retention options"));
     }
     return new Retention(counts);
   }

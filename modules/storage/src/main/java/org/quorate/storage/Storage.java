@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /** A storage of any type, as seen from this node. */
@@ -47,8 +48,11 @@ public interface Storage {
   default MountSource mountSource(VolumeId volume, Optional<String> snapshot)
       throws IOException, InterruptedException {
     throw new InvalidInput(
-        "cannot mount '%s': on this node, storage '%s' supports only VM disks"
-            .formatted(volume, volume.storage()));
+        Message.of(
+            "volume.not-mountable",
+            "cannot mount '{volume}': on this node, storage '{storage}' supports only VM disks",
+            volume,
+            volume.storage()));
   }
 
   /** Whether a newly allocated volume is known to read as zeros, so a copy may skip zeros. */

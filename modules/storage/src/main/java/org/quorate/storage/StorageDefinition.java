@@ -57,11 +57,19 @@ public record StorageDefinition(
     options = Map.copyOf(options);
     if (StorageTrait.HOST_DIRECTORY.appliesTo(type) && path.isEmpty()) {
       throw new InvalidInput(
-          "storage '" + id + "' has no 'path', which type '" + type + "' requires");
+          Message.of(
+              "storage.no-path",
+              "storage '{storage}' has no 'path', which type '{type}' requires",
+              id,
+              type));
     }
     if (!path.isEmpty() && !path.matches("/[^\\p{Cntrl}]*")) {
       throw new InvalidInput(
-          "storage '" + id + "': '" + Quoted.of(path) + "' is not an absolute path");
+          Message.of(
+              "storage.relative-path",
+              "storage '{storage}': '{path}' is not an absolute path",
+              id,
+              Quoted.of(path)));
     }
     var directories = DirectoryLayout.with(options.getOrDefault("content-dirs", ""));
   }
@@ -174,13 +182,12 @@ public record StorageDefinition(
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "storage '"
-                        + id
-                        + "' has no '"
-                        + key
-                        + "', which type '"
-                        + type
-                        + "' requires"));
+                    Message.of(
+                        "storage.option-missing",
+                        "storage '{storage}' has no '{key}', which type '{type}' requires",
+                        id,
+                        key,
+                        type)));
   }
 
   /** Whether Quorate has a driver for its type. */

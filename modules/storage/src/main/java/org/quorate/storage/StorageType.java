@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -121,10 +122,11 @@ public record StorageType(
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "type '"
-                        + Quoted.of(name)
-                        + "' is not supported: use one of "
-                        + String.join(", ", TYPES.keySet().stream().sorted().toList())));
+                    Message.of(
+                        "storage.unknown-type",
+                        "type '{type}' is not supported: use one of {types}",
+                        Quoted.of(name),
+                        TYPES.keySet().stream().sorted().toList())));
   }
 
   /** The type of a defined storage; a minimal one if only other nodes support that type. */
@@ -157,20 +159,22 @@ public record StorageType(
   }
 
   /** Why a value is invalid for a storage of this type; empty if it is valid. */
-  public Optional<String> refusal(String key, String value) {
+  public Optional<Message> refusal(String key, String value) {
     if (!COMMON.contains(key) && !possible.contains(key) && !needed.contains(key)) {
-      return Optional.of("a storage of type '" + name + "' has no such property");
+      return Optional.of(
+          Message.of(
+              "storage.unknown-option", "a storage of type '{type}' has no such property", name));
     }
     if (key.equals("content")) {
       for (String word : value.split("[,; ]+")) {
         if (!content.contains(word)) {
           return Optional.of(
-              "type '"
-                  + name
-                  + "' does not support content type '"
-                  + Quoted.of(word)
-                  + "': use "
-                  + String.join(", ", content));
+              Message.of(
+                  "storage.unsupported-content",
+                  "type '{type}' does not support content type '{value}': use {supported}",
+                  name,
+                  Quoted.of(word),
+                  content));
         }
       }
     }

@@ -5,6 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -55,9 +56,10 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   public VolumeId {
     if (name.length() > MAX_LENGTH || !NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(storage + ":" + name)
-              + "' is not a volume: use STORAGE:NAME, for example local:100/vm-100-disk-0.raw");
+          Message.of(
+              "volume.invalid-id",
+              "'{value}' is not a volume: use STORAGE:NAME, for example local:100/vm-100-disk-0.raw",
+              Quoted.of(storage + ":" + name)));
     }
   }
 
@@ -65,9 +67,10 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
     int colon = text.indexOf(':');
     if (colon < 1) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(text)
-              + "' is not a volume: use STORAGE:NAME, for example local:100/vm-100-disk-0.raw");
+          Message.of(
+              "volume.invalid-id",
+              "'{value}' is not a volume: use STORAGE:NAME, for example local:100/vm-100-disk-0.raw",
+              Quoted.of(text)));
     }
     return new VolumeId(new StorageId(text.substring(0, colon)), text.substring(colon + 1));
   }
@@ -88,18 +91,25 @@ public record VolumeId(StorageId storage, String name) implements Comparable<Vol
   public void requireDrive() {
     if (isSubvolume()) {
       throw new InvalidInput(
-          "'" + this + "' is a container's directory and cannot be a drive: use a disk image");
+          Message.of(
+              "volume.directory-as-drive",
+              "'{volume}' is a container's directory and cannot be a drive: use a disk image",
+              this));
     }
     Content content = content();
     if (content != Content.IMAGES && content != Content.ISO) {
       throw new InvalidInput(
-          "'%s' has content type '%s' and cannot be a drive: %s"
-              .formatted(
-                  this,
-                  content.word(),
-                  content == Content.IMPORT
-                      ? "copy it into a new disk with STORAGE:0,import-from=" + this
-                      : "use a disk or an ISO image"));
+          Message.of(
+              "volume.content-as-drive",
+              "'{volume}' has content type '{content}' and cannot be a drive: {remedy}",
+              this,
+              content.word(),
+              content == Content.IMPORT
+                  ? Message.of(
+                      "volume.remedy.import",
+                      "copy it into a new disk with STORAGE:0,import-from={volume}",
+                      this)
+                  : Message.of("volume.remedy.disk-or-iso", "use a disk or an ISO image")));
     }
   }
 

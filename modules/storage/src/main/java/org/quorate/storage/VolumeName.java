@@ -2,6 +2,7 @@ package org.quorate.storage;
 
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 
@@ -21,13 +22,12 @@ public final class VolumeName {
     String prefix = "vm-" + vmid + "-";
     if (!name.startsWith(prefix) || !REST.matcher(name.substring(prefix.length())).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(typed)
-              + "' is not a valid volume name for guest "
-              + vmid
-              + ": use "
-              + prefix
-              + "NAME, or leave it empty for the next free name");
+          Message.of(
+              "volume.invalid-name",
+              "'{name}' is not a valid volume name for guest {vmid}: use {prefix}NAME, or leave it empty for the next free name",
+              Quoted.of(typed),
+              vmid,
+              prefix));
     }
     return name;
   }

@@ -24,6 +24,7 @@ import org.quorate.guest.backup.job.BackupPeers;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.backup.ContainerArchive;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -162,7 +163,8 @@ public final class BackupMethods implements MethodSet {
     VolumeId volume = VolumeId.parse(call.string("volume"));
 
     if (volume.content() != Content.BACKUP) {
-      throw ApiException.parameter("volume", "The volume is not a guest backup.");
+      throw ApiException.parameter(
+          "volume", Message.of("backup.not-a-backup", "The volume is not a guest backup."));
     }
     Path file = storages.path(volume);
     byte[] config =

@@ -9,6 +9,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.guest.backup.job.BackupRunner;
+import org.quorate.model.Message;
 
 /** The permission rules of vzdump. */
 record BackupRights(BackupRunner backups) {
@@ -48,7 +49,10 @@ record BackupRights(BackupRunner backups) {
     }
     BackupRequest request = BackupRequest.of(call.all(), backups.defaults());
     if (request.dumpDirectory().isPresent() && !call.isRoot()) { // also from vzdump.conf
-      throw ApiException.denied("only root@pam can back up to a 'dumpdir': specify a storage");
+      throw ApiException.denied(
+          Message.of(
+              "backup.dumpdir-root-only",
+              "only root@pam can back up to a 'dumpdir': specify a storage"));
     }
     VolumeRights.requireSpace(call, request.storage());
     request.guests().forEach(vmid -> call.require("/vms/" + vmid, "VM.Backup"));

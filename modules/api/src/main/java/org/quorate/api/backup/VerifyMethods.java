@@ -16,6 +16,7 @@ import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.backup.VmBackup;
 import org.quorate.guest.backup.job.VzdumpProgress;
 import org.quorate.guest.lxc.backup.ContainerArchive;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.BackupName;
 import org.quorate.storage.VolumeId;
@@ -64,7 +65,9 @@ public final class VerifyMethods implements MethodSet {
     String given = call.string("volume");
     String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
     if (!name.startsWith("backup/") || BackupName.parse(name).isEmpty()) {
-      throw ApiException.parameter("volume", "The volume is not a backup on this storage.");
+      throw ApiException.parameter(
+          "volume",
+          Message.of("backup.not-on-storage", "The volume is not a backup on this storage."));
     }
     return VolumeId.parse(prefix + name);
   }
@@ -78,7 +81,8 @@ public final class VerifyMethods implements MethodSet {
   private Object file(Call call) {
     String file = call.string("file");
     if (!file.startsWith("/") || file.contains("\0")) {
-      throw ApiException.parameter("file", "The path must be absolute.");
+      throw ApiException.parameter(
+          "file", Message.of("backup.relative-path", "The path must be absolute."));
     }
     return start(call, "", file, Path.of(file));
   }
@@ -86,7 +90,10 @@ public final class VerifyMethods implements MethodSet {
   private static Object start(Call call, String taskId, String name, Path archive) {
     if (!Files.isRegularFile(archive)) {
       throw ApiException.failed(
-          "cannot verify '" + name + "': no such file. List backups with 'pvesm list STORAGE'");
+          Message.of(
+              "backup.verify-missing",
+              "cannot verify '{name}': no such file. List backups with 'pvesm list STORAGE'",
+              name));
     }
     return call.tasks()
         .start(

@@ -17,6 +17,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.replication.job.JobStatus;
 import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 
@@ -109,11 +110,11 @@ public final class NodeReplicationMethods implements MethodSet {
         .orElseThrow(
             () ->
                 ApiException.failed(
-                    "no such replication job '"
-                        + id
-                        + "' for a guest of node '"
-                        + call.node()
-                        + "'"));
+                    Message.of(
+                        "replication.job-not-on-node",
+                        "no such replication job '{id}' for a guest of node '{node}'",
+                        id,
+                        call.node())));
   }
 
   private Object status(Call call) throws IOException {

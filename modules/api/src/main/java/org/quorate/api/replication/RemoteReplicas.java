@@ -22,6 +22,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.guest.stream.StreamEndpoint;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -94,7 +95,12 @@ public final class RemoteReplicas implements ReplicaHost {
       throws IOException {
     String path = "/lxc/" + arrival.guest() + "/quorate/replica-stream";
     return StreamAnswer.read(
-        node, call(Verb.POST, path, parameters(arrival, network), "the replication of containers"));
+        node,
+        call(
+            Verb.POST,
+            path,
+            parameters(arrival, network),
+            Message.of("replication.feature.containers", "the replication of containers")));
   }
 
   @Override
@@ -147,10 +153,14 @@ public final class RemoteReplicas implements ReplicaHost {
   }
 
   private Map<?, ?> call(Verb verb, VmId guest, Map<String, String> parameters) throws IOException {
-    return call(verb, "/qemu/" + guest + "/quorate/replica", parameters, "replication");
+    return call(
+        verb,
+        "/qemu/" + guest + "/quorate/replica",
+        parameters,
+        Message.of("replication.feature.vms", "replication"));
   }
 
-  private Map<?, ?> call(Verb verb, String path, Map<String, String> parameters, String feature)
+  private Map<?, ?> call(Verb verb, String path, Map<String, String> parameters, Message feature)
       throws IOException {
     String url = "/nodes/" + node + path;
     @Nullable Object answer;
@@ -159,15 +169,15 @@ public final class RemoteReplicas implements ReplicaHost {
     } catch (ApiException failed) {
       switch (failed.status()) {
         case CONNECT_FAILED ->
-            throw new Refused(failed.sentence(), new TargetUnreachable(failed.sentence()));
+            throw new Refused(failed.message(), new TargetUnreachable(failed.sentence()));
         case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
         case NO_SUCH_METHOD ->
             throw new Refused(
-                "the Quorate release on node '"
-                    + node
-                    + "' does not support "
-                    + feature
-                    + ": upgrade that node");
+                Message.of(
+                    "replication.old-release",
+                    "the Quorate release on node '{node}' does not support {feature}: upgrade that node",
+                    node,
+                    feature));
         default -> throw new Refused(failed.message(), failed);
       }
     }

@@ -23,6 +23,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -150,7 +151,9 @@ public final class ReplicaHostMethods implements MethodSet {
     String[] words = text.split(" ", -1);
     if (words.length != 2 || !words[1].matches("[0-9]{1,12}")) {
       throw new InvalidInput(
-          "a recovery point must consist of its ID, a space, and its time in seconds since the epoch");
+          Message.of(
+              "replication.invalid-point",
+              "a recovery point must consist of its ID, a space, and its time in seconds since the epoch"));
     }
     return new SyncPoint(words[0], Long.parseLong(words[1]));
   }

@@ -16,6 +16,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -220,7 +221,8 @@ final class ContentMethods implements MethodSet {
     String size = call.string("size");
     DiskSize bytes = DiskSize.parse(size.matches("[0-9]+") ? size + "K" : size);
     if (bytes.bytes() == 0) {
-      throw ApiException.parameter("size", "The size must be greater than 0.");
+      throw ApiException.parameter(
+          "size", Message.of("volume.zero-size", "The size must be greater than 0."));
     }
     DiskFormat format = format(call, typed);
     Volume made =
@@ -240,7 +242,9 @@ final class ContentMethods implements MethodSet {
     if (!unrecorded.claim(volume)) {
       throw ApiException.parameter(
           "filename",
-          "An unfinished operation has reserved this name: choose another, or see 'quorate operations'.");
+          Message.of(
+              "volume.name-reserved",
+              "An unfinished operation has reserved this name: choose another, or see 'quorate operations'."));
     }
     return true;
   }
@@ -252,7 +256,10 @@ final class ContentMethods implements MethodSet {
             ? Optional.of(DiskFormat.parse(typed.replaceFirst(".*\\.", "")))
             : Optional.empty();
     if (wanted.isPresent() && named.isPresent() && !wanted.equals(named)) {
-      throw ApiException.parameter("format", "The format does not match the file name extension.");
+      throw ApiException.parameter(
+          "format",
+          Message.of(
+              "volume.format-mismatch", "The format does not match the file name extension."));
     }
     return wanted.or(() -> named).orElse(DiskFormat.RAW);
   }
@@ -267,7 +274,10 @@ final class ContentMethods implements MethodSet {
     StorageId storage = new StorageId(call.path("storage"));
     VolumeId volume = text.indexOf(':') < 0 ? new VolumeId(storage, text) : VolumeId.parse(text);
     if (!volume.storage().equals(storage)) {
-      throw ApiException.parameter("volume", "The volume is not on the storage given in the path.");
+      throw ApiException.parameter(
+          "volume",
+          Message.of(
+              "volume.other-storage", "The volume is not on the storage given in the path."));
     }
     return volume;
   }

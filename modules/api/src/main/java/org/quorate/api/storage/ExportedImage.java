@@ -1,6 +1,7 @@
 package org.quorate.api.storage;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.QcowHeader;
 
 /** What {@code pvesm export} and {@code import} require of the image in their stream. */
@@ -19,7 +20,10 @@ public final class ExportedImage {
   public static void requireAlone(String format, byte[] head, String what) {
     if (format.equals("qcow2")) {
       QcowHeader.parse(head)
-          .orElseThrow(() -> new InvalidInput(what + " is not a qcow2 image"))
+          .orElseThrow(
+              () ->
+                  new InvalidInput(
+                      Message.of("image.not-qcow2", "{image} is not a qcow2 image", what)))
           .requireAlone(what);
     }
   }

@@ -16,6 +16,7 @@ import org.quorate.api.rights.StorageRights;
 import org.quorate.guest.importing.VolumeCopy;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
@@ -82,7 +83,9 @@ public final class ImportMethods implements MethodSet {
         .isPresent()) {
       throw ApiException.parameter(
           "target_node",
-          "To copy a volume to another node, use a shared storage or migrate its guest.");
+          Message.of(
+              "volume.copy-to-node",
+              "To copy a volume to another node, use a shared storage or migrate its guest."));
     }
     copies.check(from, to);
     to.owner().ifPresent(owner -> earlyDisks.tryAdd(owner, to, call.user()));
@@ -107,7 +110,9 @@ public final class ImportMethods implements MethodSet {
 
     if (!volume.name().matches("import/.+\\.ov[fa]")) {
       throw ApiException.parameter(
-          "volume", "The volume is not an OVF descriptor, such as import/web.ovf.");
+          "volume",
+          Message.of(
+              "volume.not-ovf", "The volume is not an OVF descriptor, such as import/web.ovf."));
     }
     OvfMachine machine;
     try (FileRange file = storages.files(volume.storage()).openImport(volume)) {

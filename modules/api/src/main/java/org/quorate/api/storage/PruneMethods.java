@@ -16,6 +16,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
 import org.quorate.api.rights.VolumeRights;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.BackupName;
@@ -73,7 +74,9 @@ final class PruneMethods implements MethodSet {
                 () ->
                     ApiException.parameter(
                         "prune-backups",
-                        "The storage has no retention options: specify them, such as keep-last=3."));
+                        Message.of(
+                            "backup.no-retention",
+                            "The storage has no retention options: specify them, such as keep-last=3.")));
     return Retention.parse(text);
   }
 

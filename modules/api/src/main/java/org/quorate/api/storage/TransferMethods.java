@@ -15,6 +15,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DiskSize;
@@ -153,7 +154,10 @@ final class TransferMethods implements MethodSet {
             .orElseThrow(
                 () ->
                     ApiException.parameter(
-                        "filename", "Send the file as a part of a multipart form."));
+                        "filename",
+                        Message.of(
+                            "storage.upload-not-multipart",
+                            "Send the file as a part of a multipart form.")));
     FileTransfers.Stored stored = transfers.upload(file, target(call), checksum(call));
     String told = "'" + stored.id() + "' was uploaded, " + stored.bytes() + " bytes";
     return call.tasks().start("imgcopy", "", call.user(), log -> log.line(told)).toString();

@@ -44,6 +44,7 @@ import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PendingDisks;
 import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -257,7 +258,14 @@ public final class Backups {
       Volume volume =
           storages
               .find(id)
-              .orElseThrow(() -> new Refused(drive.key() + ": '" + id + "' does not exist"));
+              .orElseThrow(
+                  () ->
+                      new Refused(
+                          Message.of(
+                              "backup.disk-missing",
+                              "{key}: '{volume}' does not exist",
+                              drive.key(),
+                              id)));
       new VolumeChains(storages).require(VolumeChains.Operation.BACK_UP, id);
       progress.line("include disk '" + drive.key() + "' '" + id + "' " + volume.size());
       disks.add(
@@ -502,15 +510,15 @@ public final class Backups {
   }
 
   /** Why backups leave out the drive; empty if they include it. */
-  public static Optional<String> exclusion(Drive drive) {
+  public static Optional<Message> exclusion(Drive drive) {
     if (drive.cdrom()) {
-      return Optional.of("CD-ROM drives are not backed up");
+      return Optional.of(Message.of("backup.volume.cdrom", "CD-ROM drives are not backed up"));
     }
     if (drive.volume().isEmpty()) {
-      return Optional.of("not a storage volume");
+      return Optional.of(Message.of("backup.volume.not-on-storage", "not a storage volume"));
     }
     return drive.properties().flag("backup", true)
         ? Optional.empty()
-        : Optional.of("excluded by backup=0");
+        : Optional.of(Message.of("backup.volume.excluded", "excluded by backup=0"));
   }
 }

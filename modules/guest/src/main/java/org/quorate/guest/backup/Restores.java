@@ -28,6 +28,7 @@ import org.quorate.guest.volume.QemuVolumes;
 import org.quorate.guest.volume.RecordedVolumes;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
@@ -100,7 +101,11 @@ public final class Restores extends GuestRestores<VmConfig> {
     if (BackupName.parse(name)
         .filter(backup -> backup.type().equals(GuestType.CONTAINER.apiName()))
         .isPresent()) {
-      throw new InvalidInput("'" + name + "' is a container's backup: use 'pct restore'");
+      throw new InvalidInput(
+          Message.of(
+              "restore.container-backup",
+              "'{name}' is a container's backup: use 'pct restore'",
+              name));
     }
     return VmBackup.of(archive);
   }
@@ -243,7 +248,11 @@ public final class Restores extends GuestRestores<VmConfig> {
       return storage;
     } catch (InvalidInput unusable) {
       throw new Refused(
-          key + ": " + ErrorText.describe(unusable) + "; choose another with --storage");
+          Message.of(
+              "restore.unusable-storage",
+              "{key}: {cause}; choose another with --storage",
+              key,
+              ErrorText.message(unusable)));
     }
   }
 

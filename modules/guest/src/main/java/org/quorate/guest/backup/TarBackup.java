@@ -13,6 +13,7 @@ import java.util.function.IntConsumer;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.DiskCopy;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.storage.DiskSize;
@@ -55,7 +56,13 @@ record TarBackup(Path archive) implements VmBackup {
     String name = "'" + archive + "': '" + disk.name() + "'";
     QcowHeader header =
         QcowHeader.parse(BackupArchive.start(archive, disk, QcowHeader.LENGTH))
-            .orElseThrow(() -> new InvalidInput(name + " is corrupt: it is not a qcow2 image"));
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        Message.of(
+                            "archive.disk-not-qcow2",
+                            "{name} is corrupt: it is not a qcow2 image",
+                            name)));
     header.requireAlone(name);
     return new DiskSize(header.virtualBytes());
   }

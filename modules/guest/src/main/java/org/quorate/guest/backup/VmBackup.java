@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
@@ -21,8 +22,10 @@ public sealed interface VmBackup permits TarBackup, VmaBackup {
   static VmBackup of(Path archive) throws IOException {
     if (!Files.isRegularFile(archive)) {
       throw new InvalidInput(
-          "backup '%s' does not exist or is not a regular file. List backups with 'pvesm list STORAGE'"
-              .formatted(archive));
+          Message.of(
+              "backup.file-missing",
+              "backup '{archive}' does not exist or is not a regular file. List backups with 'pvesm list STORAGE'",
+              archive));
     }
     return VmaBackup.isOne(archive) ? VmaBackup.read(archive) : new TarBackup(archive);
   }

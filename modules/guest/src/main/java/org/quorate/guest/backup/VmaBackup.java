@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import org.quorate.guest.compression.DecompressedFile;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.guest.volume.DiskCopy;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.storage.DiskSize;
@@ -53,7 +54,9 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
   public byte[] configFile() {
     byte[] file = header.files().get(BackupArchive.CONFIG);
     if (file == null) {
-      throw VmaReader.damaged(archive.toString(), "it has no " + BackupArchive.CONFIG);
+      throw VmaReader.damaged(
+          archive.toString(),
+          Message.of("archive.no-config", "it has no {file}", BackupArchive.CONFIG));
     }
     return file;
   }
@@ -89,7 +92,10 @@ record VmaBackup(Path archive, VmaHeader header) implements VmBackup {
     if (bytes < header.minExtents() * extentBytes) {
       throw VmaReader.damaged(
           archive.toString(),
-          "it is truncated: " + bytes + " bytes cannot hold the disks that its header lists");
+          Message.of(
+              "archive.too-small",
+              "it is truncated: {bytes} bytes cannot hold the disks that its header lists",
+              bytes));
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.quorate.guest.config.Drive;
 import org.quorate.guest.config.VmConfig;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.PropertyString;
@@ -130,17 +131,32 @@ record VmaConfig(VmConfig config, Map<String, VmaDevice> disks, List<String> ski
   private static void read(
       String archive, String line, List<VmaDevice> devices, Map<String, Hint> hints) {
     Matcher fields = MAP.matcher(line);
-    String quoted = "the line '" + Quoted.of(line) + "' of its configuration ";
+    String quoted = Quoted.of(line);
     if (!fields.matches()) {
-      throw VmaReader.damaged(archive, quoted + "is invalid");
+      throw VmaReader.damaged(
+          archive,
+          Message.of(
+              "vma.line.invalid", "the line '{line}' of its configuration is invalid", quoted));
     }
     VmaDevice device =
         devices.stream()
             .filter(one -> one.name().equals(fields.group(2)) && !one.isMemory())
             .findAny()
-            .orElseThrow(() -> VmaReader.damaged(archive, quoted + "names a disk that it lacks"));
+            .orElseThrow(
+                () ->
+                    VmaReader.damaged(
+                        archive,
+                        Message.of(
+                            "vma.line.unknown-disk",
+                            "the line '{line}' of its configuration names a disk that it lacks",
+                            quoted)));
     if (isAssigned(device, hints) || hints.containsKey(fields.group(1))) {
-      throw VmaReader.damaged(archive, quoted + "repeats a disk");
+      throw VmaReader.damaged(
+          archive,
+          Message.of(
+              "vma.line.repeated-disk",
+              "the line '{line}' of its configuration repeats a disk",
+              quoted));
     }
     hints.put(fields.group(1), new Hint(device, fields.group(3), fields.group(4)));
   }

@@ -26,6 +26,7 @@ import org.quorate.operations.journal.TrackedOperation;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -260,7 +261,7 @@ public abstract class DiskOperations<C extends GuestConfig> {
         config,
         Message.of("guest.protected.remove", "remove its {noun} '{volume}'", guests.noun(), old));
     guests.requireNoClones(List.of(old));
-    storages.requireExclusive("free", old, vmid);
+    storages.requireExclusive(VolumeAction.FREE, old, vmid);
   }
 
   /** Writes the configuration with a durable copy in place of the old volume. */

@@ -27,6 +27,7 @@ import org.quorate.operations.journal.OperationKind;
 import org.quorate.operations.journal.Recovery.Outcome;
 import org.quorate.operations.journal.RunningOperation;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -165,7 +166,7 @@ public abstract class VolumeHandover<C extends GuestConfig> {
     String value = giver.get(from.key()).orElseThrow();
     // An invalid option must fail before the volume is renamed.
     var unused = with(taker, to.key(), value, DiskOperations.existing(storages, from.key(), disk));
-    storages.requireExclusive("reassign", disk, from.vmid());
+    storages.requireExclusive(VolumeAction.REASSIGN, disk, from.vmid());
     List<VolumeId> others = volumes(disk.storage(), to.vmid()).stream().map(Volume::id).toList();
     ReassignmentRecord note =
         new ReassignmentRecord(from.vmid(), from.key(), to.vmid(), to.key(), value, others);

@@ -3,6 +3,7 @@ package org.quorate.guest.replication;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -19,7 +20,11 @@ public record SyncPoint(String id, long seconds) {
 
   public SyncPoint {
     if (!ID.matcher(id).matches()) {
-      throw new InvalidInput("'" + Quoted.of(id) + "' is not a valid recovery point ID");
+      throw new InvalidInput(
+          Message.of(
+              "replication.invalid-point-id",
+              "'{id}' is not a valid recovery point ID",
+              Quoted.of(id)));
     }
   }
 

@@ -2,6 +2,7 @@ package org.quorate.guest.replication;
 
 import java.time.Duration;
 import java.util.Map;
+import org.quorate.model.Message;
 
 /**
  * The source of a replica: derives the next stage from the last one's outcome. After any
@@ -27,7 +28,7 @@ import java.util.Map;
  * @param reason why it fails, the first reason; empty while it does not
  * @param sinceMs when the state was last known, on a monotonic clock
  */
-public record SyncRound(Stage stage, String reason, long sinceMs) {
+public record SyncRound(Stage stage, Message reason, long sinceMs) {
   /** Longer than a restart of quorate-api takes. */
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -78,7 +79,7 @@ public record SyncRound(Stage stage, String reason, long sinceMs) {
           Map.of(Answer.DONE, Stage.FAILED, Answer.NOT_DONE, Stage.FAILED));
 
   public static SyncRound begin(long nowMs) {
-    return new SyncRound(Stage.ASK, "", nowMs);
+    return new SyncRound(Stage.ASK, Message.EMPTY, nowMs);
   }
 
   public boolean over() {
@@ -91,7 +92,7 @@ public record SyncRound(Stage stage, String reason, long sinceMs) {
    * @param why the reason for an unsuccessful answer
    * @throws IllegalStateException for an answer that is impossible in this stage
    */
-  public SyncRound answered(Answer answer, String why, long nowMs) {
+  public SyncRound answered(Answer answer, Message why, long nowMs) {
     Stage next = NEXT.getOrDefault(stage, Map.of()).get(answer);
     if (next == null) {
       throw new IllegalStateException(stage + " " + answer);

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.GuestConfig;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.replication.files.ReplicaRecords;
 import org.quorate.guest.volume.GuestVolumes;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.restore.GuestTraces;
@@ -46,7 +46,7 @@ public final class GuestConfigRestore<C extends GuestConfig> {
   /** Under these locks, a configuration does not describe complete disks. */
   private static final Set<String> INCOMPLETE = Set.of("create", "clone", "rollback", "destroyed");
 
-  private static final String IN_USE = "its volume is in use as ";
+  private static final String IN_USE = "restore.volume-in-use";
 
   private final GuestVolumes<C> guests;
 
@@ -68,7 +68,7 @@ public final class GuestConfigRestore<C extends GuestConfig> {
         volumes(disks).stream()
             .anyMatch(
                 id -> storages.storage(id.storage()).filter(StorageDefinition::shared).isEmpty()),
-        List.copyOf(problems(vmid, disks).values()),
+        problems(vmid, disks).values().stream().map(Message::text).toList(),
         guests.storages().reachableVolumes(vmid).stream()
             .filter(volume -> named.stream().noneMatch(volume::isSameAs))
             .map(VolumeId::toString)
@@ -89,7 +89,11 @@ public final class GuestConfigRestore<C extends GuestConfig> {
     ConfigStore<C> store = guests.store();
     try (GuestLocks.Held held = mode.dryRun() ? null : guests.locker().lock(vmid)) {
       if (!exists && store.everywhere().containsKey(vmid)) {
-        throw new Refused("VMID " + vmid + " was taken during the restore: repeat the command");
+        throw new Refused(
+            Message.of(
+                "restore.vmid-taken",
+                "VMID {vmid} was taken during the restore: repeat the command",
+                vmid));
       }
       ConfigLines present =
           new ConfigLines(exists ? guests.unlocked(vmid, Optional.empty(), false).text() : "");
@@ -122,18 +126,24 @@ public final class GuestConfigRestore<C extends GuestConfig> {
       SavedGuest guest, ConfigLines present, RestoreMode mode, List<String> notes)
       throws IOException, InterruptedException {
     ConfigLines original = new ConfigLines(guest.text());
-    List<String> doubts = new ArrayList<>();
+    List<Message> doubts = new ArrayList<>();
     original
         .get("lock")
         .filter(INCOMPLETE::contains)
-        .ifPresent(lock -> doubts.add("it was saved during an operation (" + lock + ")"));
+        .ifPresent(
+            lock ->
+                doubts.add(
+                    Message.of(
+                        "restore.saved-during-operation",
+                        "it was saved during an operation ({lock})",
+                        lock)));
     if (original.isOtherGuestThan(present)) {
-      doubts.add("the VMID belongs to another guest now");
+      doubts.add(Message.of("restore.vmid-reused", "the VMID belongs to another guest now"));
     }
     ConfigLines saved = ConfigMerge.withoutRunTime(original, notes);
     List<String> added = new ArrayList<>(saved.named());
     added.removeAll(present.attached().values());
-    Map<String, String> problems = problems(guest.vmid(), added);
+    Map<String, Message> problems = problems(guest.vmid(), added);
     boolean asSaved = mode.force() || present.named().isEmpty();
     if (asSaved) {
       saved
@@ -141,8 +151,13 @@ public final class GuestConfigRestore<C extends GuestConfig> {
           .forEach(
               (key, disk) -> {
                 if (problems.containsKey(disk)) {
-                  boolean harmless = mode.undo() && !problems.get(disk).startsWith(IN_USE);
-                  (harmless ? notes : doubts).add(key + ": " + problems.get(disk));
+                  boolean harmless = mode.undo() && !problems.get(disk).code().equals(IN_USE);
+                  Message problem = Message.verbatim(key).then(": ", problems.get(disk));
+                  if (harmless) {
+                    notes.add(problem.text());
+                  } else {
+                    doubts.add(problem);
+                  }
                 }
               });
       present
@@ -155,9 +170,13 @@ public final class GuestConfigRestore<C extends GuestConfig> {
               });
     }
     if (!mode.force() && !doubts.isEmpty()) {
-      throw new Refused(String.join("; ", doubts) + ". --force restores the configuration anyway");
+      throw new Refused(
+          Message.of(
+              "restore.config-doubts",
+              "{doubts}. --force restores the configuration anyway",
+              Message.joined("; ", doubts)));
     }
-    notes.addAll(doubts);
+    doubts.forEach(doubt -> notes.add(doubt.text()));
     return asSaved
         ? saved
         : ConfigMerge.keepingDisks(saved, present, disk -> !problems.containsKey(disk), notes);
@@ -166,32 +185,36 @@ public final class GuestConfigRestore<C extends GuestConfig> {
   private static void checkRunning(
       ConfigLines present, ConfigLines next, RestoreMode mode, List<String> notes) {
     if (!next.attached().entrySet().containsAll(present.attached().entrySet())) {
-      throw new Refused("it is running, and the copy has other disks: shut it down first");
+      throw new Refused(
+          Message.of(
+              "restore.running-other-disks",
+              "it is running, and the copy has other disks: shut it down first"));
     }
-    String changed =
+    List<String> changed =
         Stream.of(present, next)
             .flatMap(config -> config.options().keySet().stream())
             .filter(key -> !DESCRIPTIVE.contains(key) && !present.get(key).equals(next.get(key)))
             .distinct()
             .sorted()
-            .collect(Collectors.joining(", "));
+            .toList();
     if (changed.isEmpty()) {
       return;
     }
     if (!present.options().isEmpty() && !mode.force() && !mode.undo()) {
       throw new Refused(
-          "it is running, and the copy differs in "
-              + changed
-              + ": shut it down first, or add --force");
+          Message.of(
+              "restore.running-other-options",
+              "it is running, and the copy differs in {options}: shut it down first, or add --force",
+              changed));
     }
     notes.add(
         "it keeps running with the options that it had: if they differ, restart it before a migration or snapshot");
   }
 
   /** Why these disks cannot be attached on this node. */
-  private Map<String, String> problems(VmId vmid, Collection<String> disks)
+  private Map<String, Message> problems(VmId vmid, Collection<String> disks)
       throws IOException, InterruptedException {
-    Map<String, String> problems = new TreeMap<>();
+    Map<String, Message> problems = new TreeMap<>();
     Map<VolumeId, VolumeProbe.Access> wanted = new LinkedHashMap<>();
     volumes(disks).forEach(volume -> wanted.put(volume, VolumeProbe.Access.READ));
     if (wanted.isEmpty()) {
@@ -201,12 +224,19 @@ public final class GuestConfigRestore<C extends GuestConfig> {
     for (var probed : guests.storages().probe().probeAfresh(wanted, PROBE_LIMIT).entrySet()) {
       VolumeId volume = probed.getKey();
       if (probed.getValue().state() != VolumeProbe.State.USABLE) {
-        problems.put(volume.toString(), probed.getValue().text());
+        problems.put(volume.toString(), probed.getValue().message());
       }
       if (!volume.isBase()) {
         usage
             .first(volume, user -> user.guest().equals(vmid))
-            .ifPresent(user -> problems.put(volume.toString(), IN_USE + user));
+            .ifPresent(
+                user ->
+                    problems.put(
+                        volume.toString(),
+                        Message.of(
+                            "restore.volume-in-use",
+                            "its volume is in use as {user}",
+                            user.message())));
       }
     }
     return problems;

@@ -102,18 +102,27 @@ public abstract class GuestRestores<C extends GuestConfig> {
     String label = guests.label(vmid);
     if (guests.store().readOnAnyNode(vmid).isEmpty()) {
       throw new Refused(
-          "cannot restore " + label + ": a guest of another type already exists with this VMID");
+          Message.of(
+              "restore.other-guest-type",
+              "cannot restore {guest}: a guest of another type already exists with this VMID",
+              label));
     }
     if (!replace) {
       throw new Refused(
-          label + " already exists: choose another VMID, or use --force 1 to replace it");
+          Message.of(
+              "restore.needs-force",
+              "{guest} already exists: choose another VMID, or use --force 1 to replace it",
+              label));
     }
     C old = guests.unlocked(vmid, Optional.empty(), false);
     Protection.requireOff(vmid, old, Message.of("guest.protected.replace", "replace it"));
     guests.requireNoClones(guests.owned(vmid, old));
     if (guests.isRunning(vmid)) {
       throw new Refused(
-          label + " is running: shut it down, it cannot be replaced while it is running");
+          Message.of(
+              "restore.guest-running",
+              "{guest} is running: shut it down, it cannot be replaced while it is running",
+              label));
     }
     return Optional.of(old);
   }
@@ -201,7 +210,11 @@ public abstract class GuestRestores<C extends GuestConfig> {
     try {
       return guests.reserve(vmid, vmid);
     } catch (FileAlreadyExistsException meanwhile) {
-      throw new Refused(guests.label(vmid) + " already exists: choose another VMID");
+      throw new Refused(
+          Message.of(
+              "restore.guest-exists",
+              "{guest} already exists: choose another VMID",
+              guests.label(vmid)));
     }
   }
 

@@ -12,6 +12,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 
@@ -31,7 +32,7 @@ record BorrowedDisks(Storages storages) {
   /** Refuses a snapshot that could damage a borrowed volume, and logs the disks it leaves out. */
   void prepare(VmId vmid, VmConfig config, boolean memory, Progress progress) throws IOException {
     for (VolumeId volume : BorrowedVolumes.in(vmid, without(vmid, config))) {
-      storages.requireExclusive("take a snapshot of", volume, vmid);
+      storages.requireExclusive(VolumeAction.SNAPSHOT, volume, vmid);
     }
     for (Drive drive : BorrowedVolumes.independent(vmid, config.values())) {
       Message why =

@@ -12,6 +12,7 @@ import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Uninterruptible;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.node.Storages;
@@ -115,7 +116,7 @@ public abstract class StorageSnapshots {
                 "has the nested btrfs subvolume '{subvolume}', whose content is in no snapshot and would be lost: save and empty it first",
                 Quoted.of(emptied.getFirst())));
       }
-      storages.requireExclusive("roll back", volume, vmid);
+      storages.requireExclusive(VolumeAction.ROLL_BACK, volume, vmid);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.quorate.guest.replication.Replica.Input;
 import org.quorate.guest.replication.Replica.Phase;
+import org.quorate.model.Message;
 
 /**
  * Simulates a guest that writes to two disks, and its replication target. The state machines
@@ -187,7 +188,10 @@ final class ReplicatedWorld {
         SyncRound.Answer answer = sent.carryOut(round.stage());
         story.add(round.stage() + " " + answer);
         round =
-            round.answered(answer, "trouble", answer == SyncRound.Answer.UNKNOWN ? 99_999_999 : 0);
+            round.answered(
+                answer,
+                Message.verbatim("trouble"),
+                answer == SyncRound.Answer.UNKNOWN ? 99_999_999 : 0);
       }
       wholeRounds += round.stage() == SyncRound.Stage.WHOLE ? 1 : 0;
     } catch (Lost gone) {

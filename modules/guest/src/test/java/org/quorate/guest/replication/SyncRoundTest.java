@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.Message;
 
 /** Checks step by step that both state machines follow their documented tables. */
 class SyncRoundTest {
@@ -40,7 +41,9 @@ class SyncRoundTest {
                   + " "
                   + answer
                   + " "
-                  + new SyncRound(stage, "", 0).answered(answer, "", 0).stage());
+                  + new SyncRound(stage, Message.EMPTY, 0)
+                      .answered(answer, Message.EMPTY, 0)
+                      .stage());
         } catch (IllegalStateException cannotBe) {
           continue;
         }
@@ -73,13 +76,14 @@ class SyncRoundTest {
 
   @Test
   void aTargetThatIsSilentIsGivenUp() {
-    SyncRound round = new SyncRound(SyncRound.Stage.COMMIT, "", 0);
+    SyncRound round = new SyncRound(SyncRound.Stage.COMMIT, Message.EMPTY, 0);
     long late = SyncRound.PATIENCE.toMillis();
-    round = round.answered(SyncRound.Answer.UNKNOWN, "silent", late - 1);
+    round = round.answered(SyncRound.Answer.UNKNOWN, Message.verbatim("silent"), late - 1);
     assertThat(round.stage()).isEqualTo(SyncRound.Stage.COMMIT);
-    assertThat(round.answered(SyncRound.Answer.GOING_ON, "", late).sinceMs()).isEqualTo(late);
-    round = round.answered(SyncRound.Answer.UNKNOWN, "silent", late);
+    assertThat(round.answered(SyncRound.Answer.GOING_ON, Message.EMPTY, late).sinceMs())
+        .isEqualTo(late);
+    round = round.answered(SyncRound.Answer.UNKNOWN, Message.verbatim("silent"), late);
     assertThat(round.stage()).isEqualTo(SyncRound.Stage.FAILED);
-    assertThat(round.reason()).isEqualTo("silent");
+    assertThat(round.reason()).isEqualTo(Message.verbatim("silent"));
   }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -45,14 +46,14 @@ public record LocalData(
 
   /** What became of a volume. */
   public enum State {
-    PRESENT("is present"),
-    UNAVAILABLE("is on an unavailable storage"),
-    MISSING("does not exist"),
-    REPLACED("is not the volume that was replicated");
+    PRESENT(Message.of("replica.disk.present", "is present")),
+    UNAVAILABLE(Message.of("replica.disk.unavailable", "is on an unavailable storage")),
+    MISSING(Message.of("replica.disk.missing", "does not exist")),
+    REPLACED(Message.of("replica.disk.replaced", "is not the volume that was replicated"));
 
-    private final String text;
+    private final Message text;
 
-    State(String text) {
+    State(Message text) {
       this.text = text;
     }
   }
@@ -87,8 +88,8 @@ public record LocalData(
     }
 
     /** For example {@code 'tank:vm-100-disk-0' does not exist}. */
-    public String problem() {
-      return "'" + volume + "' " + state.text;
+    public Message problem() {
+      return Message.of("replica.disk.problem", "'{volume}' {state}", volume, state.text);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
@@ -64,13 +65,12 @@ public record ReplicationJob(
     Matcher id = id(section.id());
     if (!section.type().equals(TYPE)) {
       throw new InvalidInput(
-          "replication job '"
-              + section.id()
-              + "' has type '"
-              + Quoted.of(section.type())
-              + "': only '"
-              + TYPE
-              + "' is supported");
+          Message.of(
+              "replication.job-type",
+              "replication job '{id}' has type '{type}': only '{supported}' is supported",
+              section.id(),
+              Quoted.of(section.type()),
+              TYPE));
     }
     return new ReplicationJob(
         VmId.parse(id.group(1)),
@@ -79,7 +79,12 @@ public record ReplicationJob(
             .get("target")
             .map(NodeName::new)
             .orElseThrow(
-                () -> new InvalidInput("replication job '" + section.id() + "' has no target")),
+                () ->
+                    new InvalidInput(
+                        Message.of(
+                            "replication.no-target",
+                            "replication job '{id}' has no target",
+                            section.id()))),
         section.get("source").map(NodeName::new),
         CalendarEvent.parse(section.get("schedule").orElse(DEFAULT_SCHEDULE)),
         section.get("rate").map(ReplicationJob::bytes).orElse(0L),
@@ -113,9 +118,10 @@ public record ReplicationJob(
     Matcher id = ID.matcher(text);
     if (!id.matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(text)
-              + "' is not a valid replication job ID: use GUEST-NUMBER, for example 100-0");
+          Message.of(
+              "replication.invalid-job-id",
+              "'{value}' is not a valid replication job ID: use GUEST-NUMBER, for example 100-0",
+              Quoted.of(text)));
     }
     return id;
   }
@@ -131,7 +137,11 @@ public record ReplicationJob(
 
   private static long bytes(String rate) {
     if (!RATE.matcher(rate).matches()) {
-      throw new InvalidInput("rate '" + Quoted.of(rate) + "' is not a number in MB/s");
+      throw new InvalidInput(
+          Message.of(
+              "replication.invalid-rate",
+              "rate '{rate}' is not a number in MB/s",
+              Quoted.of(rate)));
     }
     return (long) (Double.parseDouble(rate) * MIB);
   }
@@ -141,7 +151,11 @@ public record ReplicationJob(
       case "local" -> Removal.LOCAL;
       case "full" -> Removal.FULL;
       default ->
-          throw new InvalidInput("remove_job '" + Quoted.of(word) + "': use 'local' or 'full'");
+          throw new InvalidInput(
+              Message.of(
+                  "replication.invalid-removal",
+                  "remove_job '{value}': use 'local' or 'full'",
+                  Quoted.of(word)));
     };
   }
 

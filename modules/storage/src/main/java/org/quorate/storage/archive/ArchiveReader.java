@@ -15,6 +15,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.storage.archive.BackupArchive.Entry;
 import org.quorate.storage.archive.BackupArchive.Verification;
@@ -72,17 +73,27 @@ final class ArchiveReader implements Closeable {
     for (byte[] block = block(at); !isZero(block); block = block(at)) {
       Optional<TarHeader> header = TarHeader.parse(block);
       if (header.isEmpty()) {
-        throw at == 0 ? foreign() : damaged("the header at byte " + at + " is invalid");
+        throw at == 0
+            ? foreign()
+            : damaged(
+                Message.of("archive.invalid-header", "the header at byte {offset} is invalid", at));
       }
       Entry entry = new Entry(header.get().name(), at + TarHeader.LENGTH, header.get().bytes());
       if (entry.bytes() > channel.size() - entry.offset()) {
-        throw damaged("it is truncated in the middle of " + quoted(entry));
+        throw damaged(
+            Message.of(
+                "archive.truncated-entry",
+                "it is truncated in the middle of {entry}",
+                quoted(entry)));
       }
       if (entries.size() == MAX_ENTRIES) {
-        throw damaged("it exceeds the limit of " + MAX_ENTRIES + " files");
+        throw damaged(
+            Message.of(
+                "archive.too-many-files", "it exceeds the limit of {max} files", MAX_ENTRIES));
       }
       if (entries.stream().anyMatch(other -> other.name().equals(entry.name()))) {
-        throw damaged("it contains " + quoted(entry) + " twice");
+        throw damaged(
+            Message.of("archive.duplicate-entry", "it contains {entry} twice", quoted(entry)));
       }
       entries.add(entry);
       announced |= header.get().withDigests();
@@ -91,7 +102,8 @@ final class ArchiveReader implements Closeable {
     // A header that was overwritten with zeros looks like the end, but data follows it.
     long trailer = channel.size() - at;
     if (trailer > MAX_TRAILER_BYTES || !isZero(read(at, Math.max(trailer, TarHeader.END_LENGTH)))) {
-      throw damaged("data follows the end marker at byte " + at);
+      throw damaged(
+          Message.of("archive.trailing-data", "data follows the end marker at byte {offset}", at));
     }
     return announced;
   }
@@ -101,7 +113,11 @@ final class ArchiveReader implements Closeable {
         entries.stream().filter(entry -> entry.name().equals(BackupArchive.DIGESTS)).findAny();
     if (list.isEmpty()) {
       if (announced) {
-        throw damaged("its digests ('" + BackupArchive.DIGESTS + "') are missing");
+        throw damaged(
+            Message.of(
+                "archive.digests-missing",
+                "its digests ('{file}') are missing",
+                BackupArchive.DIGESTS));
       }
       return;
     }
@@ -109,14 +125,21 @@ final class ArchiveReader implements Closeable {
     requireZeroPadding(list.get());
     SequencedMap<String, String> listed =
         Digests.parse(text(list.get()))
-            .orElseThrow(() -> damaged(quoted(list.get()) + " is not a list of digests"));
+            .orElseThrow(
+                () ->
+                    damaged(
+                        Message.of(
+                            "archive.digests-invalid",
+                            "{entry} is not a list of digests",
+                            quoted(list.get()))));
     List<String> found = entries.stream().map(Entry::name).toList();
     if (!found.equals(List.copyOf(listed.keySet()))) {
       throw damaged(
-          "its digests are for "
-              + Quoted.of(listed.keySet().toString())
-              + ", but it contains "
-              + Quoted.of(found.toString()));
+          Message.of(
+              "archive.digests-differ",
+              "its digests are for {listed}, but it contains {found}",
+              Quoted.of(listed.keySet().toString()),
+              Quoted.of(found.toString())));
     }
     digests = listed;
   }
@@ -147,20 +170,31 @@ final class ArchiveReader implements Closeable {
 
   private void requireDigest(Entry entry, String actual) {
     if (!actual.equals(digests.get(entry.name()))) {
-      throw damaged(quoted(entry) + " does not match its SHA-256 digest");
+      throw damaged(
+          Message.of(
+              "archive.digest-mismatch",
+              "{entry} does not match its SHA-256 digest",
+              quoted(entry)));
     }
   }
 
   private void requireZeroPadding(Entry entry) throws IOException {
     long padding = TarHeader.padded(entry.bytes()) - entry.bytes();
     if (!isZero(read(entry.offset() + entry.bytes(), padding))) {
-      throw damaged("the padding after " + quoted(entry) + " was overwritten");
+      throw damaged(
+          Message.of(
+              "archive.padding", "the padding after {entry} was overwritten", quoted(entry)));
     }
   }
 
   private byte[] text(Entry entry) throws IOException {
     if (entry.bytes() > MAX_TEXT_BYTES) {
-      throw damaged(quoted(entry) + " exceeds the limit of " + MAX_TEXT_BYTES + " bytes");
+      throw damaged(
+          Message.of(
+              "archive.entry-too-large",
+              "{entry} exceeds the limit of {max} bytes",
+              quoted(entry),
+              MAX_TEXT_BYTES));
     }
     return read(entry.offset(), entry.bytes());
   }
@@ -173,7 +207,8 @@ final class ArchiveReader implements Closeable {
     ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length));
     while (bytes.hasRemaining()) {
       if (channel.read(bytes, at + bytes.position()) < 0) {
-        throw damaged("it is truncated at byte " + channel.size());
+        throw damaged(
+            Message.of("archive.truncated-at", "it is truncated at byte {offset}", channel.size()));
       }
     }
     return bytes.array();
@@ -187,17 +222,21 @@ final class ArchiveReader implements Closeable {
     return "'" + Quoted.of(entry.name()) + "'";
   }
 
-  private InvalidInput damaged(String why) {
+  private InvalidInput damaged(Message why) {
     return new InvalidInput(
-        "backup '" + path + "' is damaged: " + why + ". Use another backup or another copy of it");
+        Message.of(
+            "archive.damaged",
+            "backup '{name}' is damaged: {why}. Use another backup or another copy of it",
+            path,
+            why));
   }
 
   private InvalidInput foreign() {
     return new InvalidInput(
-        "cannot read backup '"
-            + path.getFileName()
-            + "': its header is damaged, or its format is not supported. A VM's backup is a tar"
-            + " archive of Quorate or a VMA archive (.vma) of Proxmox VE");
+        Message.of(
+            "archive.unreadable",
+            "cannot read backup '{name}': its header is damaged, or its format is not supported. A VM's backup is a tar archive of Quorate or a VMA archive (.vma) of Proxmox VE",
+            path.getFileName()));
   }
 
   @Override

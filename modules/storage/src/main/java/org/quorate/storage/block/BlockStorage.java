@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.storage.DirectoryLayout;
@@ -19,6 +20,7 @@ import org.quorate.storage.MountSource;
 import org.quorate.storage.NameClaim;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
@@ -192,12 +194,14 @@ public final class BlockStorage implements ImageStorage {
   }
 
   /** Proxmox VE's qcow2 volumes name their backing volumes, and need space for their tables. */
-  private static void refuseQcow2(VolumeId volume, String action) {
+  private static void refuseQcow2(VolumeId volume, VolumeAction action) {
     if (DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
       throw new InvalidInput(
-          ("cannot %s '%s': this operation is not supported for qcow2 on a block storage"
-                  + " (snapshot-as-volume-chain). Convert the disk to raw first")
-              .formatted(action, volume));
+          Message.of(
+              "volume.qcow2-on-block",
+              "cannot {action} '{volume}': this operation is not supported for qcow2 on a block storage (snapshot-as-volume-chain). Convert the disk to raw first",
+              action.verb(),
+              volume));
     }
   }
 
@@ -230,7 +234,7 @@ public final class BlockStorage implements ImageStorage {
   @Override
   public Volume renamed(VolumeId from, VolumeId to) throws IOException {
     if (!from.equals(to) && pool.volume(name(from)).isPresent()) {
-      refuseQcow2(from, "rename");
+      refuseQcow2(from, VolumeAction.RENAME);
       if (to.isBase()) {
         pool.toBase(name(from), name(to));
       } else {
@@ -253,7 +257,7 @@ public final class BlockStorage implements ImageStorage {
   @Override
   public Volume give(VolumeId disk, VmId to, NameClaim claim)
       throws IOException, InterruptedException {
-    refuseQcow2(disk, "reassign");
+    refuseQcow2(disk, VolumeAction.REASSIGN);
     return exclusion.alone(
         () -> {
           String name = next(to, DirectoryLayout.format(disk), claim);
@@ -266,7 +270,7 @@ public final class BlockStorage implements ImageStorage {
   @Override
   public Volume link(VolumeId base, VmId vmid, NameClaim claim)
       throws IOException, InterruptedException {
-    refuseQcow2(base, "create a linked clone of");
+    refuseQcow2(base, VolumeAction.LINK);
     return exclusion.alone(
         () -> {
           String name = next(vmid, DirectoryLayout.format(base), claim);
@@ -312,7 +316,7 @@ public final class BlockStorage implements ImageStorage {
 
   @Override
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse) throws IOException {
-    refuseQcow2(volume, "resize");
+    refuseQcow2(volume, VolumeAction.RESIZE);
     Volume now = find(volume).orElseThrow(() -> absent(volume));
     if (size.compareTo(now.size()) <= 0) {
       return now;
@@ -329,7 +333,8 @@ public final class BlockStorage implements ImageStorage {
   public void free(VolumeId volume) throws IOException {
     String name = name(volume);
     if (volume.owner().isEmpty()) {
-      throw new InvalidInput("volume '" + volume + "' is not a guest's disk");
+      throw new InvalidInput(
+          Message.of("volume.not-a-guest-disk", "volume '{volume}' is not a guest's disk", volume));
     }
     pool.remove(name);
   }
@@ -347,10 +352,11 @@ public final class BlockStorage implements ImageStorage {
   private void requireRaw(DiskFormat format) {
     if (format != DiskFormat.RAW && !(format == DiskFormat.SUBVOL && pool instanceof ZfsPool)) {
       throw new InvalidInput(
-          "storage '"
-              + definition.id()
-              + "' supports only raw block devices: omit format="
-              + format.word());
+          Message.of(
+              "storage.raw-only",
+              "storage '{storage}' supports only raw block devices: omit format={format}",
+              definition.id(),
+              format.word()));
     }
   }
 
@@ -358,7 +364,10 @@ public final class BlockStorage implements ImageStorage {
     Matcher volumes = VOLUME.matcher(volume.name());
     if (!volumes.matches()) {
       throw new InvalidInput(
-          "'" + volume + "' is not a valid volume name for a block storage: use vm-ID-disk-N");
+          Message.of(
+              "volume.invalid-block-name",
+              "'{volume}' is not a valid volume name for a block storage: use vm-ID-disk-N",
+              volume));
     }
     return volumes.group(1);
   }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.DiskSize;
@@ -95,9 +96,12 @@ final class LvmPool implements Pool {
         Optional.ofNullable(all.get(name)).filter(one -> one.thinPool().equals(thinPool));
     if (volume.filter(this::isHidden).isPresent()) {
       throw new InvalidInput(
-          ("logical volume '%s' is not part of storage '%s': it has no tag %sID, and 'tagged_only'"
-                  + " is set. If it is a guest's disk, tag it with 'lvchange --addtag'")
-              .formatted(group.qualified(name), users.own().id(), OWNER));
+          Message.of(
+              "storage.lvm.untagged",
+              "logical volume '{name}' is not part of storage '{storage}': it has no tag {prefix}ID, and 'tagged_only' is set. If it is a guest's disk, tag it with 'lvchange --addtag'",
+              group.qualified(name),
+              users.own().id(),
+              OWNER));
     }
     return volume;
   }

@@ -12,8 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
@@ -67,13 +69,12 @@ final class RbdPool implements Pool {
         .ifPresent(
             text -> {
               throw new InvalidInput(
-                  "storage '"
-                      + definition.id()
-                      + "': '"
-                      + Quoted.of(text)
-                      + "' is not a valid "
-                      + key
-                      + ": use letters, digits and '._+-'");
+                  Message.of(
+                      "storage.invalid-name",
+                      "storage '{storage}': '{value}' is not a valid {key}: use letters, digits and '._+-'",
+                      definition.id(),
+                      Quoted.of(text),
+                      key));
             });
     return name;
   }
@@ -262,7 +263,10 @@ final class RbdPool implements Pool {
   @Override
   public Path device(String name) {
     throw new InvalidInput(
-        "'" + name + "' is an RBD image, which only QEMU and its tools can open");
+        Message.of(
+            "storage.rbd.no-path",
+            "'{name}' is an RBD image, which only QEMU and its tools can open",
+            name));
   }
 
   @Override
@@ -293,7 +297,11 @@ final class RbdPool implements Pool {
         return new Storage.Space(used + available, used, available);
       }
     }
-    throw new IOException("Ceph pool '" + wanted + "' does not exist: see 'ceph osd pool ls'");
+    throw new ExplainedIoException(
+        Message.of(
+            "storage.rbd.pool-missing",
+            "Ceph pool '{pool}' does not exist: see 'ceph osd pool ls'",
+            wanted));
   }
 
   /** The list of images comes from an OSD, whereas the monitors report the usage. */

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.storage.StorageDefinition;
 
@@ -32,12 +33,20 @@ record WipeRate(long stepBytes, long bytesPerSecond) {
   static WipeRate of(StorageDefinition storage) {
     String step = storage.option("saferemove-stepsize").orElse(Long.toString(DEFAULT_STEP_MIB));
     if (!step.matches("[1-9][0-9]{0,2}")) {
-      throw invalid(storage, "saferemove-stepsize", step, "MiB, for example 32");
+      throw invalid(
+          storage,
+          "saferemove-stepsize",
+          step,
+          Message.of("storage.expected.step", "MiB, for example 32"));
     }
     String text = storage.option("saferemove_throughput").orElse("0");
     Matcher rate = THROUGHPUT.matcher(text.toLowerCase(Locale.ROOT));
     if (!rate.matches()) {
-      throw invalid(storage, "saferemove_throughput", text, "bytes per second, for example 100M");
+      throw invalid(
+          storage,
+          "saferemove_throughput",
+          text,
+          Message.of("storage.expected.throughput", "bytes per second, for example 100M"));
     }
     int power = rate.group(2).isEmpty() ? 0 : "kmg".indexOf(rate.group(2)) + 1;
     double perSecond = Long.parseLong(rate.group(1)) * Math.pow(1024, power);
@@ -45,10 +54,15 @@ record WipeRate(long stepBytes, long bytesPerSecond) {
   }
 
   private static InvalidInput invalid(
-      StorageDefinition storage, String key, String value, String expected) {
+      StorageDefinition storage, String key, String value, Message expected) {
     return new InvalidInput(
-        "storage '%s': '%s' is not a valid %s. Specify the value in %s"
-            .formatted(storage.id(), Quoted.of(value), key, expected));
+        Message.of(
+            "storage.invalid-quantity",
+            "storage '{storage}': '{value}' is not a valid {key}. Specify the value in {expected}",
+            storage.id(),
+            Quoted.of(value),
+            key,
+            expected));
   }
 
   /** How much to zero between two pauses: about one second's worth, in whole MiB. */

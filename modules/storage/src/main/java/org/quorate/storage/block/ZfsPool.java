@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
@@ -232,9 +233,10 @@ final class ZfsPool implements Pool {
   public Path device(String name) {
     if (ZfsDatasets.isOne(name)) {
       throw new InvalidInput(
-          "'"
-              + name
-              + "' is a ZFS dataset, which has a path only while it is mounted: use 'pct mount'");
+          Message.of(
+              "storage.zfs.no-path",
+              "'{name}' is a ZFS dataset, which has a path only while it is mounted: use 'pct mount'",
+              name));
     }
     return Zvols.device(dataset + "/" + name);
   }

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -130,7 +131,11 @@ public record ZfsStreams(ProgramRunner programs, String dataset) {
 
   private String at(String snapshot) {
     if (!NAME.matcher(snapshot).matches()) {
-      throw new InvalidInput("'" + Quoted.of(snapshot) + "' is not the name of a ZFS snapshot");
+      throw new InvalidInput(
+          Message.of(
+              "storage.zfs.invalid-snapshot",
+              "'{snapshot}' is not the name of a ZFS snapshot",
+              Quoted.of(snapshot)));
     }
     return dataset + "@" + snapshot;
   }

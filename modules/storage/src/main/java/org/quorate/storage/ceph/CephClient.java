@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.DurableFile;
@@ -98,12 +99,10 @@ public record CephClient(Path config, String user) {
 
   private static InvalidInput nowhere(StorageDefinition storage) {
     return new InvalidInput(
-        "storage '"
-            + storage.id()
-            + "' has no monitor addresses, and Ceph is not set up on this cluster: set them with"
-            + " 'pvesm set "
-            + storage.id()
-            + " --monhost ADDRESS,ADDRESS'");
+        Message.of(
+            "storage.no-monitors",
+            "storage '{storage}' has no monitor addresses, and Ceph is not set up on this cluster: set them with 'pvesm set {storage} --monhost ADDRESS,ADDRESS'",
+            storage.id()));
   }
 
   /** Separated by commas, as Ceph reads them, and IPv6 addresses in brackets. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
@@ -75,7 +76,10 @@ public final class StorageEditor {
     Section section = changed(type, Section.of(type.name(), id.value()), settings);
     for (String key : type.needed()) {
       if (section.get(key).isEmpty()) {
-        throw Refused.parameter(key, "required for storage type '" + type.name() + "'");
+        throw Refused.parameter(
+            key,
+            Message.of(
+                "storage.option-required", "required for storage type '{type}'", type.name()));
       }
     }
     if (section.get("content").isEmpty()) {
@@ -112,7 +116,7 @@ public final class StorageEditor {
   }
 
   private static Refused taken(StorageId id) {
-    return new Refused("storage ID '" + id + "' already defined");
+    return new Refused(Message.of("storage.exists", "storage ID '{storage}' already defined", id));
   }
 
   private Section changed(StorageType type, Section section, Settings settings) {
@@ -120,7 +124,7 @@ public final class StorageEditor {
     for (Map.Entry<String, String> given : settings.options().entrySet()) {
       String key = given.getKey();
       String value = unmasking.toStore(key, given.getValue(), section.get(key));
-      Optional<String> refusal = type.refusal(key, value);
+      Optional<Message> refusal = type.refusal(key, value);
       if (refusal.isPresent() && DEFAULTS.isDefault(key, value)) {
         continue;
       }
@@ -139,11 +143,15 @@ public final class StorageEditor {
     if (settings.password().isPresent()) {
       if (!storage.type().equals("cifs") || storage.option("username").isEmpty()) {
         throw Refused.parameter(
-            "password", "A password requires storage type cifs and a 'username'.");
+            "password",
+            Message.of(
+                "storage.password-without-cifs",
+                "A password requires storage type cifs and a 'username'."));
       }
       String password = settings.password().get().reveal();
       if (password.chars().anyMatch(Character::isISOControl)) {
-        throw Refused.parameter("password", "The value must be a single line.");
+        throw Refused.parameter(
+            "password", Message.of("storage.multiline-value", "The value must be a single line."));
       }
       file.password(storage.id(), storage.option("username").get(), password);
     }
@@ -154,7 +162,10 @@ public final class StorageEditor {
             case "cephfs" -> ".secret";
             default ->
                 throw Refused.parameter(
-                    "keyring", "This option requires storage type rbd or cephfs.");
+                    "keyring",
+                    Message.of(
+                        "storage.option-needs-ceph",
+                        "This option requires storage type rbd or cephfs."));
           };
       file.cephKey(storage.id(), ending, settings.keyring().get().reveal());
     }
@@ -184,7 +195,11 @@ public final class StorageEditor {
           for (String key : delete) {
             if (type.needed().contains(key) || StorageType.isFixed(key)) {
               throw Refused.parameter(
-                  "delete", "'" + key + "' is a required or fixed property and cannot be deleted.");
+                  "delete",
+                  Message.of(
+                      "storage.fixed-option",
+                      "'{key}' is a required or fixed property and cannot be deleted.",
+                      key));
             }
             section = section.without(key);
           }
@@ -208,11 +223,10 @@ public final class StorageEditor {
         config -> {
           if (config.section(id.value()).isEmpty()) {
             throw new InvalidInput(
-                "storage '"
-                    + id
-                    + "' is built in and has no entry in storage.cfg: disable it instead, with 'pvesm set "
-                    + id
-                    + " --disable 1'");
+                Message.of(
+                    "storage.built-in",
+                    "storage '{storage}' is built in and has no entry in storage.cfg: disable it instead, with 'pvesm set {storage} --disable 1'",
+                    id));
           }
           return config.without(id.value());
         });

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
@@ -185,7 +186,9 @@ public final class DirectoryFiles {
     requireContent(Content.IMPORT);
     VolumeId file = id.archive().orElse(id);
     if (content(file) != Content.IMPORT) {
-      throw new InvalidInput("'" + id + "' is not a volume of content type 'import'");
+      throw new InvalidInput(
+          Message.of(
+              "volume.not-importable", "'{volume}' is not a volume of content type 'import'", id));
     }
     return ImportVolumes.open(file, path(file));
   }
@@ -226,7 +229,8 @@ public final class DirectoryFiles {
   private Path backup(VolumeId id) throws IOException {
     requireContent(content(id));
     if (content(id) != Content.BACKUP || find(id).isEmpty()) {
-      throw new InvalidInput("backup '" + id + "' does not exist");
+      throw new InvalidInput(
+          Message.of("backup.volume-missing", "backup '{volume}' does not exist", id));
     }
     return path(id);
   }
@@ -236,9 +240,12 @@ public final class DirectoryFiles {
     requireContent(content(id));
     if (find(id).filter(StoredFile::kept).isPresent()) {
       throw new InvalidInput(
-          ("backup '%s' is protected: remove the protection first with"
-                  + " 'pvesh set /nodes/%s/storage/%s/content/%s --protected 0'")
-              .formatted(id, node, id.storage(), id));
+          Message.of(
+              "backup.protected",
+              "backup '{volume}' is protected: remove the protection first with 'pvesh set /nodes/{node}/storage/{storage}/content/{volume} --protected 0'",
+              id,
+              node,
+              id.storage()));
     }
     guard.require(id);
   }
@@ -269,16 +276,19 @@ public final class DirectoryFiles {
     String file = name.replaceFirst("^.*[/\\\\]", "").replaceAll("[^A-Za-z0-9_.+-]", "_");
     if (file.length() > MAX_NAME) {
       throw new InvalidInput(
-          "the file name '%s' is longer than %d characters: shorten it"
-              .formatted(Quoted.of(name), MAX_NAME));
+          Message.of(
+              "volume.name-too-long",
+              "the file name '{name}' is longer than {max} characters: shorten it",
+              Quoted.of(name),
+              MAX_NAME));
     }
     if (!content.takes(file) || file.startsWith(".")) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(name)
-              + "' does not have a valid file extension for content type '"
-              + content.word()
-              + "'");
+          Message.of(
+              "volume.invalid-extension",
+              "'{name}' does not have a valid file extension for content type '{content}'",
+              Quoted.of(name),
+              content.word()));
     }
     String prefix = Character.isLetterOrDigit(file.charAt(0)) ? "" : "file";
     return new VolumeId(definition.id(), content.word() + "/" + prefix + file);
@@ -302,8 +312,11 @@ public final class DirectoryFiles {
   public void requireContent(Content content) {
     if (!definition.content().contains(content.word())) {
       throw new InvalidInput(
-          "storage '%s' is not configured for content type '%s'"
-              .formatted(definition.id(), content.word()));
+          Message.of(
+              "storage.content-not-configured",
+              "storage '{storage}' is not configured for content type '{content}'",
+              definition.id(),
+              content.word()));
     }
   }
 
@@ -316,7 +329,10 @@ public final class DirectoryFiles {
 
   private Content content(VolumeId id) {
     return DirectoryLayout.content(id)
-        .orElseThrow(() -> new InvalidInput("'" + id + "' is not a file on a storage"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of("volume.not-a-file", "'{volume}' is not a file on a storage", id)));
   }
 
   /** The file's path; it need not exist. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
@@ -76,7 +77,11 @@ public final class DirectoryStorage implements ImageStorage {
   private Path plain(VolumeId volume) {
     Path path = root.resolve(layout.path(volume)).normalize();
     if (!path.startsWith(root) || path.equals(root)) {
-      throw new InvalidInput("volume '" + volume + "' is outside its storage directory");
+      throw new InvalidInput(
+          Message.of(
+              "volume.outside-storage",
+              "volume '{volume}' is outside its storage directory",
+              volume));
     }
     return path;
   }
@@ -124,7 +129,13 @@ public final class DirectoryStorage implements ImageStorage {
     }
     VolumeSnapshots snapshots =
         snapshots(volume)
-            .orElseThrow(() -> new InvalidInput("'" + volume + "' does not support snapshots"));
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        Message.of(
+                            "volume.no-snapshots",
+                            "'{volume}' does not support snapshots",
+                            volume)));
     return new MountSource.ImageFile(
         Path.of(snapshots.open(snapshot.get()).orElseThrow().address()));
   }
@@ -327,7 +338,11 @@ public final class DirectoryStorage implements ImageStorage {
     Volume from = find(base).orElseThrow(() -> absent(base));
     if (base.isSubvolume()) {
       if (!tree(base).isSubvolume()) {
-        throw new InvalidInput("'" + base + "' does not support linked clones: make a full clone");
+        throw new InvalidInput(
+            Message.of(
+                "volume.no-linked-clones",
+                "'{base}' does not support linked clones: make a full clone",
+                base));
       }
       return nextDirectory(vmid, claim, id -> tree(id).createFrom(tree(base)));
     }
@@ -350,7 +365,10 @@ public final class DirectoryStorage implements ImageStorage {
     Volume now = find(id).orElseThrow(() -> absent(id));
     if (id.isSubvolume()) {
       throw new InvalidInput(
-          "cannot resize '" + id + "': it is a directory, limited only by its storage's space");
+          Message.of(
+              "volume.resize-directory",
+              "cannot resize '{volume}': it is a directory, limited only by its storage's space",
+              id));
     }
     if (size.compareTo(now.size()) <= 0) {
       return now;
@@ -365,7 +383,8 @@ public final class DirectoryStorage implements ImageStorage {
   @Override
   public void free(VolumeId volume) throws IOException {
     if (volume.owner().isEmpty()) {
-      throw new InvalidInput("volume '" + volume + "' is not a guest's disk");
+      throw new InvalidInput(
+          Message.of("volume.not-a-guest-disk", "volume '{volume}' is not a guest's disk", volume));
     }
     Optional<Subvolume> own = subvolume(volume);
     if (volume.isSubvolume()) {

@@ -3,6 +3,7 @@ package org.quorate.storage.download;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
+import org.quorate.model.Message;
 
 /** Decides which addresses a download may connect to. */
 @FunctionalInterface
@@ -11,5 +12,5 @@ public interface AddressGuard {
   AddressGuard THIS_NODE = address -> ForbiddenAddresses.ofThisNode().refusal(address);
 
   /** Why the address is refused; empty if it is allowed. */
-  Optional<String> refusal(InetAddress address) throws IOException;
+  Optional<Message> refusal(InetAddress address) throws IOException;
 }

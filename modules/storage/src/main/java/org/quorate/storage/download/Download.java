@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tls.HttpProxy;
@@ -96,9 +97,10 @@ public final class Download {
       // Refused below.
     }
     throw new InvalidInput(
-        "'"
-            + Quoted.of(masked(text))
-            + "' is not a valid URL: use http:// or https://, without a user name or password");
+        Message.of(
+            "download.invalid-url",
+            "'{url}' is not a valid URL: use http:// or https://, without a user name or password",
+            Quoted.of(masked(text))));
   }
 
   /** A checked URL for logs: without its query, which may hold a credential. */
@@ -168,7 +170,7 @@ public final class Download {
       throw new IOException("cannot resolve host '" + host + "'", unknown);
     }
     for (InetAddress address : addresses) {
-      Optional<String> why = guard.refusal(address);
+      Optional<Message> why = guard.refusal(address);
       if (why.isPresent()) {
         throw new InvalidInput(why.get());
       }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorate.model.Message;
 
 /**
  * The addresses from which downloads are forbidden: the node itself, link-local addresses and cloud
@@ -45,7 +46,7 @@ final class ForbiddenAddresses {
   }
 
   /** Why an address is forbidden; empty if it is allowed. */
-  Optional<String> refusal(InetAddress address) {
+  Optional<Message> refusal(InetAddress address) {
     byte[] bytes = address.getAddress();
     boolean forbidden =
         own.contains(address)
@@ -57,9 +58,10 @@ final class ForbiddenAddresses {
             || METADATA.contains(HexFormat.ofDelimiter(".").formatHex(bytes, 0, 4));
     return forbidden || embedded(bytes).flatMap(this::refusal).isPresent()
         ? Optional.of(
-            "'"
-                + address.getHostAddress()
-                + "' is a local, link-local or cloud metadata address: downloads from it are not allowed")
+            Message.of(
+                "download.forbidden-address",
+                "'{address}' is a local, link-local or cloud metadata address: downloads from it are not allowed",
+                address.getHostAddress()))
         : Optional.empty();
   }
 

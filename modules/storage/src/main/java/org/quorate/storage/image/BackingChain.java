@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.storage.DiskFormat;
 
@@ -21,8 +22,6 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
 
   /** To QEMU a colon ends the name of a protocol, {@code nbd:} or {@code json:}. */
   private static final Pattern FILE = Pattern.compile("[^:\\p{Cntrl}]+");
-
-  private static final String REMEDY = ": convert it to a standalone image with 'qemu-img convert'";
 
   /**
    * A disk with its backing files. One that does not exist has none.
@@ -43,7 +42,11 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
     }
     if (depth == MAX_LENGTH) {
       throw new InvalidInput(
-          "the backing chain of '" + disk + "' exceeds the limit of " + MAX_LENGTH + " files");
+          Message.of(
+              "image.chain-too-long",
+              "the backing chain of '{disk}' exceeds the limit of {max} files",
+              disk,
+              MAX_LENGTH));
     }
     if (!Files.exists(next.get())) {
       throw new IOException(
@@ -71,8 +74,11 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
                     .orElseThrow(
                         () ->
                             new InvalidInput(
-                                "'%s' has the backing file '%s', which is not a permitted base image on its storage%s"
-                                    .formatted(file, Quoted.of(name), REMEDY))));
+                                Message.of(
+                                    "image.forbidden-base",
+                                    "'{file}' has the backing file '{name}', which is not a permitted base image on its storage: convert it to a standalone image with 'qemu-img convert'",
+                                    file,
+                                    Quoted.of(name)))));
   }
 
   /**
@@ -89,7 +95,11 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
 
   private static void requireOwnData(Path file, QcowFile header) {
     if (header.external()) {
-      throw new InvalidInput("'" + file + "' uses an external data file" + REMEDY);
+      throw new InvalidInput(
+          Message.of(
+              "image.external-data",
+              "'{file}' uses an external data file: convert it to a standalone image with 'qemu-img convert'",
+              file));
     }
   }
 
@@ -101,9 +111,12 @@ public record BackingChain(BiPredicate<Path, Path> allowed) {
         name.endsWith(".qcow2") ? "qcow2" : name.endsWith(".raw") ? "raw" : declared.orElse("");
     if (!format.matches("raw|qcow2") || !declared.orElse(format).equals(format)) {
       throw new InvalidInput(
-          ("'%s' declares the wrong format '%s' for its backing file '%s'. The format must be"
-                  + " raw or qcow2 and match the file extension: correct it with 'qemu-img rebase -u'")
-              .formatted(file, Quoted.of(declared.orElse("")), backing));
+          Message.of(
+              "image.wrong-base-format",
+              "'{file}' declares the wrong format '{declared}' for its backing file '{backing}'. The format must be raw or qcow2 and match the file extension: correct it with 'qemu-img rebase -u'",
+              file,
+              Quoted.of(declared.orElse("")),
+              backing));
     }
     return DiskFormat.parse(format);
   }

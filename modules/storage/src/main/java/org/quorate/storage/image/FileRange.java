@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * A whole file or device, or one member of an archive. The file is opened once, so checks and
@@ -56,11 +57,16 @@ public final class FileRange implements Closeable {
    */
   public static FileRange open(Path path, String label) throws IOException {
     if (!Files.isReadable(path)) {
-      throw new InvalidInput("'" + label + "' cannot be read on this node");
+      throw new InvalidInput(
+          Message.of("image.not-on-node", "'{image}' cannot be read on this node", label));
     }
     if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()
         && !isBlockDevice(path)) {
-      throw new InvalidInput("'" + label + "' is neither a regular file nor a block device");
+      throw new InvalidInput(
+          Message.of(
+              "image.special-file",
+              "'{image}' is neither a regular file nor a block device",
+              label));
     }
     return new FileRange(new OpenFile(path), path.toAbsolutePath(), 0, WHOLE, label);
   }

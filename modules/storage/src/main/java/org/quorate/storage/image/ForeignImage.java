@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.QcowHeader;
@@ -94,9 +95,10 @@ public final class ForeignImage {
     Optional<String> marked = requireNoReference(content);
     if (marked.isEmpty() && !name.endsWith(".img")) {
       throw new InvalidInput(
-          ("'%s' is not a qcow2 image or a single-file VMDK image: give it the extension .raw"
-                  + " if it is a raw image, or convert it with 'qemu-img convert -O qcow2'")
-              .formatted(content.label()));
+          Message.of(
+              "image.unknown-format",
+              "'{image}' is not a qcow2 image or a single-file VMDK image: give it the extension .raw if it is a raw image, or convert it with 'qemu-img convert -O qcow2'",
+              content.label()));
     }
     return new ForeignImage(content, marked.orElse(RAW));
   }
@@ -114,19 +116,18 @@ public final class ForeignImage {
           .orElseThrow(
               () ->
                   new InvalidInput(
-                      ("%s declares a virtual size above the limit of %d TiB: check it with 'qemu-img info'"
-                              + " on the source system")
-                          .formatted(what, DiskSize.MAX_BYTES >> 40)))
+                      Message.of(
+                          "image.too-large",
+                          "{image} declares a virtual size above the limit of {max} TiB: check it with 'qemu-img info' on the source system",
+                          what,
+                          DiskSize.MAX_BYTES >> 40)))
           .requireAlone(what);
       return Optional.of(QCOW2);
     }
     String text = new String(head, StandardCharsets.ISO_8859_1);
     boolean sparse = text.startsWith(VMDK_MAGIC) && head.length >= SECTOR;
     if (text.startsWith("# Disk DescriptorFile") || (sparse && hasReference(content, head))) {
-      throw new InvalidInput(
-          what
-              + " refers to another file: convert it to a standalone image with 'qemu-img convert'"
-              + " on the source system");
+      throw new InvalidInput(QcowHeader.notStandalone(what));
     }
     return sparse ? Optional.of(VMDK) : Optional.empty();
   }
@@ -176,11 +177,13 @@ public final class ForeignImage {
     Program.Result info = Program.run(argv, INFO_LIMIT);
     if (info.exitCode() != 0) {
       String why = info.errors().replaceFirst("^qemu-img: Could not open 'json:.*}': ", "");
-      throw new InvalidInput("'" + label() + "' cannot be read: " + why);
+      throw new InvalidInput(
+          Message.of("image.unreadable", "'{image}' cannot be read: {why}", label(), why));
     }
     long bytes = JsonMapper.shared().readTree(info.output()).path("virtual-size").asLong(0);
     if (bytes == 0) {
-      throw new InvalidInput("'" + label() + "' is empty: copy or upload it again");
+      throw new InvalidInput(
+          Message.of("image.empty", "'{image}' is empty: copy or upload it again", label()));
     }
     return new DiskSize(bytes);
   }
@@ -200,7 +203,9 @@ public final class ForeignImage {
     if (BEYOND_THE_END
         .matcher(Program.of(argv).endWithDaemon().run(Program.NO_LIMIT).errors())
         .find()) {
-      throw new InvalidInput("'" + label() + "' is truncated: copy or upload it again");
+      throw new InvalidInput(
+          Message.of(
+              "image.truncated", "'{image}' is truncated: copy or upload it again", label()));
     }
   }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.VolumeId;
@@ -49,14 +50,14 @@ public final class ImportVolumes {
    */
   public static FileRange open(VolumeId id, Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
-      throw new InvalidInput("volume '" + id + "' does not exist");
+      throw new InvalidInput(Message.of("image.missing", "volume '{volume}' does not exist", id));
     }
     if (!path.toRealPath().startsWith(path.resolveSibling("").toRealPath())) {
       throw new InvalidInput(
-          "'"
-              + id
-              + "' is a symbolic link that points outside the import directory: copy the file into"
-              + " that directory");
+          Message.of(
+              "image.link-outside",
+              "'{volume}' is a symbolic link that points outside the import directory: copy the file into that directory",
+              id));
     }
     return FileRange.open(path, id.toString());
   }
@@ -70,9 +71,10 @@ public final class ImportVolumes {
     String name = id.name().substring(id.name().lastIndexOf('/') + 1);
     if (name.endsWith(".ova") || name.endsWith(".ovf")) {
       throw new InvalidInput(
-          "'"
-              + id
-              + "' is a whole VM, not a disk: use one of the disks that the API call 'import-metadata' lists");
+          Message.of(
+              "image.whole-vm",
+              "'{volume}' is a whole VM, not a disk: use one of the disks that the API call 'import-metadata' lists",
+              id));
     }
     return ForeignImage.of(
         id.archive().isPresent() ? new OvaArchive(file).member(name) : file, name);

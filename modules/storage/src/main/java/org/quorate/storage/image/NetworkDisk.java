@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -65,7 +66,10 @@ final class NetworkDisk {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "'" + Quoted.of(address) + "' is not a disk address that QEMU can open"));
+                    Message.of(
+                        "image.invalid-address",
+                        "'{address}' is not a disk address that QEMU can open",
+                        Quoted.of(address))));
   }
 
   static boolean isShownAs(String address, String file) {

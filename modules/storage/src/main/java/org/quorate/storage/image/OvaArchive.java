@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -52,15 +53,17 @@ public final class OvaArchive {
       }
       if (header.length < BLOCK
           || number(text(header, CHECKSUM_AT, CHECKSUM_BYTES), 8) != sum(header)) {
-        throw invalid("it is not an uncompressed tar archive");
+        throw invalid(Message.of("ova.not-tar", "it is not an uncompressed tar archive"));
       }
       if (entries == MAX_ENTRIES) {
-        throw invalid("it exceeds the limit of " + MAX_ENTRIES + " files");
+        throw invalid(
+            Message.of(
+                "archive.too-many-files", "it exceeds the limit of {max} files", MAX_ENTRIES));
       }
       position += BLOCK;
       long size = extended.containsKey("size") ? number(extended.get("size"), 10) : size(header);
       if (size < 0 || size > file.bytes() - position) {
-        throw invalid("it is truncated");
+        throw invalid(Message.of("ova.truncated", "it is truncated"));
       }
       take(header, position, size, extended);
       position += Math.ceilDiv(size, BLOCK) * BLOCK;
@@ -87,7 +90,11 @@ public final class OvaArchive {
       case '0', 0 -> add(name, position, size);
       default -> {
         if (header[TYPE_AT] != '5' || !name.isEmpty()) { // "./" is what 'tar -c .' begins with
-          throw invalid("its entry '" + Quoted.of(name) + "' is not a regular file");
+          throw invalid(
+              Message.of(
+                  "ova.special-entry",
+                  "its entry '{name}' is not a regular file",
+                  Quoted.of(name)));
         }
       }
     }
@@ -105,11 +112,11 @@ public final class OvaArchive {
           || end <= equals + 1
           || end > records.length
           || records[(int) end - 1] != '\n') {
-        throw invalid("an extended tar header is damaged");
+        throw invalid(Message.of("ova.header-damaged", "an extended tar header is damaged"));
       }
       String key = bytes.substring(blank + 1, equals);
       if (key.startsWith("GNU.sparse")) {
-        throw invalid("it contains a sparse file");
+        throw invalid(Message.of("ova.sparse-file", "it contains a sparse file"));
       }
       if (key.equals("path") || key.equals("size")) {
         extended.put(key, text(records, equals + 1, (int) end - equals - 2));
@@ -120,22 +127,26 @@ public final class OvaArchive {
 
   private void add(String name, long position, long size) {
     if (name.isEmpty() || name.equals("..") || name.contains("/") || name.contains("\\")) {
-      throw invalid("its entry '" + Quoted.of(name) + "' is a path, not a file name");
+      throw invalid(
+          Message.of(
+              "ova.path-entry", "its entry '{name}' is a path, not a file name", Quoted.of(name)));
     }
     String key = volumeName(name);
     FileRange member = file.member(position, size, key);
     // macOS adds a "._NAME" with extended attributes for each file.
     if (!name.startsWith("._") && members.putIfAbsent(key, member) != null) {
-      throw invalid("it has two files named '" + Quoted.of(key) + "'");
+      throw invalid(
+          Message.of("ova.duplicate-entry", "it has two files named '{name}'", Quoted.of(key)));
     }
   }
 
   private byte[] extension(long position, long size) throws IOException {
     if (size > MAX_EXTENDED_HEADER_BYTES) {
       throw invalid(
-          "an extended tar header exceeds the limit of "
-              + (MAX_EXTENDED_HEADER_BYTES >> 10)
-              + " KiB");
+          Message.of(
+              "ova.header-too-large",
+              "an extended tar header exceeds the limit of {max} KiB",
+              (MAX_EXTENDED_HEADER_BYTES >> 10)));
     }
     return file.read(position, (int) size);
   }
@@ -168,9 +179,13 @@ public final class OvaArchive {
     return new String(header, at, length, StandardCharsets.UTF_8).replaceFirst("(?s)\0.*", "");
   }
 
-  private InvalidInput invalid(String why) {
+  private InvalidInput invalid(Message why) {
     return new InvalidInput(
-        "'" + file.label() + "' is not a valid OVA: " + why + ". Export the VM again");
+        Message.of(
+            "ova.invalid",
+            "'{file}' is not a valid OVA: {why}. Export the VM again",
+            file.label(),
+            why));
   }
 
   /** A member's name as the last part of a volume id, which has no blanks and the like. */
@@ -188,8 +203,11 @@ public final class OvaArchive {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "OVA '%s' contains no file '%s': the API call 'import-metadata' lists its disks"
-                        .formatted(file.label(), Quoted.of(name))));
+                    Message.of(
+                        "ova.member-missing",
+                        "OVA '{file}' contains no file '{name}': the API call 'import-metadata' lists its disks",
+                        file.label(),
+                        Quoted.of(name))));
   }
 
   /** The OVF descriptor, which the standard puts first. */
@@ -198,7 +216,7 @@ public final class OvaArchive {
         .filter(member -> member.getKey().toLowerCase(Locale.ROOT).endsWith(".ovf"))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElseThrow(() -> invalid("it has no .ovf descriptor"));
+        .orElseThrow(() -> invalid(Message.of("ova.no-descriptor", "it has no .ovf descriptor")));
   }
 
   List<FileRange> members() {

@@ -16,7 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
@@ -186,7 +188,9 @@ final class HostInitiator implements Initiator {
       found.add(Path.of(address(device.getKey(), id(device.getValue()))));
     }
     if (found.isEmpty()) {
-      throw new IOException("iSCSI target '" + target.name() + "' shows no LUN");
+      throw new ExplainedIoException(
+          Message.of(
+              "storage.iscsi.no-lun", "iSCSI target '{target}' shows no LUN", target.name()));
     }
     return found;
   }

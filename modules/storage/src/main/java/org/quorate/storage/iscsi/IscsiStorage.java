@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.DiskSize;
@@ -68,8 +69,11 @@ public final class IscsiStorage implements ImageStorage {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "'%s' is not a valid volume name for an iSCSI storage: use %s:lunN, see 'pvesm list %s'"
-                        .formatted(volume, volume.storage(), volume.storage())));
+                    Message.of(
+                        "storage.iscsi.invalid-volume",
+                        "'{volume}' is not a valid volume name for an iSCSI storage: use {storage}:lunN, see 'pvesm list {storage}'",
+                        volume,
+                        volume.storage())));
   }
 
   @Override
@@ -82,7 +86,11 @@ public final class IscsiStorage implements ImageStorage {
     String address = address(volume);
     if (!address.startsWith("/")) {
       throw new InvalidInput(
-          "'" + volume + "' has no path on this node: QEMU opens it directly, as " + address);
+          Message.of(
+              "storage.iscsi.no-path",
+              "'{volume}' has no path on this node: QEMU opens it directly, as {address}",
+              volume,
+              address));
     }
     return Path.of(address);
   }
@@ -129,47 +137,45 @@ public final class IscsiStorage implements ImageStorage {
     return new VolumeId(definition.id(), direct ? "lun" + number : placed);
   }
 
-  private InvalidInput refused(String what) {
+  private InvalidInput refused(Message what) {
     return new InvalidInput(
-        "the LUNs of storage '"
-            + definition.id()
-            + "' are managed on the iSCSI target: "
-            + what
-            + " there; 'pvesm list "
-            + definition.id()
-            + "' shows them");
+        Message.of(
+            "storage.iscsi.managed-on-target",
+            "the LUNs of storage '{storage}' are managed on the iSCSI target: {remedy} there; 'pvesm list {storage}' shows them",
+            definition.id(),
+            what));
   }
 
   @Override
   public Volume allocate(VmId vmid, DiskFormat format, DiskSize size, NameClaim claim) {
-    throw refused("create a LUN");
+    throw refused(Message.of("storage.iscsi.create-lun", "create a LUN"));
   }
 
   @Override
   public Volume create(VmId vmid, String name, DiskFormat format, DiskSize size) {
-    throw refused("create a LUN");
+    throw refused(Message.of("storage.iscsi.create-lun", "create a LUN"));
   }
 
   @Override
   public Volume seed(VmId vmid, DiskFormat format, DiskSize size) {
-    throw refused("create a LUN");
+    throw refused(Message.of("storage.iscsi.create-lun", "create a LUN"));
   }
 
   @Override
   public Volume link(VolumeId base, VmId vmid, NameClaim claim) {
-    throw refused("create a LUN");
+    throw refused(Message.of("storage.iscsi.create-lun", "create a LUN"));
   }
 
   @Override
   public void free(VolumeId volume) {
-    throw refused("remove the LUN");
+    throw refused(Message.of("storage.iscsi.remove-lun", "remove the LUN"));
   }
 
   @Override
   public Volume grow(VolumeId volume, DiskSize size, boolean inUse) throws IOException {
     Volume now = find(volume).orElseThrow(() -> new IOException("'" + volume + "' does not exist"));
     if (size.compareTo(now.size()) > 0) {
-      throw refused("resize the LUN");
+      throw refused(Message.of("storage.iscsi.resize-lun", "resize the LUN"));
     }
     return now;
   }
@@ -181,12 +187,12 @@ public final class IscsiStorage implements ImageStorage {
 
   @Override
   public Volume renamed(VolumeId from, VolumeId to) {
-    throw refused("rename the LUN");
+    throw refused(Message.of("storage.iscsi.rename-lun", "rename the LUN"));
   }
 
   @Override
   public Volume give(VolumeId disk, VmId to, NameClaim claim) {
-    throw refused("rename the LUN");
+    throw refused(Message.of("storage.iscsi.rename-lun", "rename the LUN"));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package org.quorate.storage.iscsi;
 
-import java.util.function.Supplier;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.storage.StorageDefinition;
 
@@ -20,18 +20,23 @@ record IscsiTarget(String portal, String name) {
     String portal = storage.needed("portal");
     String name = storage.needed("target");
     if (!portal.matches("[A-Za-z0-9_\\[][A-Za-z0-9_.:\\[\\]-]{0,254}")) {
-      throw refused(storage, portal, () -> "' is not a valid portal: use ADDRESS or ADDRESS:PORT");
+      throw new InvalidInput(
+          Message.of(
+              "storage.iscsi.invalid-portal",
+              "storage '{storage}': '{value}' is not a valid portal: use ADDRESS or ADDRESS:PORT",
+              storage.id(),
+              Quoted.of(portal)));
     }
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9.:_-]{0,222}")) {
-      throw refused(
-          storage, name, () -> "' is not a valid target: see 'pvesm scan iscsi " + portal + "'");
+      throw new InvalidInput(
+          Message.of(
+              "storage.iscsi.invalid-target",
+              "storage '{storage}': '{value}' is not a valid target: see 'pvesm scan iscsi {portal}'",
+              storage.id(),
+              Quoted.of(name),
+              portal));
     }
     return new IscsiTarget(portal, name);
-  }
-
-  private static InvalidInput refused(
-      StorageDefinition storage, String value, Supplier<String> why) {
-    return new InvalidInput("storage '" + storage.id() + "': '" + Quoted.of(value) + why.get());
   }
 
   /** The portal with its port, as open-iscsi writes it. */

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +63,12 @@ record Sessions(ProgramRunner programs, IscsiTarget target) {
       }
     }
     if (!usable && listed("session").isEmpty()) { // a concurrent call may have logged in first
-      throw new IOException(
-          "cannot log in to iSCSI target '" + target.name() + "': " + String.join("; ", errors));
+      throw new ExplainedIoException(
+          Message.of(
+              "storage.iscsi.login-failed",
+              "cannot log in to iSCSI target '{target}': {errors}",
+              target.name(),
+              String.join("; ", errors)));
     }
     errors.forEach(
         error -> LOG.warn("a path to iSCSI target '{}' is down: {}", target.name(), error));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ReadLimit;
@@ -51,7 +52,7 @@ public final class NfsStorage implements ImageStorage {
     directory = definition.needed("export");
     layout = DirectoryLayout.with(definition.option("content-dirs").orElse(""));
     if (!PLACE.matcher(server + ":" + directory).matches()) {
-      throw unmounted("this server or export name");
+      throw unmounted(Message.of("storage.nfs.for-name", "this server or export name"));
     }
   }
 
@@ -65,13 +66,13 @@ public final class NfsStorage implements ImageStorage {
         && Libnfs.isInstalled();
   }
 
-  private InvalidInput unmounted(String what) {
+  private InvalidInput unmounted(Message what) {
     return new InvalidInput(
-        "storage '"
-            + id
-            + "' must be mounted for "
-            + what
-            + ", but this node's kernel has no NFS support: use a kernel with NFS");
+        Message.of(
+            "storage.nfs.needs-mount",
+            "storage '{storage}' must be mounted for {purpose}, but this node's kernel has no NFS support: use a kernel with NFS",
+            id,
+            what));
   }
 
   private <T> T there(NfsExport.Work<T> work) throws IOException {
@@ -80,7 +81,8 @@ public final class NfsStorage implements ImageStorage {
 
   @Override
   public Path path(VolumeId volume) {
-    throw unmounted("this operation on '" + volume + "'");
+    throw unmounted(
+        Message.of("storage.nfs.for-operation", "this operation on '{volume}'", volume));
   }
 
   @Override
@@ -281,7 +283,8 @@ public final class NfsStorage implements ImageStorage {
   @Override
   public void free(VolumeId volume) throws IOException {
     if (volume.owner().isEmpty()) {
-      throw new InvalidInput("volume '" + volume + "' is not a guest's disk");
+      throw new InvalidInput(
+          Message.of("volume.not-a-guest-disk", "volume '{volume}' is not a guest's disk", volume));
     }
     there(
         export -> {
@@ -303,7 +306,7 @@ public final class NfsStorage implements ImageStorage {
 
   @Override
   public Volume link(VolumeId base, VmId vmid, NameClaim claim) {
-    throw unmounted("linked clones");
+    throw unmounted(Message.of("storage.nfs.for-clones", "linked clones"));
   }
 
   @Override

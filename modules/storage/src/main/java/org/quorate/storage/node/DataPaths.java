@@ -14,12 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.ProbeRequests;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 import org.quorate.storage.process.BoundedQueries;
 
 /**
@@ -37,7 +39,7 @@ final class DataPaths {
   /** After a late success, silence is no fault for this long, or until a timely answer. */
   private static final Duration SLOW_VALID = Duration.ofMinutes(2);
 
-  static final Reachability SLOW = Reachability.unknown("it is slow");
+  static final Reachability SLOW = Reachability.unknown(Message.of("storage.slow", "it is slow"));
 
   private static final Set<String> BLOCK_TYPES = Set.of("rbd", "lvm", "iscsi");
 
@@ -100,7 +102,7 @@ final class DataPaths {
       Thread.ofVirtual().name("verify-" + storage.id()).start(() -> refresh(storage));
     }
     if (last == null) {
-      return Reachability.unknown("");
+      return Reachability.unknown(Message.EMPTY);
     }
     return last.reachability().state() == Reachability.State.UNREACHABLE
             && succeededAfter(storage, last)
@@ -175,7 +177,14 @@ final class DataPaths {
       found.add(
           read.getValue()
               .get()
-              .orElseGet(() -> silent(read.getKey(), "'" + read.getKey() + "' is not responding")));
+              .orElseGet(
+                  () ->
+                      silent(
+                          read.getKey(),
+                          Message.of(
+                              "storage.device-silent",
+                              "'{device}' is not responding",
+                              read.getKey()))));
     }
     return Reachability.ofDevices(found);
   }
@@ -192,7 +201,7 @@ final class DataPaths {
     return found;
   }
 
-  private Reachability silent(Object probed, String reason) {
+  private Reachability silent(Object probed, Message reason) {
     return slowNanos.containsKey(probed) ? SLOW : Reachability.unreachable(reason);
   }
 
@@ -204,11 +213,9 @@ final class DataPaths {
           : new Reached(Reachability.REACHABLE, storage.verifyDataPath());
     } catch (IOException | UncheckedIOException failed) {
       return new Reached(
-          Reachability.ofError(
-              ErrorText.describe(failed).replace("storage '" + definition.id() + "': ", "")),
-          List.of());
+          Reachability.ofError(StorageUnavailable.reason(definition.id(), failed)), List.of());
     } catch (InvalidInput misconfigured) { // which harms no running guest
-      return new Reached(Reachability.unknown(ErrorText.describe(misconfigured)), List.of());
+      return new Reached(Reachability.unknown(ErrorText.message(misconfigured)), List.of());
     }
   }
 
@@ -217,7 +224,7 @@ final class DataPaths {
       ProbeRequests.read(device);
       return Reachability.REACHABLE;
     } catch (IOException failed) {
-      return Reachability.ofError(ErrorText.describe(failed));
+      return Reachability.ofError(ErrorText.message(failed));
     }
   }
 }

@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.stream.StreamSupport;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.model.process.ProbeRequests;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 
 /**
  * A node's file on a shared directory storage. Only a write shows that guests can write: statfs(2)
@@ -35,19 +38,25 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
    */
   Reachability verify(Storage.Space space) throws IOException {
     if (space.total() == 0) {
-      return Reachability.unreachable("directory '" + storage.directory() + "' does not exist");
+      return Reachability.unreachable(StorageUnavailable.noDirectory(storage.directory()));
     }
     try {
       ProbeRequests.write(path(), BYTES);
     } catch (IOException failed) {
-      String why = "a test write failed: " + ErrorText.describe(failed);
+      Message why =
+          Message.of(
+              "storage.test-write-failed",
+              "a test write failed: {cause}",
+              ErrorText.message(failed));
       if (space.available() < FULL_BYTES
-          || why.contains("No space left")
-          || why.contains("quota exceeded")) {
-        return Reachability.unknown("it is full"); // which no relocation would change
+          || why.text().contains("No space left")
+          || why.text().contains("quota exceeded")) {
+        return Reachability.unknown(
+            Message.of(
+                "storage.test-write-no-space", "it is full")); // which no relocation would change
       }
-      if (!isRefusal(why)) {
-        throw new IOException(why, failed);
+      if (!isRefusal(why.text())) {
+        throw new ExplainedIoException(why, failed);
       }
       if (!Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
         return refusesNewFiles() ? Reachability.unreachable(why) : Reachability.unknown(why);
@@ -58,8 +67,10 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
     return isKnownToBeMounted() || othersHaveWritten()
         ? Reachability.REACHABLE
         : Reachability.unknown(
-            "no other node has written to '%s'. Mount the storage there, and set is_mountpoint"
-                .formatted(storage.directory()));
+            Message.of(
+                "storage.maybe-unmounted",
+                "no other node has written to '{directory}'. Mount the storage there, and set is_mountpoint",
+                storage.directory()));
   }
 
   private static boolean isRefusal(String error) {

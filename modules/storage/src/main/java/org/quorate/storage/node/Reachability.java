@@ -2,14 +2,15 @@ package org.quorate.storage.node;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 
 /**
  * Whether this node reaches the data of a storage.
  *
  * @param reason empty if it does, or if no check has ended yet
  */
-record Reachability(State state, String reason) {
-  static final Reachability REACHABLE = new Reachability(State.REACHABLE, "");
+record Reachability(State state, Message reason) {
+  static final Reachability REACHABLE = new Reachability(State.REACHABLE, Message.EMPTY);
 
   /** Errors of the check's own programs, configuration and resources. */
   private static final Pattern CHECK_FAILURE =
@@ -32,11 +33,11 @@ record Reachability(State state, String reason) {
     UNKNOWN
   }
 
-  static Reachability unreachable(String reason) {
+  static Reachability unreachable(Message reason) {
     return new Reachability(State.UNREACHABLE, reason);
   }
 
-  static Reachability unknown(String reason) {
+  static Reachability unknown(Message reason) {
     return new Reachability(State.UNKNOWN, reason);
   }
 
@@ -53,16 +54,20 @@ record Reachability(State state, String reason) {
             .filter(one -> one.state() == State.UNKNOWN)
             .findFirst()
             .orElse(failed.getFirst())
-        : unknown("only some of its devices work: " + failed.getFirst().reason());
+        : unknown(
+            Message.of(
+                "storage.some-devices",
+                "only some of its devices work: {reason}",
+                failed.getFirst().reason()));
   }
 
   /** For a failed check. Guests are stopped for a fault, so an unfamiliar error is none. */
-  static Reachability ofError(String message) {
-    return OUTAGE.matcher(message).find() ? ofAbsence(message) : unknown(message);
+  static Reachability ofError(Message message) {
+    return OUTAGE.matcher(message.text()).find() ? ofAbsence(message) : unknown(message);
   }
 
   /** For a storage that is unavailable, unless the reason lies in the query itself. */
-  static Reachability ofAbsence(String reason) {
-    return CHECK_FAILURE.matcher(reason).find() ? unknown(reason) : unreachable(reason);
+  static Reachability ofAbsence(Message reason) {
+    return CHECK_FAILURE.matcher(reason.text()).find() ? unknown(reason) : unreachable(reason);
   }
 }

@@ -9,10 +9,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.StorageId;
-import org.quorate.model.io.ErrorText;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 
 /**
  * Polls the usage of storages. Each is queried in its own thread, so a hung storage blocks neither
@@ -36,7 +37,7 @@ public final class StorageCapacities {
   /** A reason is published to all nodes with every status. */
   private static final int REASON_MAX = 200;
 
-  static final String SILENT = "it is not responding";
+  static final Message SILENT = Message.of("storage.silent", "it is not responding");
 
   /** Queries a storage. */
   public interface Source {
@@ -63,7 +64,7 @@ public final class StorageCapacities {
   private final Map<StorageId, Long> tookNanos = new ConcurrentHashMap<>();
 
   /** Why each storage's last query found no space; set and removed by the query threads. */
-  private final Map<StorageId, String> failures = new ConcurrentHashMap<>();
+  private final Map<StorageId, Message> failures = new ConcurrentHashMap<>();
 
   private final Map<StorageId, Reading> readings = new ConcurrentHashMap<>();
 
@@ -110,11 +111,11 @@ public final class StorageCapacities {
   }
 
   /** Why an unavailable storage is unavailable. */
-  public String reason(StorageId storage) {
-    String failure = failures.getOrDefault(storage, SILENT);
-    String name = "storage '" + storage + "': ";
-    String reason = failure.startsWith(name) ? failure.substring(name.length()) : failure;
-    return reason.substring(0, Math.min(reason.length(), REASON_MAX));
+  public Message reason(StorageId storage) {
+    Message reason = failures.getOrDefault(storage, SILENT);
+    return reason.text().length() <= REASON_MAX
+        ? reason
+        : Message.verbatim(reason.text().substring(0, REASON_MAX));
   }
 
   private Reading ask(StorageDefinition storage, @Nullable Reading last) {
@@ -133,11 +134,15 @@ public final class StorageCapacities {
                   seen.put(storage.id(), System.nanoTime());
                   failures.remove(storage.id());
                 } else {
-                  failures.put(storage.id(), "its pool, volume group or device was not found");
+                  failures.put(
+                      storage.id(),
+                      Message.of(
+                          "storage.pool-not-found",
+                          "its pool, volume group or device was not found"));
                 }
                 space.complete(answer);
               } catch (IOException | RuntimeException failed) {
-                failures.put(storage.id(), ErrorText.describe(failed));
+                failures.put(storage.id(), StorageUnavailable.reason(storage.id(), failed));
                 space.completeExceptionally(failed);
               }
             });

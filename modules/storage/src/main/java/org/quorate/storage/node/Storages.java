@@ -18,6 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.tree.Mount;
@@ -32,6 +33,7 @@ import org.quorate.storage.Storage;
 import org.quorate.storage.StorageConfig;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeChanges;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.VolumeSnapshots;
@@ -159,9 +161,10 @@ public final class Storages {
   private void claimUnused(VolumeId id, NameClaim claim) throws IOException {
     if (definition(id.storage()).offersLuns()) {
       throw new InvalidInput(
-          "cannot create a volume on storage '"
-              + id.storage()
-              + "', which only offers existing LUNs: choose another storage");
+          Message.of(
+              "storage.luns-only",
+              "cannot create a volume on storage '{storage}', which only offers existing LUNs: choose another storage",
+              id.storage()));
     }
     if (find(id).isPresent()
         || reservedNames(id.storage()).contains(id.name())
@@ -179,7 +182,12 @@ public final class Storages {
       throws IOException, InterruptedException {
     requireContainers(volume.storage());
     VmId owner =
-        volume.owner().orElseThrow(() -> new InvalidInput("'" + volume + "' has no owner"));
+        volume
+            .owner()
+            .orElseThrow(
+                () ->
+                    new InvalidInput(
+                        Message.of("volume.no-owner", "'{volume}' has no owner", volume)));
     String name = volume.name().replaceFirst(".*/", "").replaceFirst("\\.(raw|subvol)$", "");
     return storage(volume.storage()).create(owner, name, DirectoryLayout.format(volume), size);
   }
@@ -197,8 +205,11 @@ public final class Storages {
     }
     if (size.bytes() == 0) {
       throw new InvalidInput(
-          "storage '%s' of type '%s' cannot hold a volume without a size: specify one, such as %s:8"
-              .formatted(storage, definition.type(), storage));
+          Message.of(
+              "storage.size-required",
+              "storage '{storage}' of type '{type}' cannot hold a volume without a size: specify one, such as {storage}:8",
+              storage,
+              definition.type()));
     }
     return DiskFormat.RAW;
   }
@@ -212,17 +223,21 @@ public final class Storages {
     StorageDefinition definition = definition(storage);
     if (!definition.holdsContainers()) {
       throw new InvalidInput(
-          "storage '%s' is not configured for content type 'rootdir': add it with 'pvesm set %s --content', or use another storage"
-              .formatted(storage, storage));
+          Message.of(
+              "storage.no-rootdir",
+              "storage '{storage}' is not configured for content type 'rootdir': add it with 'pvesm set {storage} --content', or use another storage",
+              storage));
     }
     if (definition.offersLuns() || NfsStorage.isNeeded(definition)) {
       throw new InvalidInput(
-          "storage '%s' cannot hold container volumes: %s"
-              .formatted(
-                  storage,
-                  definition.offersLuns()
-                      ? "create an LVM storage on its LUN"
-                      : "this node's kernel cannot mount NFS"));
+          Message.of(
+              "storage.no-containers",
+              "storage '{storage}' cannot hold container volumes: {why}",
+              storage,
+              definition.offersLuns()
+                  ? Message.of("storage.remedy.lvm-on-lun", "create an LVM storage on its LUN")
+                  : Message.of(
+                      "storage.nfs.no-kernel-support", "this node's kernel cannot mount NFS")));
     }
   }
 
@@ -236,7 +251,10 @@ public final class Storages {
       throws IOException, InterruptedException {
     if (volume.content() != Content.IMAGES || DirectoryLayout.format(volume) == DiskFormat.QCOW2) {
       throw new InvalidInput(
-          "'" + volume + "' cannot be a container's volume: use a raw image or a subvolume");
+          Message.of(
+              "volume.not-for-containers",
+              "'{volume}' cannot be a container's volume: use a raw image or a subvolume",
+              volume));
     }
     return storage(volume.storage()).mountSource(volume, snapshot);
   }
@@ -251,7 +269,11 @@ public final class Storages {
       throws IOException, InterruptedException {
     requireContainers(base.storage());
     if (!linksContainerVolume(base)) {
-      throw new InvalidInput("'" + base + "' does not support linked clones: make a full clone");
+      throw new InvalidInput(
+          Message.of(
+              "volume.no-linked-clones",
+              "'{base}' does not support linked clones: make a full clone",
+              base));
     }
     return storage(base.storage()).link(base, vmid, unreferenced(vmid, claim));
   }
@@ -410,7 +432,7 @@ public final class Storages {
   }
 
   private void free(VolumeId volume, Predicate<Reference> exempt) throws IOException {
-    guard().require("free", volume, exempt);
+    guard().require(VolumeAction.FREE, volume, exempt);
     storage(volume.storage()).free(volume);
   }
 
@@ -421,11 +443,14 @@ public final class Storages {
    * @throws InvalidInput with the reason
    */
   public void requireFreeable(VolumeId volume) throws IOException {
-    guard().require("free", volume, VolumeGuard.NO_EXEMPTION);
+    guard().require(VolumeAction.FREE, volume, VolumeGuard.NO_EXEMPTION);
     if (VolumeUsage.hasProtectedOwner(etcPve.resolve("nodes"), volume)) {
       throw new InvalidInput(
-          "VM %s is protected: set its option 'protection' to 0 to remove its disk '%s'"
-              .formatted(volume.owner().orElseThrow(), volume));
+          Message.of(
+              "volume.owner-protected",
+              "VM {owner} is protected: set its option 'protection' to 0 to remove its disk '{volume}'",
+              volume.owner().orElseThrow(),
+              volume));
     }
   }
 
@@ -433,10 +458,10 @@ public final class Storages {
    * The same check for a caller that is about to overwrite, move or free a guest's volume, while
    * that guest's configuration may still name it by this id.
    *
-   * @param action a verb for the message, {@code overwrite}
    * @throws InvalidInput with the reason
    */
-  public void requireExclusive(String action, VolumeId volume, VmId guest) throws IOException {
+  public void requireExclusive(VolumeAction action, VolumeId volume, VmId guest)
+      throws IOException {
     guard().require(action, volume, VolumeUsage.literally(guest, volume));
   }
 
@@ -462,8 +487,12 @@ public final class Storages {
             .map(Volume::id)
             .noneMatch(volume::isSameAs)) {
       throw new InvalidInput(
-          "volume '%s' is not a linked clone of '%s': use the ID that 'pvesm list %s' shows"
-              .formatted(volume.own(), base.get(), volume.storage()));
+          Message.of(
+              "volume.wrong-base",
+              "volume '{volume}' is not a linked clone of '{base}': use the ID that 'pvesm list {storage}' shows",
+              volume.own(),
+              base.get(),
+              volume.storage()));
     }
   }
 
@@ -574,7 +603,7 @@ public final class Storages {
   /** As {@link Storage#give}. */
   public Volume give(VolumeId disk, VmId to, NameClaim claim)
       throws IOException, InterruptedException {
-    guard().require("reassign", disk, VolumeGuard.NO_EXEMPTION);
+    guard().require(VolumeAction.REASSIGN, disk, VolumeGuard.NO_EXEMPTION);
     new VolumeChains(this).require(VolumeChains.Operation.REASSIGN, disk);
     return storage(disk.storage()).give(disk, to, unreferenced(to, claim));
   }
@@ -589,7 +618,8 @@ public final class Storages {
   /** Renames a disk on its storage; succeeds if it already has the new name. */
   public Volume renamed(VolumeId from, VolumeId to) throws IOException {
     if (!from.storage().equals(to.storage())) {
-      throw new InvalidInput("cannot rename '" + from + "' to '" + to + "'");
+      throw new InvalidInput(
+          Message.of("volume.cannot-rename", "cannot rename '{from}' to '{to}'", from, to));
     }
     if (!from.equals(to)) {
       guard().requireRenamable(from);
@@ -620,12 +650,17 @@ public final class Storages {
     StorageDefinition definition = definition(storage);
     if (!hasFiles(definition)) {
       throw new InvalidInput(
-          "storage '"
-              + storage
-              + "' of type '"
-              + definition.type()
-              + "' supports only disk images"
-              + (definition.isDirectory() ? " on a node whose kernel cannot mount it" : ""));
+          definition.isDirectory()
+              ? Message.of(
+                  "storage.disks-only-unmounted",
+                  "storage '{storage}' of type '{type}' supports only disk images on a node whose kernel cannot mount it",
+                  storage,
+                  definition.type())
+              : Message.of(
+                  "storage.disks-only",
+                  "storage '{storage}' of type '{type}' supports only disk images",
+                  storage,
+                  definition.type()));
     }
     mounts.require(definition);
     return new DirectoryFiles(definition, node, guard()::requireNoDisk);
@@ -639,14 +674,19 @@ public final class Storages {
   public DirectoryFiles dumpDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new InvalidInput(
-          "dumpdir: directory '%s' does not exist on node '%s': create or mount it"
-              .formatted(directory, node));
+          Message.of(
+              "backup.dumpdir-missing",
+              "dumpdir: directory '{directory}' does not exist on node '{node}': create or mount it",
+              directory,
+              node));
     }
     Path real = directory.toRealPath();
     if (Files.exists(etcPve) && real.startsWith(etcPve.toRealPath())) {
       throw new InvalidInput(
-          "dumpdir: '%s' is in the cluster file system, which cannot hold backups: use another directory"
-              .formatted(directory));
+          Message.of(
+              "backup.dumpdir-in-cluster-fs",
+              "dumpdir: '{directory}' is in the cluster file system, which cannot hold backups: use another directory",
+              directory));
     }
     return DirectoryFiles.ofDumpDirectory(real, node);
   }
@@ -662,8 +702,12 @@ public final class Storages {
     }
     createBasePath(definition);
     if (storage(definition).space().total() == 0) {
-      throw new IOException(
-          "storage '" + definition.id() + "' is not online on node '" + node + "'");
+      throw new ExplainedIoException(
+          Message.of(
+              "storage.offline",
+              "storage '{storage}' is not online on node '{node}'",
+              definition.id(),
+              node));
     }
   }
 
@@ -769,8 +813,11 @@ public final class Storages {
     }
   }
 
-  static String noImages(StorageId storage) {
-    return "storage '" + storage + "' is not configured for content type 'images'";
+  static Message noImages(StorageId storage) {
+    return Message.of(
+        "storage.no-images",
+        "storage '{storage}' is not configured for content type 'images'",
+        storage);
   }
 
   /** Makes an existing volume usable at its path. */

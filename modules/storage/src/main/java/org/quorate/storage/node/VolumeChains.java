@@ -3,9 +3,11 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.directory.DirectoryStorage;
 
@@ -26,24 +28,24 @@ public record VolumeChains(Storages storages) {
 
   /** What is refused. */
   public enum Operation {
-    BACK_UP("back up", true),
-    RESIZE("resize", true),
-    MOVE_RUNNING("move a running VM's disk", true),
-    CLONE_RUNNING("clone a running VM's disk", true),
-    SNAPSHOT("take a snapshot of", false),
-    ROLL_BACK("roll back", false),
-    DELETE_SNAPSHOT("delete a snapshot of", false),
-    CLONE_SNAPSHOT("clone a snapshot of", false),
-    TEMPLATE("make a template of", false),
-    REASSIGN("reassign", false),
-    REPLICATE("replicate", false),
-    MIGRATE("migrate the local disk", false);
+    BACK_UP(VolumeAction.BACK_UP, true),
+    RESIZE(VolumeAction.RESIZE, true),
+    MOVE_RUNNING(VolumeAction.MOVE_RUNNING, true),
+    CLONE_RUNNING(VolumeAction.CLONE_RUNNING, true),
+    SNAPSHOT(VolumeAction.SNAPSHOT, false),
+    ROLL_BACK(VolumeAction.ROLL_BACK, false),
+    DELETE_SNAPSHOT(VolumeAction.DELETE_SNAPSHOT, false),
+    CLONE_SNAPSHOT(VolumeAction.CLONE_SNAPSHOT, false),
+    TEMPLATE(VolumeAction.TEMPLATE, false),
+    REASSIGN(VolumeAction.REASSIGN, false),
+    REPLICATE(VolumeAction.REPLICATE, false),
+    MIGRATE(VolumeAction.MIGRATE_LOCAL, false);
 
-    private final String verb;
+    private final VolumeAction action;
     private final boolean worksOnFiles;
 
-    Operation(String verb, boolean worksOnFiles) {
-      this.verb = verb;
+    Operation(VolumeAction action, boolean worksOnFiles) {
+      this.action = action;
       this.worksOnFiles = worksOnFiles;
     }
   }
@@ -75,16 +77,20 @@ public record VolumeChains(Storages storages) {
       return;
     }
     throw new InvalidInput(
-        ("cannot %s '%s': this operation is not supported for %s created by Proxmox VE"
-                + " (snapshot-as-volume-chain). %s")
-            .formatted(
-                operation.verb,
-                volume,
-                kind.get() == Kind.DEVICES ? "a qcow2 volume on LVM" : "a volume chain",
-                operation == Operation.DELETE_SNAPSHOT
-                    ? "Use --force to remove the snapshot from the configuration only; its"
-                        + " volume is freed with the disk"
-                    : "Shut the VM down and move the disk to another storage or format with 'qm disk"
-                        + " move'; its snapshots are not copied"));
+        Message.of(
+            "volume.chain.unsupported",
+            "cannot {action} '{volume}': this operation is not supported for {kind} created by Proxmox VE (snapshot-as-volume-chain). {remedy}",
+            operation.action.verb(),
+            volume,
+            kind.get() == Kind.DEVICES
+                ? Message.of("volume.chain.on-lvm", "a qcow2 volume on LVM")
+                : Message.of("volume.chain.of-files", "a volume chain"),
+            operation == Operation.DELETE_SNAPSHOT
+                ? Message.of(
+                    "volume.chain.force",
+                    "Use --force to remove the snapshot from the configuration only; its volume is freed with the disk")
+                : Message.of(
+                    "volume.chain.move",
+                    "Shut the VM down and move the disk to another storage or format with 'qm disk move'; its snapshots are not copied")));
   }
 }

@@ -9,6 +9,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.iscsi.LunName;
 import org.quorate.storage.usage.Reference;
@@ -21,16 +22,23 @@ record VolumeGuard(Storages storages) {
   /** The owner's configuration gets the new name from the caller; no other reference does. */
   void requireRenamable(VolumeId volume) throws IOException {
     require(
-        "rename",
+        VolumeAction.RENAME,
         volume,
         volume.owner().map(owner -> VolumeUsage.literally(owner, volume)).orElse(NO_EXEMPTION));
   }
 
-  void require(String action, VolumeId volume, Predicate<Reference> exempt) throws IOException {
+  void require(VolumeAction action, VolumeId volume, Predicate<Reference> exempt)
+      throws IOException {
     requireNoNeed(volume);
-    Optional<String> why = refusal(volume, exempt);
+    Optional<Message> why = refusal(volume, exempt);
     if (why.isPresent()) {
-      throw new InvalidInput("cannot " + action + " '" + volume + "': " + why.get());
+      throw new InvalidInput(
+          Message.of(
+              "volume.action-refused",
+              "cannot {action} '{volume}': {why}",
+              action.verb(),
+              volume,
+              why.get()));
     }
   }
 
@@ -39,8 +47,11 @@ record VolumeGuard(Storages storages) {
     Optional<Reference> user = storages.usage().first(file, Reference::isMedium);
     if (user.isPresent()) {
       throw new InvalidInput(
-          "cannot remove or replace '%s': it is in use as %s; remove it from that VM first"
-              .formatted(file, user.get()));
+          Message.of(
+              "volume.file-in-use",
+              "cannot remove or replace '{file}': it is in use as {user}; remove it from that VM first",
+              file,
+              user.get().message()));
     }
   }
 
@@ -51,8 +62,11 @@ record VolumeGuard(Storages storages) {
     for (StorageDefinition group : storages.config().storages()) {
       if (group.option("base").isPresent() && isSameLun(group.option("base").get(), volume)) {
         throw new InvalidInput(
-            "'%s' is the base volume of storage '%s' and cannot be a VM's disk: allocate the disk on '%s'"
-                .formatted(volume, group.id(), group.id()));
+            Message.of(
+                "volume.base-of-storage",
+                "'{volume}' is the base volume of storage '{storage}' and cannot be a VM's disk: allocate the disk on '{storage}'",
+                volume,
+                group.id()));
       }
     }
   }
@@ -80,16 +94,21 @@ record VolumeGuard(Storages storages) {
   }
 
   /** Why the volume must keep its name and content; empty when nobody else depends on it. */
-  private Optional<String> refusal(VolumeId volume, Predicate<Reference> exempt)
+  private Optional<Message> refusal(VolumeId volume, Predicate<Reference> exempt)
       throws IOException {
     StorageDefinition definition = storages.definition(volume.storage());
     var mounted = storages.storage(definition); // so that paths can be compared
-    Optional<String> why =
+    Optional<Message> why =
         definition.holdsVolumes()
             ? storages
                 .usage()
                 .first(volume, exempt)
-                .map(user -> "it is in use as " + user + "; remove it from that VM first")
+                .map(
+                    user ->
+                        Message.of(
+                            "volume.referenced",
+                            "it is in use as {user}; remove it from that VM first",
+                            user.message()))
             : Optional.of(Storages.noImages(definition.id()));
     return why.isPresent() && storages.mayExist(volume) ? why : Optional.empty();
   }

@@ -2,6 +2,7 @@ package org.quorate.storage.node;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -35,14 +36,19 @@ public final class VolumeRemoval {
     Optional<VmId> user = uses.user(volume);
     if (user.isPresent() && (file || !storages.usage().of(volume).isEmpty())) {
       throw new Refused(
-          "'%s' is a disk of VM %s: remove it with 'qm disk unlink %s --idlist DISK --force'"
-              .formatted(volume, user.get(), user.get()));
+          Message.of(
+              "volume.disk-of-vm",
+              "'{volume}' is a disk of VM {vmid}: remove it with 'qm disk unlink {vmid} --idlist DISK --force'",
+              volume,
+              user.get()));
     }
     if (user.isPresent() && !force) {
       throw new Refused(
-          ("'%s' is a disk of VM %s on another node. If this volume is a replica, use 'pvesr"
-                  + " delete'. If it is a stale copy, and the nodes do not share this storage, add --force 1")
-              .formatted(volume, user.get()));
+          Message.of(
+              "volume.disk-of-remote-vm",
+              "'{volume}' is a disk of VM {vmid} on another node. If this volume is a replica, use 'pvesr delete'. If it is a stale copy, and the nodes do not share this storage, add --force 1",
+              volume,
+              user.get()));
     }
     if (file) {
       storages.files(volume.storage()).requireRemovable(volume);

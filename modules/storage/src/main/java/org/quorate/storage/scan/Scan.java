@@ -9,9 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.storage.block.ProgramRunner;
 
 /** Scans the host and remote servers with their standard tools. Each result is a list of rows. */
@@ -32,7 +34,11 @@ public final class Scan {
   /** Validates a host name or address for use as an argument. */
   private static String host(String server) {
     if (!server.matches(HOST)) {
-      throw new InvalidInput("'" + Quoted.of(server) + "' is not a valid host name or address");
+      throw new InvalidInput(
+          Message.of(
+              "storage.scan.invalid-server",
+              "'{server}' is not a valid host name or address",
+              Quoted.of(server)));
     }
     return server;
   }
@@ -42,12 +48,12 @@ public final class Scan {
       return programs.run(argv);
     } catch (IOException failed) {
       throw isMissing(failed)
-          ? new IOException(
-              "'"
-                  + argv.getFirst()
-                  + "' is not installed on this node: install the package '"
-                  + from
-                  + "'",
+          ? new ExplainedIoException(
+              Message.of(
+                  "storage.scan.not-installed",
+                  "'{program}' is not installed on this node: install the package '{package}'",
+                  argv.getFirst(),
+                  from),
               failed)
           : failed;
     }
@@ -120,7 +126,11 @@ public final class Scan {
   /** The thin pools of a volume group. */
   public List<Map<String, Object>> lvmThin(String group) throws IOException {
     if (!group.matches("[A-Za-z0-9+_.][A-Za-z0-9+_.-]{0,126}")) {
-      throw new InvalidInput("'" + Quoted.of(group) + "' is not a valid volume group name");
+      throw new InvalidInput(
+          Message.of(
+              "storage.scan.invalid-group",
+              "'{group}' is not a valid volume group name",
+              Quoted.of(group)));
     }
     List<Map<String, Object>> rows = new ArrayList<>();
     for (String line : lvm("lvs", "lv_name,lv_layout", group)) {

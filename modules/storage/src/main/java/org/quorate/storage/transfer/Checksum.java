@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /** The expected checksum of a file, as given by its publisher. */
@@ -58,13 +59,12 @@ public final class Checksum {
       String found = HexFormat.of().formatHex(digest.digest());
       if (!found.equals(wanted)) {
         throw new Refused(
-            "checksum mismatch: got '"
-                + found
-                + "' != expect '"
-                + wanted
-                + "' ("
-                + algorithm
-                + ")");
+            Message.of(
+                "download.checksum-mismatch",
+                "checksum mismatch: got '{found}' != expect '{wanted}' ({algorithm})",
+                found,
+                wanted,
+                algorithm));
       }
     }
   }

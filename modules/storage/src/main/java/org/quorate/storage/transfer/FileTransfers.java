@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.storage.Content;
 import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeId;
@@ -140,19 +142,21 @@ public final class FileTransfers {
 
   private static void requireRoom(long bytes, long room) throws IOException {
     if (bytes > room) {
-      throw new IOException(
-          "the storage has only "
-              + (room >> 20)
-              + " MiB of free space: free up space, or use another storage");
+      throw new ExplainedIoException(
+          Message.of(
+              "storage.too-little-space",
+              "the storage has only {free} MiB of free space: free up space, or use another storage",
+              (room >> 20)));
     }
   }
 
   private static void requireNew(PartialFile file) {
     if (file.replaces()) {
       throw new Refused(
-          "refusing to override existing file '"
-              + file.id()
-              + "': it already exists; remove it first, or choose another name");
+          Message.of(
+              "volume.file-exists",
+              "refusing to override existing file '{volume}': it already exists; remove it first, or choose another name",
+              file.id()));
     }
   }
 }

@@ -3,6 +3,7 @@ package org.quorate.storage.usage;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.OptionLine;
@@ -46,14 +47,30 @@ public record Reference(
   }
 
   /** For messages: {@code scsi0 of VM 100 in snapshot 'before' ('local:100/vm-100-disk-0.raw')}. */
+  public Message message() {
+    return switch (section) {
+      case "" ->
+          Message.of("volume.user.current", "{key} of VM {vmid} ('{target}')", key, guest, target);
+      case "PENDING" ->
+          Message.of(
+              "volume.user.pending",
+              "{key} of VM {vmid} in its pending changes ('{target}')",
+              key,
+              guest,
+              target);
+      default ->
+          Message.of(
+              "volume.user.snapshot",
+              "{key} of VM {vmid} in snapshot '{snapshot}' ('{target}')",
+              key,
+              guest,
+              section,
+              target);
+    };
+  }
+
   @Override
   public String toString() {
-    String where =
-        switch (section) {
-          case "" -> "";
-          case "PENDING" -> " in its pending changes";
-          default -> " in snapshot '" + section + "'";
-        };
-    return key + " of VM " + guest + where + " ('" + target + "')";
+    return message().text();
   }
 }

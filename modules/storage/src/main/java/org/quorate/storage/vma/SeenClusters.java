@@ -3,6 +3,7 @@ package org.quorate.storage.vma;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -39,18 +40,26 @@ final class SeenClusters {
 
   void add(VmaDevice device, long cluster) throws Malformed {
     if (cluster >= device.clusters()) {
-      throw new Malformed(name(device, cluster) + " lies beyond the device's size");
+      throw new Malformed(
+          Message.of(
+              "vma.cluster-outside",
+              "{cluster} lies beyond the device's size",
+              name(device, cluster)));
     }
     int index = (int) (cluster / REGION_CLUSTERS) * VmaHeader.SLOTS + device.number();
     int bit = (int) (cluster % REGION_CLUSTERS);
     Region region = open.get(index);
     if (region == null ? complete.get(index) : region.seen.get(bit)) {
-      throw new Malformed("it contains " + name(device, cluster) + " twice");
+      throw new Malformed(
+          Message.of(
+              "vma.duplicate-cluster", "it contains {cluster} twice", name(device, cluster)));
     }
     if (region == null) {
       if (open.size() == MAX_OPEN_REGIONS) {
         throw new Malformed(
-            "its clusters are scattered over more than the limit of 16 TiB at the same time");
+            Message.of(
+                "vma.scattered",
+                "its clusters are scattered over more than the limit of 16 TiB at the same time"));
       }
       region = new Region(Math.min(REGION_CLUSTERS, device.clusters() - (cluster - bit)));
       region.seen.set(REGION_CLUSTERS - 1); // sizes the bitmap once; growing would double it
@@ -70,7 +79,8 @@ final class SeenClusters {
     return counts[device.number()];
   }
 
-  private static String name(VmaDevice device, long cluster) {
-    return "cluster " + cluster + " of '" + Quoted.of(device.name()) + "'";
+  private static Message name(VmaDevice device, long cluster) {
+    return Message.of(
+        "vma.cluster", "cluster {cluster} of '{name}'", cluster, Quoted.of(device.name()));
   }
 }

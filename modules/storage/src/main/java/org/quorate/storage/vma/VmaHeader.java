@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.UUID;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.storage.DiskSize;
@@ -71,29 +72,38 @@ public record VmaHeader(
   static int length(byte[] start) throws Malformed {
     ByteBuffer fields = ByteBuffer.wrap(start);
     if (!hasMagic(start)) {
-      throw new Malformed("it does not begin with a VMA header");
+      throw new Malformed(Message.of("vma.no-header", "it does not begin with a VMA header"));
     }
     if (fields.getInt(VERSION_AT) != VERSION) {
       throw new Malformed(
-          "its format version is " + unsigned(fields, VERSION_AT) + ", but only 1 is supported");
+          Message.of(
+              "vma.version",
+              "its format version is {version}, but only 1 is supported",
+              unsigned(fields, VERSION_AT)));
     }
     long length = unsigned(fields, LENGTH_AT);
     if (length < TABLES_END || length > MAX_BYTES || length % SECTOR_BYTES != 0) {
       throw new Malformed(
-          "its header has the invalid length %d (the limit is %d)".formatted(length, MAX_BYTES));
+          Message.of(
+              "vma.header-length",
+              "its header has the invalid length {length} (the limit is {max})",
+              length,
+              MAX_BYTES));
     }
     return (int) length;
   }
 
   static VmaHeader parse(byte[] header) throws Malformed {
     if (!Md5Field.matches(header, CHECKSUM_AT)) {
-      throw new Malformed("its header does not match its checksum");
+      throw new Malformed(
+          Message.of("vma.header-checksum", "its header does not match its checksum"));
     }
     ByteBuffer fields = ByteBuffer.wrap(header);
     long offset = unsigned(fields, BLOBS_OFFSET_AT);
     long length = unsigned(fields, BLOBS_LENGTH_AT);
     if (offset < TABLES_END || offset + length > header.length) {
-      throw new Malformed("the names and files lie outside its header");
+      throw new Malformed(
+          Message.of("vma.files-outside", "the names and files lie outside its header"));
     }
     ByteBuffer blobs = fields.slice((int) offset, (int) length).order(ByteOrder.LITTLE_ENDIAN);
     return new VmaHeader(
@@ -114,10 +124,14 @@ public record VmaHeader(
         byte[] content = blob(blobs, unsigned(fields, FILE_CONTENTS_AT + slot * Integer.BYTES));
         total += content.length;
         if (total > MAX_BYTES) {
-          throw new Malformed("its files exceed the limit of " + MAX_BYTES + " bytes");
+          throw new Malformed(
+              Message.of(
+                  "vma.files-too-large", "its files exceed the limit of {max} bytes", MAX_BYTES));
         }
         if (files.put(name, content) != null) {
-          throw new Malformed("it contains the file '" + Quoted.of(name) + "' twice");
+          throw new Malformed(
+              Message.of(
+                  "vma.duplicate-file", "it contains the file '{name}' twice", Quoted.of(name)));
         }
       }
     }
@@ -135,11 +149,16 @@ public record VmaHeader(
       long bytes = fields.getLong(at + DEVICE_SIZE_AT);
       if (bytes < 0 || bytes > DiskSize.MAX_BYTES) {
         throw new Malformed(
-            "the size of '%s' (%s bytes) exceeds the limit of 128 TiB"
-                .formatted(Quoted.of(name), Long.toUnsignedString(bytes)));
+            Message.of(
+                "vma.device-too-large",
+                "the size of '{name}' ({bytes} bytes) exceeds the limit of 128 TiB",
+                Quoted.of(name),
+                Long.toUnsignedString(bytes)));
       }
       if (devices.stream().anyMatch(other -> other.name().equals(name))) {
-        throw new Malformed("it contains the device '" + Quoted.of(name) + "' twice");
+        throw new Malformed(
+            Message.of(
+                "vma.duplicate-device", "it contains the device '{name}' twice", Quoted.of(name)));
       }
       devices.add(new VmaDevice(number, name, bytes));
     }
@@ -149,7 +168,7 @@ public record VmaHeader(
   private static String name(ByteBuffer blobs, long at) throws Malformed {
     byte[] name = blob(blobs, at);
     if (name.length == 0 || name.length > SLOTS || name[name.length - 1] != 0) {
-      throw new Malformed("its header has an invalid name");
+      throw new Malformed(Message.of("vma.invalid-name", "its header has an invalid name"));
     }
     return new String(name, 0, name.length - 1, StandardCharsets.UTF_8);
   }
@@ -159,7 +178,7 @@ public record VmaHeader(
     if (at == 0
         || start > blobs.limit()
         || start + Short.toUnsignedInt(blobs.getShort((int) at)) > blobs.limit()) {
-      throw new Malformed("a name or file lies outside its header");
+      throw new Malformed(Message.of("vma.file-outside", "a name or file lies outside its header"));
     }
     byte[] content = new byte[Short.toUnsignedInt(blobs.getShort((int) at))];
     blobs.get((int) start, content);
@@ -179,8 +198,11 @@ public record VmaHeader(
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       if (file.getValue().length > MAX_FILE_BYTES) {
         throw new Refused(
-            "cannot write a VMA archive: '%s' exceeds the format's limit of %d bytes. Shorten it, or use the format tar"
-                .formatted(file.getKey(), MAX_FILE_BYTES));
+            Message.of(
+                "archive.vma-file-too-large",
+                "cannot write a VMA archive: '{file}' exceeds the format's limit of {max} bytes. Shorten it, or use the format tar",
+                file.getKey(),
+                MAX_FILE_BYTES));
       }
       tables.putInt(FILE_NAMES_AT + at, append(blobs, terminated(file.getKey())));
       tables.putInt(FILE_CONTENTS_AT + at, append(blobs, file.getValue()));

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 
@@ -49,16 +50,20 @@ public final class VmaReader {
       fill(ByteBuffer.wrap(whole).position(start.length));
       header = VmaHeader.parse(whole);
     } catch (Malformed fault) {
-      throw damaged(name, ErrorText.describe(fault));
+      throw damaged(name, ErrorText.message(fault));
     }
     header.devices().forEach(device -> devices[device.number()] = device);
     clusters = header.devices().stream().mapToLong(VmaDevice::clusters).sum();
   }
 
   /** The error for a fault in an archive. */
-  public static InvalidInput damaged(String name, String why) {
+  public static InvalidInput damaged(String name, Message why) {
     return new InvalidInput(
-        "backup '" + name + "' is damaged: " + why + ". Use another backup or another copy of it");
+        Message.of(
+            "archive.damaged",
+            "backup '{name}' is damaged: {why}. Use another backup or another copy of it",
+            name,
+            why));
   }
 
   public VmaHeader header() {
@@ -90,26 +95,26 @@ public final class VmaReader {
       list(fields, at, into);
       ByteBuffer data = into.room();
       if (data.remaining() / VmaExtent.BLOCK_BYTES != fields.getChar(VmaExtent.BLOCK_COUNT_AT)) {
-        throw faulty(at, "has a wrong block count");
+        throw faulty(at, Message.of("vma.extent.block-count", "has a wrong block count"));
       }
       fill(data);
       return true;
     } catch (Malformed fault) {
-      throw damaged(name, ErrorText.describe(fault));
+      throw damaged(name, ErrorText.message(fault));
     }
   }
 
   private void requireIntact(ByteBuffer fields, long at) throws Malformed {
     if (fields.getInt(0) != VmaExtent.MAGIC) {
-      throw faulty(at, "has no valid header");
+      throw faulty(at, Message.of("vma.extent.header", "has no valid header"));
     }
     if (!Md5Field.matches(fields.array(), VmaExtent.CHECKSUM_AT)) {
-      throw faulty(at, "does not match its checksum");
+      throw faulty(at, Message.of("vma.extent.checksum", "does not match its checksum"));
     }
     UUID id =
         new UUID(fields.getLong(VmaExtent.ID_AT), fields.getLong(VmaExtent.ID_AT + Long.BYTES));
     if (!id.equals(header.id())) {
-      throw faulty(at, "belongs to another archive");
+      throw faulty(at, Message.of("vma.extent.foreign", "belongs to another archive"));
     }
   }
 
@@ -124,7 +129,8 @@ public final class VmaReader {
       }
       VmaDevice device = devices[number];
       if (device == null) {
-        throw faulty(at, "refers to the unknown device " + number);
+        throw faulty(
+            at, Message.of("vma.extent.device", "refers to the unknown device {number}", number));
       }
       long cluster = Integer.toUnsignedLong(fields.getInt(entry + VmaExtent.ENTRY_CLUSTER_AT));
       seen.add(device, cluster);
@@ -132,7 +138,11 @@ public final class VmaReader {
       clustersRead++;
     }
     if (clustersRead == before && ++emptyExtents > MAX_EMPTY_EXTENTS) {
-      throw new Malformed("it exceeds the limit of " + MAX_EMPTY_EXTENTS + " empty extents");
+      throw new Malformed(
+          Message.of(
+              "vma.empty-extents",
+              "it exceeds the limit of {max} empty extents",
+              MAX_EMPTY_EXTENTS));
     }
   }
 
@@ -141,8 +151,12 @@ public final class VmaReader {
       long count = seen.count(device);
       if (count < device.clusters() && !(device.isMemory() && count == 0)) {
         throw new Malformed(
-            "it is truncated or incomplete: it has only %d of the %d clusters of '%s'"
-                .formatted(count, device.clusters(), Quoted.of(device.name())));
+            Message.of(
+                "vma.incomplete",
+                "it is truncated or incomplete: it has only {count} of the {clusters} clusters of '{name}'",
+                count,
+                device.clusters(),
+                Quoted.of(device.name())));
       }
     }
   }
@@ -166,10 +180,12 @@ public final class VmaReader {
   }
 
   private Malformed truncated() {
-    return new Malformed("it is truncated at byte " + position);
+    return new Malformed(
+        Message.of("archive.truncated-at", "it is truncated at byte {offset}", position));
   }
 
-  private static Malformed faulty(long at, String why) {
-    return new Malformed("the extent at byte " + at + " " + why);
+  private static Malformed faulty(long at, Message why) {
+    return new Malformed(
+        Message.of("vma.extent.faulty", "the extent at byte {offset} {why}", at, why));
   }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.ErrorText;
@@ -132,10 +133,12 @@ public record BackupDefaults(
 
   private static void requireUsable(String[] parts) {
     if (parts.length < 2) {
-      throw new InvalidInput("expected 'OPTION: value'");
+      throw new InvalidInput(Message.of("backup.defaults.syntax", "expected 'OPTION: value'"));
     }
     if (NOT_DEFAULTS.contains(parts[0])) {
-      throw new InvalidInput("'" + parts[0] + "' is not supported as a default");
+      throw new InvalidInput(
+          Message.of(
+              "backup.defaults.unsupported", "'{option}' is not supported as a default", parts[0]));
     }
     var valid = BackupRequest.of(Map.of("all", "1", parts[0], parts[1]));
   }

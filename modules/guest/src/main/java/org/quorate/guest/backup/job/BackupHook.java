@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 
@@ -64,10 +66,14 @@ record BackupHook(
   }
 
   /** Why the value of the option is invalid on every node; empty if it is valid. */
-  static Optional<String> refusal(String script) {
+  static Optional<Message> refusal(String script) {
     return script.isEmpty() || script.matches("/\\P{Cntrl}*")
         ? Optional.empty()
-        : Optional.of("script: '" + Quoted.of(script) + "' is not an absolute path");
+        : Optional.of(
+            Message.of(
+                "backup.script-relative",
+                "script: '{script}' is not an absolute path",
+                Quoted.of(script)));
   }
 
   boolean isSet() {
@@ -139,9 +145,9 @@ record BackupHook(
 
   /** Files in /etc/pve cannot be executable, so a script there comes after its interpreter. */
   private List<String> command() throws IOException {
-    Optional<String> refusal = refusal(script);
+    Optional<Message> refusal = refusal(script);
     if (refusal.isPresent()) {
-      throw new IOException(refusal.get());
+      throw new ExplainedIoException(refusal.get());
     }
     List<String> command =
         Files.exists(Path.of(script)) ? List.of(script) : List.of(script.split(" +"));

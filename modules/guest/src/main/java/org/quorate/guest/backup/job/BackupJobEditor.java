@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
@@ -33,7 +34,10 @@ public final class BackupJobEditor {
   public void create(Optional<String> name, Map<String, String> options) {
     String id = name.orElseGet(() -> "backup-" + UUID.randomUUID().toString().substring(0, 13));
     if (!options.containsKey("schedule") && !options.containsKey("starttime")) {
-      throw Refused.parameter("schedule", "A job requires a schedule, such as 'mon..fri 02:00'.");
+      throw Refused.parameter(
+          "schedule",
+          Message.of(
+              "backup.job.no-schedule", "A job requires a schedule, such as 'mon..fri 02:00'."));
     }
     add(changed(Section.of(BackupJobs.TYPE, id), false, options, List.of()));
   }
@@ -43,7 +47,8 @@ public final class BackupJobEditor {
         Optional.empty(),
         config -> {
           if (config.section(job.id()).isPresent()) {
-            throw new Refused("Job '" + job.id() + "' already exists");
+            throw new Refused(
+                Message.of("backup.job.exists", "Job '{id}' already exists", job.id()));
           }
           return config.with(job);
         });
@@ -124,7 +129,7 @@ public final class BackupJobEditor {
     if (job.get("schedule").isPresent()) {
       var readable = CalendarEvent.parse(job.get("schedule").get());
     }
-    Optional<String> fault = fault(job);
+    Optional<Message> fault = fault(job);
     // A fault that the job already had stays a notice, so that it can be mended step by step.
     if (fault.isPresent() && (!exists || Flag.isOn(enabled) || !fault.equals(fault(before)))) {
       throw new InvalidInput(fault.get());
@@ -132,11 +137,11 @@ public final class BackupJobEditor {
     return job;
   }
 
-  private static Optional<String> fault(Section job) {
+  private static Optional<Message> fault(Section job) {
     try {
       return BackupHook.refusal(BackupRequest.of(job.properties()).script());
     } catch (InvalidInput invalid) {
-      return Optional.of(ErrorText.describe(invalid));
+      return Optional.of(ErrorText.message(invalid));
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -139,13 +140,14 @@ public final class BackupJobList {
    */
   static BackupRequest runnable(Section job, BackupDefaults defaults) {
     if (!JobSchedule.isEnabled(job)) {
-      throw new InvalidInput("'enabled' is not 1");
+      throw new InvalidInput(Message.of("backup.job.disabled", "'enabled' is not 1"));
     }
     if (JobSchedule.next(job, LocalDateTime.now(ZoneId.systemDefault())).isEmpty()) {
-      throw new InvalidInput("its schedule is invalid or has no future run");
+      throw new InvalidInput(
+          Message.of("backup.job.never-due", "its schedule is invalid or has no future run"));
     }
     BackupRequest request = BackupRequest.of(job.properties(), defaults);
-    Optional<String> refusal = BackupHook.refusal(request.script());
+    Optional<Message> refusal = BackupHook.refusal(request.script());
     if (refusal.isPresent()) {
       throw new InvalidInput(refusal.get());
     }

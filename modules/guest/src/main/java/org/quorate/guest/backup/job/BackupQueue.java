@@ -38,12 +38,12 @@ final class BackupQueue {
    *
    * @param group equal for jobs that came due together
    */
-  synchronized Place join(String target, Object group) {
+  synchronized Place join(Message target, Object group) {
     return add(new Place(target, group));
   }
 
   /** Takes a place for the calling task. */
-  synchronized Place joinManually(String target) {
+  synchronized Place joinManually(Message target) {
     Place place = new Place(target, new Object());
     if (CurrentTask.upid().filter(task -> task.user().equals(UserId.ROOT.toString())).isPresent()) {
       open.stream().filter(other -> other.inScript).forEach(place.callers::add);
@@ -87,7 +87,7 @@ final class BackupQueue {
 
   /** One run's place. Its fields are guarded by the queue. */
   final class Place implements AutoCloseable {
-    private final String target;
+    private final Message target;
     private final Object group;
 
     /** The runs whose hook scripts may have started this one; each leaves when its script ends. */
@@ -113,7 +113,7 @@ final class BackupQueue {
     /** The guests that its group has ended on its target; counted by {@link #unreserve}. */
     private long groupProgress;
 
-    private Place(String target, Object group) {
+    private Place(Message target, Object group) {
       this.target = target;
       this.group = group;
     }
@@ -176,8 +176,12 @@ final class BackupQueue {
           String running = first().name;
           if (waitedNanos >= limit.toNanos()) {
             throw new Refused(
-                "a node runs one backup to %s at a time, and %s did not finish within %d min: check that task, raise 'lockwait', or run the backups at different times"
-                    .formatted(target, running, limit.toMinutes()));
+                Message.of(
+                    "backup.queue-timeout",
+                    "a node runs one backup to {target} at a time, and {running} did not finish within {minutes} min: check that task, raise 'lockwait', or run the backups at different times",
+                    target,
+                    running,
+                    limit.toMinutes()));
           }
           if (!running.equals(logged)) {
             logged = running;

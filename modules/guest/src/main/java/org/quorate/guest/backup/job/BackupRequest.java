@@ -17,6 +17,7 @@ import org.quorate.guest.ArchiveFormat;
 import org.quorate.guest.FileBackupOptions;
 import org.quorate.guest.GuestWaits;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -98,14 +99,18 @@ public record BackupRequest(
     Map<String, String> options = defaults.under(given);
     if (isSet(options, "stdout", false)) {
       throw new InvalidInput(
-          "stdout: backups require a storage: specify --storage, see 'pvesm status'");
+          Message.of(
+              "backup.stdout",
+              "stdout: backups require a storage: specify --storage, see 'pvesm status'"));
     }
     List<VmId> guests = ids(options.getOrDefault("vmid", ""));
     List<VmId> exclude = ids(options.getOrDefault("exclude", ""));
     String pool = options.getOrDefault("pool", "");
     // vzdump(1): exclude assumes all.
     if (guests.isEmpty() && pool.isEmpty() && exclude.isEmpty() && !isSet(options, "all", false)) {
-      throw new InvalidInput("no guests selected: specify VMIDs, --all 1 or --pool NAME");
+      throw new InvalidInput(
+          Message.of(
+              "backup.no-guests", "no guests selected: specify VMIDs, --all 1 or --pool NAME"));
     }
     List<String> warnings = new ArrayList<>(defaults.warnings());
     List<String> remarks = new ArrayList<>();
@@ -126,7 +131,11 @@ public record BackupRequest(
         options.getOrDefault("script", "").strip(),
         options.getOrDefault("mode", "snapshot").equals("stop"),
         compression(options.getOrDefault("compress", "0")),
-        number("bwlimit", options.getOrDefault("bwlimit", "0"), "KiB/s") * KIB,
+        number(
+                "bwlimit",
+                options.getOrDefault("bwlimit", "0"),
+                Message.of("backup.unit.kib-per-second", "KiB/s"))
+            * KIB,
         files(options),
         ArchiveFormat.parse(options.getOrDefault(ArchiveFormat.OPTION, "tar")),
         retention(options),
@@ -137,7 +146,9 @@ public record BackupRequest(
             Math.min(
                 MAX_WAIT_MINUTES,
                 number(
-                    "stopwait", options.getOrDefault("stopwait", STOP_WAIT_MINUTES), "minutes"))),
+                    "stopwait",
+                    options.getOrDefault("stopwait", STOP_WAIT_MINUTES),
+                    Message.of("backup.unit.minutes", "minutes")))),
         lockWait(options),
         isSet(options, "stop", false),
         BackupRecipients.of(options),
@@ -197,24 +208,34 @@ public record BackupRequest(
       return Optional.empty();
     }
     if (options.containsKey("storage")) {
-      throw new InvalidInput("dumpdir: it cannot be combined with 'storage': remove one of them");
+      throw new InvalidInput(
+          Message.of(
+              "backup.dumpdir-with-storage",
+              "dumpdir: it cannot be combined with 'storage': remove one of them"));
     }
     if (!path.matches("/\\P{Cntrl}*")) {
-      throw new InvalidInput("dumpdir: '" + Quoted.of(path) + "' is not an absolute path");
+      throw new InvalidInput(
+          Message.of(
+              "backup.dumpdir-relative",
+              "dumpdir: '{path}' is not an absolute path",
+              Quoted.of(path)));
     }
     try {
       return Optional.of(Path.of(path));
     } catch (InvalidPathException unencodable) {
       throw new InvalidInput(
-          "dumpdir: '" + Quoted.of(path) + "' is not a valid file name in this node's locale");
+          Message.of(
+              "backup.dumpdir-invalid",
+              "dumpdir: '{path}' is not a valid file name in this node's locale",
+              Quoted.of(path)));
     }
   }
 
   /** The storage or dump directory, as a noun phrase. */
-  String targetName() {
+  Message targetName() {
     return dumpDirectory
-        .map(path -> "directory '" + path.normalize() + "'")
-        .orElse("storage '" + storage + "'");
+        .map(path -> Message.of("backup.target.directory", "directory '{path}'", path.normalize()))
+        .orElse(Message.of("backup.target.storage", "storage '{storage}'", storage));
   }
 
   /** The requested mode, as in vzdump(1). */
@@ -241,7 +262,13 @@ public record BackupRequest(
         .or(
             () ->
                 Optional.ofNullable(options.get("maxfiles"))
-                    .map(count -> "keep-last=" + number("maxfiles", count, "backups")))
+                    .map(
+                        count ->
+                            "keep-last="
+                                + number(
+                                    "maxfiles",
+                                    count,
+                                    Message.of("backup.unit.backups", "backups"))))
         .map(Retention::parse);
   }
 
@@ -278,21 +305,25 @@ public record BackupRequest(
   private StorageDefinition target(StorageConfig storages, boolean mayBeDisabled) {
     StorageDefinition target =
         storages.storage(storage).orElseThrow(() -> new InvalidInput(storages.absence(storage)));
-    String why = "";
+    Message why = Message.EMPTY;
     if (!target.isDirectory()) {
-      why = "storage type '" + target.type() + "' does not support backups";
+      why =
+          Message.of(
+              "backup.target.type",
+              "storage type '{type}' does not support backups",
+              target.type());
     } else if (target.disabled() && !mayBeDisabled) {
-      why = "it is disabled";
+      why = Message.of("backup.target.disabled", "it is disabled");
     } else if (!target.content().contains(Content.BACKUP.word())) {
-      why = "it does not have content type 'backup'";
+      why = Message.of("backup.target.content", "it does not have content type 'backup'");
     }
     if (!why.isEmpty()) {
       throw new InvalidInput(
-          "cannot back up to storage '"
-              + storage
-              + "': "
-              + why
-              + ". Use an enabled directory, NFS, CIFS or CephFS storage with content 'backup'");
+          Message.of(
+              "backup.target.unusable",
+              "cannot back up to storage '{storage}': {why}. Use an enabled directory, NFS, CIFS or CephFS storage with content 'backup'",
+              storage,
+              why));
     }
     return target;
   }
@@ -303,10 +334,15 @@ public record BackupRequest(
   }
 
   /** A job may have been written by hand. */
-  private static long number(String option, String text, String unit) {
+  private static long number(String option, String text, Message unit) {
     if (!isNumber(text)) {
       throw new InvalidInput(
-          option + ": '" + Quoted.of(text) + "' is not a valid number of " + unit);
+          Message.of(
+              "backup.invalid-number",
+              "{option}: '{value}' is not a valid number of {unit}",
+              option,
+              Quoted.of(text),
+              unit));
     }
     return Long.parseLong(text);
   }

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.quorate.guest.BackupOptions;
 import org.quorate.guest.GuestDriver;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -169,7 +170,7 @@ public final class BackupRunner {
   public void reportOmitted(VmId vmid, Progress progress) throws IOException {
     Optional<NodeName> owner = source(vmid).driver().owner(vmid);
     if (owner.isEmpty()) {
-      progress.warn(whyOmitted(vmid, owner));
+      progress.warn(whyOmitted(vmid, owner).text());
     } else {
       progress.line("INFO: " + whyOmitted(vmid, owner));
     }
@@ -191,18 +192,22 @@ public final class BackupRunner {
   }
 
   /** Why a run on this node omits a guest that its request names. */
-  public String whyOmitted(VmId vmid) throws IOException {
+  public Message whyOmitted(VmId vmid) throws IOException {
     return whyOmitted(vmid, source(vmid).driver().owner(vmid));
   }
 
-  private String whyOmitted(VmId vmid, Optional<NodeName> owner) throws IOException {
+  private Message whyOmitted(VmId vmid, Optional<NodeName> owner) throws IOException {
     String guest = source(vmid).driver().type().label(vmid);
     if (owner.isEmpty()) {
-      return guest + " does not exist";
+      return Message.of("backup.guest-missing", "{guest} does not exist", guest);
     }
     return owner.get().equals(node)
-        ? guest + " is excluded by --node or --exclude"
-        : "skipping guest " + vmid + ": it is on node '" + owner.get() + "', run vzdump there";
+        ? Message.of("backup.guest-excluded", "{guest} is excluded by --node or --exclude", guest)
+        : Message.of(
+            "backup.guest-elsewhere",
+            "skipping guest {vmid}: it is on node '{node}', run vzdump there",
+            vmid,
+            owner.get());
   }
 
   /** Which backups the caller of a run may remove. */
@@ -258,8 +263,11 @@ public final class BackupRunner {
     List<String> left = queue.stopAll(limit.plus(BackupQueue.STOP_GRACE), log);
     if (!left.isEmpty()) {
       throw new Refused(
-          "%s did not stop within %d min (lockwait): check the storages with 'pvesm status'"
-              .formatted(String.join(", ", left), limit.toMinutes()));
+          Message.of(
+              "backup.stop-timeout",
+              "{tasks} did not stop within {minutes} min (lockwait): check the storages with 'pvesm status'",
+              left,
+              limit.toMinutes()));
     }
     log.line("INFO: no backup is running");
   }

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
@@ -138,7 +139,11 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     int number = line(job);
     if (!has(text, job)) {
       throw new Refused(
-          "cannot change job '" + job.id() + "': " + FILE + " was changed meanwhile. Try again");
+          Message.of(
+              "backup.cron.changed",
+              "cannot change job '{id}': {file} was changed meanwhile. Try again",
+              job.id(),
+              FILE));
     }
     List<String> lines = new ArrayList<>(text.lines().toList());
     lines.set(number - 1, "# " + remark + ": " + lines.get(number - 1));
@@ -153,7 +158,10 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     if (command.isEmpty()
         || !fields[FIELDS - 2].equals("root")
         || !command.getFirst().matches("(/usr/s?bin/)?vzdump")) {
-      throw new InvalidInput("expected 'MINUTE HOUR DAY MONTH WEEKDAY root vzdump OPTIONS'");
+      throw new InvalidInput(
+          Message.of(
+              "backup.cron.syntax",
+              "expected 'MINUTE HOUR DAY MONTH WEEKDAY root vzdump OPTIONS'"));
     }
     return withOptions(Section.of(BackupJobs.TYPE, id), command.subList(1, command.size()))
         .with("schedule", schedule(fields));
@@ -205,9 +213,10 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
         at = part.end();
       } else {
         throw new InvalidInput(
-            "'"
-                + Quoted.of(command.substring(at))
-                + "' needs a shell, and vzdump.cron lines are run without one");
+            Message.of(
+                "backup.cron.needs-shell",
+                "'{text}' needs a shell, and vzdump.cron lines are run without one",
+                Quoted.of(command.substring(at))));
       }
     }
     return words;
@@ -218,7 +227,9 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
     String weekday = fields[4];
     if (!day.startsWith("*") && !weekday.startsWith("*")) {
       throw new InvalidInput(
-          "a schedule with both days of the month and weekdays is not supported");
+          Message.of(
+              "backup.cron.days-and-weekdays",
+              "a schedule with both days of the month and weekdays is not supported"));
     }
     String schedule =
         (weekday.equals("*") ? "" : weekdays(weekday) + " ")
@@ -244,7 +255,9 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
             name -> {
               int month = MONTHS.indexOf(name.group());
               if (month < 0) {
-                throw new InvalidInput("'" + Quoted.of(name.group()) + "' is not a month");
+                throw new InvalidInput(
+                    Message.of(
+                        "backup.cron.month", "'{value}' is not a month", Quoted.of(name.group())));
               }
               return Integer.toString(month + 1);
             });
@@ -270,7 +283,8 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
   private static int weekday(String word) {
     int day = word.matches("[0-7]") ? Integer.parseInt(word) : DAYS.indexOf(word);
     if (day < 0) {
-      throw new InvalidInput("'" + Quoted.of(word) + "' is not a weekday");
+      throw new InvalidInput(
+          Message.of("backup.cron.weekday", "'{value}' is not a weekday", Quoted.of(word)));
     }
     return day;
   }

@@ -27,6 +27,7 @@ import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.operations.journal.RunningOperation;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -156,7 +157,7 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
       return;
     }
     for (VolumeId volume : route.copied()) {
-      node.storages().requireExclusive("migrate", volume, vmid);
+      node.storages().requireExclusive(VolumeAction.MIGRATE, volume, vmid);
     }
     if (route.sendsVolumes()) {
       network =

@@ -18,12 +18,15 @@ import org.quorate.guest.stream.BlockLog;
 import org.quorate.guest.stream.BlockTransfer;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.BlockOptions;
 import org.quorate.storage.image.Image;
@@ -98,7 +101,10 @@ final class ReplicaFiles implements ReplicaStore {
       create(disk, disk.basis() == SyncBase.REPLICA ? changes : whole);
     } else if (!Files.exists(whole) && !Files.exists(changes)) {
       throw new InvalidInput(
-          "the transfer of '" + disk.volume() + "' is no longer in progress: restart the sync");
+          Message.of(
+              "replication.transfer-ended",
+              "the transfer of '{volume}' is no longer in progress: restart the sync",
+              disk.volume()));
     }
     boolean onTop = Files.exists(changes);
     Image image = onTop ? overlay(disk.volume()) : new Image(whole.toString(), disk.format());
@@ -176,7 +182,7 @@ final class ReplicaFiles implements ReplicaStore {
     Path changes = changes(volume);
     Path replica = storages.path(volume);
     if (Files.exists(replica)) {
-      storages.requireExclusive("overwrite", volume, guest);
+      storages.requireExclusive(VolumeAction.OVERWRITE, volume, guest);
       try (DurableWrites writes = DurableWrites.toExisting(replica.toString())) {
         writes.run(
             "commit", List.of("-q", "-d", "-f", "qcow2", overlay(volume).fileName()), done -> {});
@@ -189,7 +195,7 @@ final class ReplicaFiles implements ReplicaStore {
     BlockLog log = blocks(disk.volume());
     Path replica = storages.path(disk.volume());
     if (Files.exists(replica)) {
-      storages.requireExclusive("overwrite", disk.volume(), guest);
+      storages.requireExclusive(VolumeAction.OVERWRITE, disk.volume(), guest);
       log.applyTo(replica, disk.bytes());
     }
     Files.delete(log.file());
@@ -205,7 +211,7 @@ final class ReplicaFiles implements ReplicaStore {
     if (isSubvolume(storages, volume)) {
       storages.freeReplaced(volume, guest); // a file cannot be renamed into another subvolume
     } else {
-      storages.requireExclusive("overwrite", volume, guest);
+      storages.requireExclusive(VolumeAction.OVERWRITE, volume, guest);
     }
     Files.move(
         whole,
@@ -254,14 +260,13 @@ final class ReplicaFiles implements ReplicaStore {
     }
     long free = Files.getFileStore(changes).getUsableSpace();
     if (Files.size(changes) > free) {
-      throw new IOException(
-          "storage '"
-              + disk.volume().storage()
-              + "' on node '"
-              + node
-              + "' does not have enough free space for the changed data: "
-              + (free >> 20)
-              + " MiB are free");
+      throw new ExplainedIoException(
+          Message.of(
+              "replica.no-space",
+              "storage '{storage}' on node '{node}' does not have enough free space for the changed data: {free} MiB are free",
+              disk.volume().storage(),
+              node,
+              (free >> 20)));
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.VolumeId;
 
 /** Names for the auxiliary volumes of a disk. They never equal the disk's own name. */
@@ -53,8 +54,9 @@ public final class ReplicaNames {
       return new VolumeId(volume.storage(), id + "/vm-" + id + "-" + word + "-" + file.group(2));
     }
     throw new InvalidInput(
-        "cannot replicate '"
-            + volume
-            + "': the volume name contains no VMID. Set replicate=0 for that disk");
+        Message.of(
+            "replication.volume-without-vmid",
+            "cannot replicate '{volume}': the volume name contains no VMID. Set replicate=0 for that disk",
+            volume));
   }
 }

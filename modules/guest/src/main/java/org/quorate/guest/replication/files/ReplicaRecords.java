@@ -16,6 +16,7 @@ import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ReadLimit;
@@ -111,7 +112,9 @@ public final class ReplicaRecords {
         }
         case "disk" -> disks.add(ReplicaDisk.parse(words[1]));
         case "next" -> next.add(ReplicaDisk.parse(words[1]));
-        default -> throw new InvalidInput("unknown: " + words[0]);
+        default ->
+            throw new InvalidInput(
+                Message.of("replica.unknown-record", "unknown: {word}", words[0]));
       }
     }
     return new ReplicaInventory(job, new Replica(whole, arriving, phase), disks, next, legacySync);

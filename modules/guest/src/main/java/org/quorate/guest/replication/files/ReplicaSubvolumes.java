@@ -8,6 +8,7 @@ import org.quorate.guest.stream.DatasetTransfer;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.guest.stream.TreeTransfer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.VolumeId;
@@ -22,7 +23,11 @@ import org.quorate.storage.node.Storages;
 record ReplicaSubvolumes(Storages storages) implements ReplicaStore {
   @Override
   public Destination make(ReplicaDisk disk) {
-    throw new InvalidInput("'" + disk.volume() + "' is a container's directory, not a disk image");
+    throw new InvalidInput(
+        Message.of(
+            "replica.not-an-image",
+            "'{volume}' is a container's directory, not a disk image",
+            disk.volume()));
   }
 
   @Override

@@ -9,6 +9,7 @@ import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.stream.BlockTransfer;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.StorageTrait;
 import org.quorate.storage.DiskFormat;
@@ -93,7 +94,11 @@ final class ReplicaVolumes implements ReplicaStore {
                   volume.storage(),
                   volume
                       .owner()
-                      .orElseThrow(() -> new InvalidInput("'" + volume + "' is not a disk")),
+                      .orElseThrow(
+                          () ->
+                              new InvalidInput(
+                                  Message.of(
+                                      "replica.not-a-disk", "'{volume}' is not a disk", volume))),
                   arriving.name(),
                   DiskFormat.RAW,
                   size)
@@ -102,7 +107,10 @@ final class ReplicaVolumes implements ReplicaStore {
     VolumeId open = previous(disk).isPresent() ? volume : arriving;
     if (storages.find(open).isEmpty()) {
       throw new InvalidInput(
-          "the transfer of '" + volume + "' is no longer in progress: restart the sync");
+          Message.of(
+              "replication.transfer-ended",
+              "the transfer of '{volume}' is no longer in progress: restart the sync",
+              volume));
     }
     storages.activate(open);
     // A device can be larger than the disk, which the source's QEMU would reject.

@@ -9,12 +9,14 @@ import org.quorate.guest.replication.nodes.ReplicaDisk;
 import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.stream.Transfer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.VolumeAction;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
 import org.slf4j.Logger;
@@ -91,7 +93,11 @@ public final class Replicas {
   /** As {@link ReplicaStore#receive}. */
   public Transfer receive(ReplicaDisk disk) throws IOException, InterruptedException {
     if (disk.basis() == SyncBase.REST || disk.format() == DiskFormat.QCOW2) {
-      throw new InvalidInput("'" + disk + "' is not a transfer of a container's volume");
+      throw new InvalidInput(
+          Message.of(
+              "replication.not-a-container-transfer",
+              "'{disk}' is not a transfer of a container's volume",
+              disk));
     }
     requireSupport(disk);
     storages.requireContainers(disk.volume().storage());
@@ -102,11 +108,11 @@ public final class Replicas {
     StorageDefinition storage = storages.definition(disk.volume().storage());
     if (!supports(storage)) {
       throw new InvalidInput(
-          "the type of storage '"
-              + storage.id()
-              + "' on node '"
-              + node
-              + "' does not support replication");
+          Message.of(
+              "replication.target-storage-type",
+              "the type of storage '{storage}' on node '{node}' does not support replication",
+              storage.id(),
+              node));
     }
   }
 
@@ -166,7 +172,7 @@ public final class Replicas {
    */
   public void requireReplaceable(VmId guest, List<ReplicaDisk> disks) throws IOException {
     for (ReplicaDisk disk : sent(disks)) {
-      storages.requireExclusive("overwrite", disk.volume(), guest);
+      storages.requireExclusive(VolumeAction.OVERWRITE, disk.volume(), guest);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.guest.GuestLocks;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -104,8 +105,12 @@ public record SourceTokens(Storages storages, NodeName node, Journal journal, Gu
           String source = String.valueOf(token.getFileName()).substring(PREFIX.length());
           if (!source.equals(node.value())) {
             throw new InvalidInput(
-                "storage '%s' is the same directory on nodes '%s' and '%s': mark it with 'pvesm set %s --shared 1'"
-                    .formatted(volume.storage(), source, node, volume.storage()));
+                Message.of(
+                    "replication.same-directory",
+                    "storage '{storage}' is the same directory on nodes '{source}' and '{node}': mark it with 'pvesm set {storage} --shared 1'",
+                    volume.storage(),
+                    source,
+                    node));
           }
         }
       }

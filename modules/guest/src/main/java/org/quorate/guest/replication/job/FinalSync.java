@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.quorate.guest.replication.source.Replication;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -43,9 +44,10 @@ public record FinalSync(
    * @throws IOException naming the replicas that may lack writes
    */
   public void run(VmId guest, Progress log) throws IOException, InterruptedException {
-    String cannot = "cannot complete the final sync of " + replication.guests().label(guest) + ": ";
+
     if (replication.isInUse(guest)) {
-      throw new Refused(cannot + "it is still running or mounted");
+      throw new Refused(
+          failure(guest, Message.of("replication.still-in-use", "it is still running or mounted")));
     }
     List<String> failures = new ArrayList<>();
     try (Closeable bitmaps = replication.offerSavedBitmaps(guest)) {
@@ -62,8 +64,16 @@ public record FinalSync(
       }
     }
     if (!failures.isEmpty()) {
-      throw new IOException(cannot + String.join("; ", failures));
+      throw new IOException(failure(guest, String.join("; ", failures)).text());
     }
+  }
+
+  private Message failure(VmId guest, Object why) {
+    return Message.of(
+        "replication.final-sync-failed",
+        "cannot complete the final sync of {guest}: {why}",
+        replication.guests().label(guest),
+        why);
   }
 
   private void sync(Section job, Progress log) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package org.quorate.guest.replication.job;
 
 import java.util.Comparator;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Section;
 import org.quorate.model.replication.RecoveryPoint;
@@ -33,7 +34,10 @@ final class JobReversal {
         .orElse(job);
   }
 
-  static String noTarget(String job) {
-    return "job '" + job + "' has the VM's own node as its target: delete it and create another";
+  static Message noTarget(String job) {
+    return Message.of(
+        "replication.own-node",
+        "job '{job}' has the VM's own node as its target: delete it and create another",
+        job);
   }
 }

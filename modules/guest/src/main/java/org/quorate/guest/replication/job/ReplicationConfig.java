@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
@@ -57,16 +58,33 @@ public final class ReplicationConfig {
   public void create(String id, NodeName target, Map<String, String> options) throws IOException {
     VmId guest = ReplicationJob.guest(id);
     NodeName node =
-        locations.of(guest).orElseThrow(() -> new Refused("VM " + guest + " does not exist"));
+        locations
+            .of(guest)
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        Message.of("replication.vm-missing", "VM {guest} does not exist", guest)));
     if (!locations.isNode(target)) {
-      throw Refused.parameter("target", "Node '" + target + "' does not exist: see 'pvecm nodes'.");
+      throw Refused.parameter(
+          "target",
+          Message.of(
+              "replication.target-missing",
+              "Node '{target}' does not exist: see 'pvecm nodes'.",
+              target));
     }
     if (target.equals(node)) {
       throw Refused.parameter(
-          "target", "VM " + guest + " is on node '" + node + "': choose another target.");
+          "target",
+          Message.of(
+              "replication.target-is-source",
+              "VM {guest} is on node '{node}': choose another target.",
+              guest,
+              node));
     }
     if (!options.getOrDefault(SOURCE, node.value()).equals(node.value())) {
-      throw Refused.parameter(SOURCE, "VM " + guest + " is on node '" + node + "'.");
+      throw Refused.parameter(
+          SOURCE,
+          Message.of("replication.wrong-source", "VM {guest} is on node '{node}'.", guest, node));
     }
     Section job =
         changed(Section.of(ReplicationJob.TYPE, id), options, List.of())
@@ -145,19 +163,19 @@ public final class ReplicationConfig {
 
   private static void requireNew(SectionConfig config, VmId guest, String id, NodeName target) {
     if (config.section(id).isPresent()) {
-      throw new Refused("replication job '" + id + "' already exists");
+      throw new Refused(
+          Message.of("replication.job-exists", "replication job '{id}' already exists", id));
     }
     for (Section other : config.sections()) {
       if (other.id().startsWith(guest + "-")
           && other.get("target").filter(target.value()::equals).isPresent()) {
         throw new Refused(
-            "replication job '"
-                + other.id()
-                + "' already replicates VM "
-                + guest
-                + " to '"
-                + target
-                + "'");
+            Message.of(
+                "replication.target-taken",
+                "replication job '{id}' already replicates VM {guest} to '{target}'",
+                other.id(),
+                guest,
+                target));
       }
     }
   }
@@ -177,7 +195,10 @@ public final class ReplicationConfig {
     for (String key : removed) {
       if (key.equals("target") || key.equals("type")) {
         throw new InvalidInput(
-            "option '" + key + "' of a replication job cannot be deleted: delete the job instead");
+            Message.of(
+                "replication.fixed-option",
+                "option '{key}' of a replication job cannot be deleted: delete the job instead",
+                key));
       }
       job = job.without(key);
     }

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -53,25 +54,37 @@ public final class LostDisks {
   }
 
   /** The problem and its remedies. */
-  public String advice(LocalData.Disk disk) throws IOException {
-    String repair =
+  public Message advice(LocalData.Disk disk) throws IOException {
+    Message repair =
         disk.state() == LocalData.State.REPLACED
-            ? "confirm the new volume with 'pvesr accept-disks " + disk.guest() + "'"
-            : "bring its storage back";
+            ? Message.of(
+                "replica.repair.accept",
+                "confirm the new volume with 'pvesr accept-disks {guest}'",
+                disk.guest())
+            : Message.of("replica.repair.storage", "bring its storage back");
     boolean recoverable =
         store.catalogs().read(disk.guest()).stream()
             .flatMap(all -> all.points().stream())
             .anyMatch(point -> point.holds(disk) && !isRemoved.test(point.node()));
     return recoverable
-        ? "disk %s on the guest's node, so its replica is kept: %s, or run 'pvesr recover %s'"
-            .formatted(disk.problem(), repair, disk.guest())
-        : "disk %s on the guest's node, and no node of the cluster has its replica: %s, or restore the guest from a backup"
-            .formatted(disk.problem(), repair);
+        ? Message.of(
+            "replica.disk-lost",
+            "disk {problem} on the guest's node, so its replica is kept: {repair}, or run 'pvesr recover {guest}'",
+            disk.problem(),
+            repair,
+            disk.guest())
+        : Message.of(
+            "replica.disk-lost-for-good",
+            "disk {problem} on the guest's node, and no node of the cluster has its replica: {repair}, or restore the guest from a backup",
+            disk.problem(),
+            repair);
   }
 
-  private static String unusedAdvice(LocalData.Disk disk) {
-    return "unused disk %s on the guest's node, so its replica is kept: bring its storage back, or delete the disk's line from the guest's configuration file"
-        .formatted(disk.problem());
+  private static Message unusedAdvice(LocalData.Disk disk) {
+    return Message.of(
+        "replica.unused-disk-absent",
+        "unused disk {problem} on the guest's node, so its replica is kept: bring its storage back, or delete the disk's line from the guest's configuration file",
+        disk.problem());
   }
 
   Loss of(VmId guest) throws IOException, InterruptedException {
@@ -140,8 +153,12 @@ public final class LostDisks {
     for (LocalData.Disk disk :
         Stream.of(loss.needed(), loss.absent(), loss.givenUp()).flatMap(List::stream).toList()) {
       if (replica.filter(point -> point.holds(disk)).isPresent()) {
-        String advice = loss.absent().contains(disk) ? unusedAdvice(disk) : advice(disk);
-        throw new Refused(advice + "; to remove only the job, delete it with --keep 1");
+        Message advice = loss.absent().contains(disk) ? unusedAdvice(disk) : advice(disk);
+        throw new Refused(
+            Message.of(
+                "replica.removal-refused",
+                "{advice}; to remove only the job, delete it with --keep 1",
+                advice));
       }
     }
   }

@@ -15,6 +15,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -64,23 +65,32 @@ public record ReplicaRecovery(
     VmId guest = request.guest();
     NodeName owner = store.vms().everywhere().get(guest);
     if (owner == null) {
-      throw Refused.missing("guest " + guest + " does not exist");
+      throw Refused.missing(
+          Message.of("replica.recover.guest-missing", "guest {guest} does not exist", guest));
     }
     if (!cluster.quorate()) {
-      throw refusal(guest, "this node has no quorum: see 'pvecm status'");
+      throw refusal(
+          guest,
+          Message.of("replica.recover.no-quorum", "this node has no quorum: see 'pvecm status'"));
     }
     ReplicaState replica = replica(request, owner);
     boolean here = owner.equals(settings.node());
     if (here) {
       requireLost(request);
     } else if (cluster.online().contains(owner)) {
-      throw refusal(guest, "its node '" + owner + "' is online: run the command there");
+      throw refusal(
+          guest,
+          Message.of(
+              "replica.recover.node-online",
+              "its node '{node}' is online: run the command there",
+              owner));
     } else if (!request.nodeIsOff()) {
       throw refusal(
           guest,
-          "its node '"
-              + owner
-              + "' is offline, but may still run it: make sure that the node is powered off, and add --node-is-off");
+          Message.of(
+              "replica.recover.node-may-run",
+              "its node '{node}' is offline, but may still run it: make sure that the node is powered off, and add --node-is-off",
+              owner));
     }
     return new Plan(store.type(guest), owner, here, replica);
   }
@@ -89,23 +99,35 @@ public record ReplicaRecovery(
     VmId guest = request.guest();
     if (usage.isInUse(guest)) {
       throw refusal(
-          guest, "it is running: stop it with '" + store.type(guest).command("stop", guest) + "'");
+          guest,
+          Message.of(
+              "replica.recover.running",
+              "it is running: stop it with '{command}'",
+              store.type(guest).command("stop", guest)));
     }
     if (!request.force() && lostDisks.of(guest).needed().isEmpty()) {
       throw refusal(
           guest,
-          "none of its replicated disks is lost: migrate it instead, or add --force to give up the writes since the last sync");
+          Message.of(
+              "replica.recover.nothing-lost",
+              "none of its replicated disks is lost: migrate it instead, or add --force to give up the writes since the last sync"));
     }
   }
 
   private ReplicaState replica(Request request, NodeName owner) throws IOException {
     VmId guest = request.guest();
     GuestConfig config =
-        store.read(owner, guest).orElseThrow(() -> refusal(guest, "it has just moved: try again"));
+        store
+            .read(owner, guest)
+            .orElseThrow(
+                () ->
+                    refusal(
+                        guest,
+                        Message.of("replica.recover.moved", "it has just moved: try again")));
     ReplicaLookup lookup = store.catalogs().lookup();
     LocalDisks disks = lookup.disks(config.text());
     List<ReplicaState> usable = new ArrayList<>();
-    List<String> reasons = new ArrayList<>();
+    List<Message> reasons = new ArrayList<>();
     for (ReplicaCatalog catalog : store.catalogs().read(guest).stream().toList()) {
       for (RecoveryPoint point : catalog.points()) {
         NodeName node = point.node();
@@ -115,9 +137,18 @@ public record ReplicaRecovery(
             && request.target().map(node::equals).orElse(true)) {
           ReplicaState state = lookup.state(guest, catalog, point, disks);
           if (!state.canStart()) {
-            reasons.add("its replica on node '" + node + "' is incomplete: " + state.gapsText());
+            reasons.add(
+                Message.of(
+                    "replica.recover.incomplete",
+                    "its replica on node '{node}' is incomplete: {gaps}",
+                    node,
+                    state.gapsMessage()));
           } else if (!cluster.online().contains(node)) {
-            reasons.add("node '" + node + "', which has its replica, is offline");
+            reasons.add(
+                Message.of(
+                    "replica.recover.target-offline",
+                    "node '{node}', which has its replica, is offline",
+                    node));
           } else {
             usable.add(state);
           }
@@ -128,12 +159,19 @@ public record ReplicaRecovery(
       reasons.add(
           request
               .target()
-              .map(node -> "node '" + node + "' has no replica of it: omit --target")
-              .orElse("it has no replica: restore it from a backup"));
+              .map(
+                  node ->
+                      Message.of(
+                          "replica.recover.not-on-target",
+                          "node '{node}' has no replica of it: omit --target",
+                          node))
+              .orElse(
+                  Message.of(
+                      "replica.recover.none", "it has no replica: restore it from a backup")));
     }
     return usable.stream()
         .min(ReplicaState.NEWEST_FIRST)
-        .orElseThrow(() -> refusal(guest, String.join("; ", reasons)));
+        .orElseThrow(() -> refusal(guest, Message.joined("; ", reasons)));
   }
 
   /** Checks the request again under the guest's lock, and moves the guest to its replica. */
@@ -175,8 +213,11 @@ public record ReplicaRecovery(
       if (!there.contains(disk.volume())) {
         throw refusal(
             guest,
-            "node '%s' has no intact replica of %s: choose another with --target, or restore a backup"
-                .formatted(target, disk.key()));
+            Message.of(
+                "replica.recover.not-intact",
+                "node '{target}' has no intact replica of {key}: choose another with --target, or restore a backup",
+                target,
+                disk.key()));
       }
     }
   }
@@ -198,7 +239,9 @@ public record ReplicaRecovery(
     }
   }
 
-  private Refused refusal(VmId guest, String why) {
-    return new Refused("cannot recover " + store.label(guest) + ": " + why);
+  private Refused refusal(VmId guest, Message why) {
+    return new Refused(
+        Message.of(
+            "replica.recover.refused", "cannot recover {guest}: {why}", store.label(guest), why));
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.guest.replication.nodes;
 
 import org.quorate.guest.replication.SyncBase;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.VolumeId;
 
@@ -19,7 +20,9 @@ public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBa
     String[] parts = text.split(" ", -1);
     if (parts.length != PARTS || !parts[2].matches("[0-9]{1,18}")) {
       throw new InvalidInput(
-          "invalid disk in a replication request: expected 'VOLUME FORMAT BYTES BASIS'");
+          Message.of(
+              "replication.invalid-disk",
+              "invalid disk in a replication request: expected 'VOLUME FORMAT BYTES BASIS'"));
     }
     try {
       return new ReplicaDisk(
@@ -29,7 +32,9 @@ public record ReplicaDisk(VolumeId volume, DiskFormat format, long bytes, SyncBa
           SyncBase.valueOf(parts[3]));
     } catch (IllegalArgumentException unknown) {
       throw new InvalidInput(
-          "invalid disk in a replication request: unknown image format or sync basis");
+          Message.of(
+              "replication.invalid-disk-format",
+              "invalid disk in a replication request: unknown image format or sync basis"));
     }
   }
 

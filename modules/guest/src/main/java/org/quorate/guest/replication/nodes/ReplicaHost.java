@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.quorate.guest.blocks.Mirrors;
 import org.quorate.guest.replication.SyncPoint;
 import org.quorate.guest.stream.StreamEndpoint;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 
@@ -37,7 +38,10 @@ public interface ReplicaHost {
   /** As {@link #open}, for a container. */
   default StreamEndpoint openStream(SyncRequest arrival, Optional<String> network)
       throws IOException {
-    throw new Refused("the target node does not support the replication of containers");
+    throw new Refused(
+        Message.of(
+            "replication.containers-unsupported",
+            "the target node does not support the replication of containers"));
   }
 
   /** Has the node keep the received data, so that the source can resume. */

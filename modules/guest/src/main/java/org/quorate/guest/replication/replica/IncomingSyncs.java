@@ -30,6 +30,7 @@ import org.quorate.guest.stream.Transfer;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -88,7 +89,10 @@ final class IncomingSyncs {
     ReplicaInventory before = replicaRecords.read(guest);
     if (before.replica().phase() == Phase.COMPLETE) {
       throw new Refused(
-          "the previous sync of " + type.label(guest) + " is still being written: try again");
+          Message.of(
+              "replication.previous-sync",
+              "the previous sync of {guest} is still being written: try again",
+              type.label(guest)));
     }
     files.requireReplaceable(guest, arrival.disks());
     endWriting(guest);
@@ -96,8 +100,11 @@ final class IncomingSyncs {
     for (ReplicaDisk torn : rollBack(guest, before, arrival.disks())) {
       if (Replicas.contains(arrival.disks(), torn.volume())) {
         throw new Refused(
-            "storage '%s' is not available on node '%s'"
-                .formatted(torn.volume().storage(), settings.node()));
+            Message.of(
+                "storage.not-on-node",
+                "storage '{storage}' is not available on node '{node}'",
+                torn.volume().storage(),
+                settings.node()));
       }
       known.removeIf(disk -> disk.volume().equals(torn.volume())); // it is no longer replicated
     }
@@ -308,7 +315,7 @@ final class IncomingSyncs {
       } catch (IOException also) {
         lost.addSuppressed(also);
       }
-      throw new Refused(ErrorText.describe(lost), lost);
+      throw new Refused(ErrorText.message(lost), lost);
     }
     ReplicaInventory complete = kept.with(kept.replica().step(Input.COMPLETE, Optional.empty()));
     Uninterruptible.run(() -> replicaRecords.write(guest, complete));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.quorate.guest.ConfigStore;
 import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -19,16 +20,16 @@ public final class IncompleteFailover {
 
   private IncompleteFailover() {}
 
-  public static String advice(VmId vmid) {
+  public static Message advice(VmId vmid) {
     return advice(GuestType.VM, vmid);
   }
 
-  public static String advice(GuestType type, VmId vmid) {
-    return type.label(vmid)
-        + " failed over to a replica that lacks a disk: migrate it to a node with a complete replica"
-        + " or back to its former node, or remove that disk with '"
-        + (type == GuestType.VM ? "qm" : "pct")
-        + " set --delete'";
+  public static Message advice(GuestType type, VmId vmid) {
+    return Message.of(
+        "replica.incomplete-failover",
+        "{guest} failed over to a replica that lacks a disk: migrate it to a node with a complete replica or back to its former node, or remove that disk with '{program} set --delete'",
+        type.label(vmid),
+        type == GuestType.VM ? "qm" : "pct");
   }
 
   /** Refuses a target that is neither the guest's former node nor has a complete replica. */

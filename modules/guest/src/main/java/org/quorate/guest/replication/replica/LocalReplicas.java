@@ -36,6 +36,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -83,7 +84,7 @@ public final class LocalReplicas {
   private final Set<VmId> completing = ConcurrentHashMap.newKeySet();
 
   /** Why received data was lost; kept until the source asks. */
-  private final Map<VmId, String> losses = new ConcurrentHashMap<>();
+  private final Map<VmId, Message> losses = new ConcurrentHashMap<>();
 
   private final Map<VmId, ReentrantLock> turns = new ConcurrentHashMap<>();
 
@@ -148,12 +149,16 @@ public final class LocalReplicas {
   private ReplicaInventory applying(VmId guest) throws IOException {
     ReplicaInventory kept = replicaRecords.read(guest);
     if (kept.replica().phase() == Phase.COMPLETE) {
-      String failure = losses.remove(guest);
+      Message failure = losses.remove(guest);
       apply(guest, Optional.empty());
       if (failure != null) {
         throw new Refused(
-            "node '%s' cannot update the replica of %s: %s"
-                .formatted(settings.node(), store.label(guest), failure));
+            Message.of(
+                "replica.update-failed",
+                "node '{node}' cannot update the replica of {guest}: {failure}",
+                settings.node(),
+                store.label(guest),
+                failure));
       }
     }
     return kept;
@@ -261,7 +266,12 @@ public final class LocalReplicas {
                 .filter(config -> config.type() == type)
                 .isPresent();
     if (!theirs || store.read(guest).isPresent()) {
-      throw new Refused(type.label(guest) + " is not on node '" + arrival.source() + "'");
+      throw new Refused(
+          Message.of(
+              "replication.not-on-source",
+              "{guest} is not on node '{source}'",
+              type.label(guest),
+              arrival.source()));
     }
   }
 
@@ -302,7 +312,9 @@ public final class LocalReplicas {
       throw new Refused(
           Objects.requireNonNullElse(
               losses.remove(guest),
-              "the target node lost the data that it had received for this sync"));
+              Message.of(
+                  "replication.received-data-lost",
+                  "the target node lost the data that it had received for this sync")));
     }
     return kept;
   }
@@ -318,7 +330,7 @@ public final class LocalReplicas {
                 try {
                   applyNow(guest, sent);
                 } catch (IOException | RuntimeException resists) {
-                  losses.put(guest, ErrorText.describe(resists));
+                  losses.put(guest, ErrorText.message(resists));
                   log.warn("replica of VM {}: {}", guest, ErrorText.describe(resists));
                 } catch (InterruptedException stopped) {
                   Thread.currentThread().interrupt();
@@ -343,9 +355,10 @@ public final class LocalReplicas {
     try {
       if (integrity.isInUse(guest)) {
         throw new Refused(
-            "VM "
-                + guest
-                + " is being migrated to the node that holds its replica: try again afterwards");
+            Message.of(
+                "replication.migrating-to-target",
+                "VM {guest} is being migrated to the node that holds its replica: try again afterwards",
+                guest));
       }
       if (store.read(guest).isEmpty()) {
         free(guest);
@@ -528,7 +541,7 @@ public final class LocalReplicas {
         try {
           applyNow(guest, Optional.empty());
         } catch (IOException | RuntimeException failed) { // repeated when its source asks
-          losses.put(guest, ErrorText.describe(failed));
+          losses.put(guest, ErrorText.message(failed));
           progress.warn("cannot update the replica: " + ErrorText.describe(failed));
         }
       }

@@ -22,6 +22,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -57,15 +58,23 @@ record ReplicaPromotion(
   void requireWaiting(SyncRequest arrival) throws IOException {
     VmId guest = arrival.guest();
     if (!integrity.isInUse(guest)) {
-      throw new Refused("VM " + guest + " is not being migrated to node '" + settings.node() + "'");
+      throw new Refused(
+          Message.of(
+              "replication.not-migrating",
+              "VM {guest} is not being migrated to node '{node}'",
+              guest,
+              settings.node()));
     }
     List<ReplicaDisk> held = records.read(guest).disks();
     for (ReplicaDisk disk : arrival.disks()) {
       boolean incremental = disk.basis() == SyncBase.REPLICA || disk.basis() == SyncBase.SAME;
       if (!incremental || held.stream().noneMatch(one -> isSame(one, disk))) {
         throw new Refused(
-            "cannot mirror '%s': node '%s' has no replica of that size and format"
-                .formatted(disk.volume(), settings.node()));
+            Message.of(
+                "replica.cannot-mirror",
+                "cannot mirror '{volume}': node '{node}' has no replica of that size and format",
+                disk.volume(),
+                settings.node()));
       }
     }
   }

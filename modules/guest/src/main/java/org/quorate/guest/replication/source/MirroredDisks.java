@@ -20,6 +20,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -106,7 +107,11 @@ final class MirroredDisks implements SourceDisks {
         held = there.holds(copy, catalog, request.target()) || Drive.isFirmwareKey(disk.key());
       }
       if (!held) {
-        throw new Refused(disk.key() + " has not been replicated to the target node yet");
+        throw new Refused(
+            Message.of(
+                "replication.disk-not-sent",
+                "{key} has not been replicated to the target node yet",
+                disk.key()));
       }
       copies.add(copy);
     }

@@ -13,6 +13,7 @@ import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.replication.files.ReplicatedGuests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -52,7 +53,11 @@ public final class ReplicaCleanup {
   void remove(VmId vmid, NodeName target) throws IOException, InterruptedException {
     try (GuestLocks.Held held = locker.lock(vmid)) { // a migration may be about to use the replica
       if (ConfigLock.isMigrating(store.require(vmid))) {
-        throw new Refused(store.label(vmid) + " is being migrated: its replica is removed later");
+        throw new Refused(
+            Message.of(
+                "replica.removal-postponed",
+                "{guest} is being migrated: its replica is removed later",
+                store.label(vmid)));
       }
       sources.lostDisks().beforeRemoval(vmid, target);
       removeLocked(vmid, target);
@@ -84,7 +89,7 @@ public final class ReplicaCleanup {
     for (NodeName node : notes.withObsoleteReplica(vmid)) {
       try {
         if (!cluster.online().contains(node)) {
-          throw new Refused("it is offline");
+          throw new Refused(Message.of("replica.node-offline", "it is offline"));
         }
         if (!node.equals(settings.node())) {
           cluster.replicas(node).remove(vmid);

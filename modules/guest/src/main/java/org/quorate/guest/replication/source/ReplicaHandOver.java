@@ -20,6 +20,7 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -234,7 +235,12 @@ public final class ReplicaHandOver {
   private int job() throws IOException {
     return ReplicatedDisks.job(store.vms(), vmid, target)
         .orElseThrow(
-            () -> new Refused("the replication job of " + store.label(vmid) + " was removed"));
+            () ->
+                new Refused(
+                    Message.of(
+                        "replication.job-removed",
+                        "the replication job of {guest} was removed",
+                        store.label(vmid))));
   }
 
   private static Replica shows(SyncPoint point) {

@@ -31,6 +31,7 @@ import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -131,14 +132,14 @@ public final class ReplicaSource {
     try {
       while (!round.over()) {
         Answer answer;
-        String why = "";
+        Message why = Message.EMPTY;
         try {
           answer = carryOut(round.stage());
         } catch (IOException | Refused | InvalidInput failed) {
           boolean unknown =
               round.stage() == SyncRound.Stage.COMMIT && failed instanceof IOException;
           answer = unknown ? Answer.UNKNOWN : Answer.NOT_DONE;
-          why = ErrorText.describe(failed);
+          why = ErrorText.message(failed);
           if (unknown) {
             Thread.sleep(PAUSE);
           }
@@ -200,7 +201,13 @@ public final class ReplicaSource {
     return store
         .catalogs()
         .change(vmid, change)
-        .orElseThrow(() -> new Refused(store.label(vmid) + " is no longer on this node"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "replication.guest-left",
+                        "{guest} is no longer on this node",
+                        store.label(vmid))));
   }
 
   /** From now on the replica counts only as far as its node still has it. */

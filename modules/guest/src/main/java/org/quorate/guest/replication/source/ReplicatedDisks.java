@@ -122,7 +122,12 @@ public record ReplicatedDisks(List<LocalDisks.Disk> disks, List<Message> obstacl
     VolumeId id = VolumeId.parse(disk.volume());
     Optional<Volume> volume = storages.find(id);
     if (volume.isEmpty() && disk.use() != LocalDisks.Use.UNUSED) {
-      throw new Refused(disk.key() + ": '" + disk.volume() + "' does not exist");
+      throw new Refused(
+          Message.of(
+              "replication.disk-missing",
+              "{key}: '{volume}' does not exist",
+              disk.key(),
+              disk.volume()));
     }
     new VolumeChains(storages).require(VolumeChains.Operation.REPLICATE, id);
     return volume;

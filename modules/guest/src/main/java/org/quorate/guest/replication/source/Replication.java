@@ -38,6 +38,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
@@ -45,8 +46,10 @@ import org.quorate.storage.node.Storages;
 
 /** Replicates guests' disks to other nodes periodically, and receives replicas from them. */
 public final class Replication {
-  static final String PASSED =
-      "replication was interrupted by another operation on the VM and resumes later";
+  static final Message PASSED =
+      Message.of(
+          "replication.interrupted",
+          "replication was interrupted by another operation on the VM and resumes later");
 
   /** An operation that holds the lock longer than this is likely to run much longer. */
   private static final Duration LOCK_WAIT = Duration.ofMillis(100);
@@ -217,7 +220,7 @@ public final class Replication {
       progress.line(passed(vmid));
       return Optional.empty();
     }
-    throw new IOException(end.reason());
+    throw new ExplainedIoException(end.reason());
   }
 
   /** Whether this node may be writing to the guest's disks. */
@@ -242,7 +245,9 @@ public final class Replication {
   }
 
   private String passed(VmId vmid) {
-    return store.type(vmid) == GuestType.VM ? PASSED : PASSED.replace("the VM", "the container");
+    return store.type(vmid) == GuestType.VM
+        ? PASSED.text()
+        : PASSED.text().replace("the VM", "the container");
   }
 
   /** A new survey of this node's local storages. */

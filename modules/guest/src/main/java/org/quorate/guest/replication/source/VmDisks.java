@@ -28,6 +28,7 @@ import org.quorate.guest.volume.DiskCopy;
 import org.quorate.guest.volume.OpenVolumes;
 import org.quorate.guest.volume.PointInTimeDisks;
 import org.quorate.guest.volume.PointInTimeDisks.Disk;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -68,7 +69,11 @@ public final class VmDisks implements SourceDisks {
     for (DiskSync disk : disks) {
       disk.plan(there, catalog, request.target(), request.inPlace());
       if (request.inPlace() && disk.copy().basis() == SyncBase.NOTHING) {
-        throw new Refused(disk.key() + " has not been replicated to the target node yet");
+        throw new Refused(
+            Message.of(
+                "replication.disk-not-sent",
+                "{key} has not been replicated to the target node yet",
+                disk.key()));
       }
       disk.markOnStorage(point);
     }
@@ -88,7 +93,9 @@ public final class VmDisks implements SourceDisks {
                   .add(new Disk(key, found, seen)));
     }
     if (drives.isEmpty() && detached.isEmpty()) {
-      throw new Refused("VM " + vmid + " has no local disks to replicate");
+      throw new Refused(
+          Message.of(
+              "replication.no-local-disks", "VM {vmid} has no local disks to replicate", vmid));
     }
     List<String> keys = drives.stream().map(Disk::key).toList();
     new OpenVolumes(shared.storages, shared.processes)
