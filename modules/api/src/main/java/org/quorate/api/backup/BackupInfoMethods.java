@@ -1,13 +1,14 @@
 package org.quorate.api.backup;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -23,6 +24,7 @@ import org.quorate.guest.lxc.backup.ContainerArchive;
 import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
@@ -32,6 +34,14 @@ import org.quorate.storage.VolumeId;
 
 /** Reports which guests and disks the backup jobs cover, and which guests are not covered. */
 public final class BackupInfoMethods implements MethodSet {
+  record BackupJobContents(List<BackupJobGuest> children) {}
+
+  record BackupJobGuest(VmId id, String name, String type, List<BackupJobVolume> children) {}
+
+  record BackupJobVolume(String id, String name, boolean included, Message reason, boolean leaf) {}
+
+  record UncoveredGuest(VmId vmid, @Nullable String name, String type) {}
+
   private final SectionFile file;
   private final Function<Call, List<Map<String, Object>>> resources;
   private final Function<VmId, GuestConfig> configs;
@@ -83,36 +93,33 @@ public final class BackupInfoMethods implements MethodSet {
             "List the guests that are not covered by an enabled backup job.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            this::uncovered),
+            Answering.withList(UncoveredGuest.class, this::uncovered)),
         new Method(
             Verb.GET,
             "/cluster/backup/{id}/included_volumes",
             "List the guests and disks that a backup job includes.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            this::covered));
+            Answering.with(BackupJobContents.class, this::covered)));
   }
 
-  private Object covered(Call call) throws IOException {
+  private BackupJobContents covered(Call call) throws IOException {
     BackupJobList jobs = BackupJobList.read(file);
     Section job = jobs.job(call.path("id"));
     BackupCoverage coverage = new BackupCoverage(jobs, pools);
-    return Map.of(
-        "children",
+    return new BackupJobContents(
         resources.apply(call).stream()
             .filter(row -> isGuest(row) && coverage.selects(job, vmid(row), node(row)))
             .map(this::withDisks)
             .toList());
   }
 
-  private Map<String, Object> withDisks(Map<String, Object> guest) {
+  private BackupJobGuest withDisks(Map<String, Object> guest) {
     SortedMap<String, String> settings = new TreeMap<>(configs.apply(vmid(guest)).settings());
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", guest.get("vmid"));
-    row.put("name", guest.getOrDefault("name", ""));
-    row.put("type", guest.get("type"));
-    row.put(
-        "children",
+    return new BackupJobGuest(
+        vmid(guest),
+        String.valueOf(guest.getOrDefault("name", "")),
+        String.valueOf(guest.get("type")),
         isVm(guest)
             ? Drive.seen(settings).stream()
                 .filter(drive -> !drive.isEmpty())
@@ -122,34 +129,33 @@ public final class BackupInfoMethods implements MethodSet {
                 .filter(option -> MountPoint.isKey(option.getKey()))
                 .map(option -> mountPoint(option.getKey(), option.getValue()))
                 .toList());
-    return row;
   }
 
-  private static Map<String, Object> mountPoint(String key, String value) {
+  private static BackupJobVolume mountPoint(String key, String value) {
     try {
       MountPoint mount = MountPoint.parse(key, value);
-      return volume(key, mount.source(), ContainerArchive.exclusion(mount));
+      return volume(key, mount.source(), ContainerArchive.exclusion(mount).map(Message::verbatim));
     } catch (InvalidInput invalid) {
-      return volume(key, "", Optional.of("its value is invalid"));
+      return volume(
+          key, "", Optional.of(Message.of("backup.volume.invalid", "its value is invalid")));
     }
   }
 
-  private Map<String, Object> disk(Drive drive) {
+  private BackupJobVolume disk(Drive drive) {
     String name = drive.volume().map(VolumeId::toString).or(drive::device).orElse("");
     return volume(drive.key(), name, Backups.exclusion(drive));
   }
 
-  private static Map<String, Object> volume(String key, String name, Optional<String> reason) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", key);
-    row.put("name", name);
-    row.put("included", reason.isEmpty() ? 1 : 0);
-    row.put("reason", reason.orElse("included in the backup"));
-    row.put("leaf", 1);
-    return row;
+  private static BackupJobVolume volume(String key, String name, Optional<Message> reason) {
+    return new BackupJobVolume(
+        key,
+        name,
+        reason.isEmpty(),
+        reason.orElse(Message.of("backup.volume.included", "included in the backup")),
+        true);
   }
 
-  private Object uncovered(Call call) throws IOException {
+  private List<UncoveredGuest> uncovered(Call call) throws IOException {
     BackupCoverage coverage = new BackupCoverage(BackupJobList.read(file), pools);
     BackupDefaults here = defaults.read();
     return resources.apply(call).stream()
@@ -158,10 +164,9 @@ public final class BackupInfoMethods implements MethodSet {
         .toList();
   }
 
-  private static Map<String, Object> named(Map<String, Object> guest) {
-    Map<String, Object> row = new LinkedHashMap<>(guest);
-    row.keySet().retainAll(List.of("vmid", "name", "type"));
-    return row;
+  private static UncoveredGuest named(Map<String, Object> guest) {
+    return new UncoveredGuest(
+        vmid(guest), (String) guest.get("name"), String.valueOf(guest.get("type")));
   }
 
   private static boolean isGuest(Map<String, Object> row) {

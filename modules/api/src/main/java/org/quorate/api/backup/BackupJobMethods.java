@@ -1,16 +1,19 @@
 package org.quorate.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -25,6 +28,7 @@ import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.model.CalendarEvent;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.operations.schedule.JobSchedule;
 
@@ -38,6 +42,14 @@ public final class BackupJobMethods implements MethodSet {
   private static final Set<String> FLAGS =
       Set.of(
           "all", "enabled", "protected", "quiet", "remove", "repeat-missed", "stdexcludes", "stop");
+
+  record BackupJobRow(
+      String id,
+      String type,
+      Optional<Long> nextRun,
+      @JsonAnyGetter Map<String, OptionValue> options) {}
+
+  record ScheduledTime(long timestamp, String utc) {}
 
   private final SectionFile file;
   private final BackupJobEditor editor;
@@ -53,7 +65,12 @@ public final class BackupJobMethods implements MethodSet {
   public List<Method> methods() {
     return ChangeScope.CLUSTER.methods(
         new Method(
-            Verb.GET, ALL, "List the backup jobs.", Parameters.none(), MAY_LOOK, call -> list()),
+            Verb.GET,
+            ALL,
+            "List the backup jobs.",
+            Parameters.none(),
+            MAY_LOOK,
+            Answering.withList(BackupJobRow.class, call -> list())),
         new Method(
             Verb.POST,
             ALL,
@@ -67,7 +84,7 @@ public final class BackupJobMethods implements MethodSet {
             "Get a backup job.",
             Parameters.none(),
             MAY_LOOK,
-            call -> row(job(call))),
+            Answering.with(BackupJobRow.class, call -> row(job(call)))),
         new Method(
             Verb.PUT,
             ONE,
@@ -94,7 +111,7 @@ public final class BackupJobMethods implements MethodSet {
                     "List the run times after this time, in seconds since the epoch")
                 .build(),
             Permission.anyUser(),
-            this::analyze));
+            Answering.withList(ScheduledTime.class, this::analyze)));
   }
 
   private static Parameters.Builder options(Parameters.Builder to) {
@@ -111,7 +128,7 @@ public final class BackupJobMethods implements MethodSet {
         .optional("comment", Type.text(512), "Comment");
   }
 
-  private Object list() throws IOException {
+  private List<BackupJobRow> list() throws IOException {
     return BackupJobList.read(file).all().stream().map(this::row).toList();
   }
 
@@ -127,15 +144,17 @@ public final class BackupJobMethods implements MethodSet {
     return value.length() == 1 && Flag.parse(value).isPresent() ? Long.valueOf(value) : value;
   }
 
-  private Map<String, Object> row(Section job) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", job.id());
-    row.put("type", job.type());
-    BackupRequest.options(job).forEach((key, value) -> row.put(key, typed(key, value)));
-    row.putIfAbsent("enabled", 1);
-    JobSchedule.next(job, now(clock.instant().getEpochSecond()))
-        .ifPresent(time -> row.put("next-run", seconds(time)));
-    return row;
+  private BackupJobRow row(Section job) {
+    Map<String, OptionValue> options = new LinkedHashMap<>();
+    BackupRequest.options(job)
+        .forEach((key, value) -> options.put(key, OptionValue.of(typed(key, value))));
+    options.putIfAbsent("enabled", OptionValue.of(true));
+    options.remove("next-run");
+    return new BackupJobRow(
+        job.id(),
+        job.type(),
+        JobSchedule.next(job, now(clock.instant().getEpochSecond())).map(BackupJobMethods::seconds),
+        options);
   }
 
   private static LocalDateTime now(long seconds) {
@@ -170,13 +189,13 @@ public final class BackupJobMethods implements MethodSet {
     return options;
   }
 
-  private Object analyze(Call call) {
+  private List<ScheduledTime> analyze(Call call) {
     CalendarEvent schedule = CalendarEvent.parse(call.string("schedule"));
     long from = call.integer("starttime", (int) clock.instant().getEpochSecond());
-    List<Map<String, Object>> runs = new java.util.ArrayList<>();
+    List<ScheduledTime> runs = new ArrayList<>();
     Optional<Instant> next = schedule.after(Instant.ofEpochSecond(from), ZoneId.systemDefault());
     while (next.isPresent() && runs.size() < call.integer("iterations", 10)) {
-      runs.add(Map.of("timestamp", next.get().getEpochSecond(), "utc", next.get().toString()));
+      runs.add(new ScheduledTime(next.get().getEpochSecond(), next.get().toString()));
       next = schedule.after(next.get(), ZoneId.systemDefault());
     }
     return runs;

@@ -3,10 +3,11 @@ package org.quorate.api.backup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Caller;
@@ -26,6 +27,7 @@ import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.lxc.backup.ContainerArchive;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
 import org.quorate.storage.Content;
@@ -76,7 +78,7 @@ public final class BackupMethods implements MethodSet {
             "Get the default vzdump options.",
             Parameters.builder().optional("storage", Type.STORAGE, "Storage ID").build(),
             rights.defaults(),
-            this::defaults),
+            Answering.with(VzdumpDefaults.class, this::defaults)),
         new Method(
             Verb.GET,
             VZDUMP + "/extractconfig",
@@ -133,30 +135,34 @@ public final class BackupMethods implements MethodSet {
         .toString();
   }
 
-  private Object defaults(Call call) throws IOException {
-    Map<String, Object> row = new LinkedHashMap<>();
+  record VzdumpDefaults(
+      String mode,
+      String compress,
+      String notesTemplate,
+      Optional<String> pruneBackups,
+      Optional<String> storage,
+      boolean remove,
+      Optional<Long> bwlimit) {}
+
+  private VzdumpDefaults defaults(Call call) throws IOException {
     BackupDefaults defaults = backups.defaults();
     BackupRequest request = BackupRequest.of(Map.of("all", "1"), defaults);
-    row.put("mode", request.mode());
-    row.put("compress", "0");
-    row.put("notes-template", "{{guestname}}");
-    if (call.optional("storage").isPresent()) {
-      var storage = storages.definition(new org.quorate.model.StorageId(call.string("storage")));
-
-      storage.option("prune-backups").ifPresent(rules -> row.put("prune-backups", rules));
-    }
+    Optional<String> asked = call.optional("storage");
+    Optional<String> retention =
+        asked.isEmpty()
+            ? Optional.empty()
+            : storages.definition(new StorageId(asked.get())).option("prune-backups");
     Map<String, String> configured = defaults.options();
-    for (String key : List.of("compress", "notes-template", "prune-backups", "storage")) {
-      if (configured.containsKey(key)) {
-        row.put(key, configured.get(key));
-      }
-    }
-    row.put("remove", request.prune() ? 1 : 0);
-    if (configured.containsKey("bwlimit") && call.may("/nodes/" + node, "Sys.Audit")) {
-      row.put("bwlimit", Long.valueOf(configured.get("bwlimit")));
-    }
-    call.optional("storage").ifPresent(asked -> row.replace("storage", asked));
-    return row;
+    return new VzdumpDefaults(
+        request.mode(),
+        configured.getOrDefault("compress", "0"),
+        configured.getOrDefault("notes-template", "{{guestname}}"),
+        Optional.ofNullable(configured.get("prune-backups")).or(() -> retention),
+        Optional.ofNullable(configured.get("storage")).map(asked::orElse),
+        request.prune(),
+        Optional.ofNullable(configured.get("bwlimit"))
+            .filter(_ -> call.may("/nodes/" + node, "Sys.Audit"))
+            .map(Long::valueOf));
   }
 
   private Object config(Call call) throws IOException {

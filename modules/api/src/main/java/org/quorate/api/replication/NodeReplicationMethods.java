@@ -3,8 +3,9 @@ package org.quorate.api.replication;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
@@ -17,6 +18,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.replication.job.JobStatus;
 import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.guest.replication.job.ReplicationStatusRow;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
@@ -42,14 +44,14 @@ public final class NodeReplicationMethods implements MethodSet {
             "List the status of the replication jobs on this node.",
             Parameters.builder().optional("guest", Type.VMID, "Only list the jobs of this guest"),
             ReplicationRights.LIST,
-            this::list),
+            Answering.withList(ReplicationStatusRow.class, this::list)),
         method(
             Verb.GET,
             ONE + "/status",
             "Get the status of a replication job.",
             Parameters.builder(),
             ReplicationRights.READ,
-            this::status),
+            Answering.with(ReplicationStatusRow.class, this::status)),
         method(
             Verb.GET,
             ONE + "/log",
@@ -91,7 +93,7 @@ public final class NodeReplicationMethods implements MethodSet {
     return new Method(verb, path, what, parameters.build(), permission, handler);
   }
 
-  private Object list(Call call) throws IOException {
+  private List<ReplicationStatusRow> list(Call call) throws IOException {
     List<Section> asked = new ArrayList<>();
     for (Section job : jobs.here()) {
       boolean wanted = call.optional("guest").map(id -> job.id().startsWith(id + "-")).orElse(true);
@@ -99,7 +101,7 @@ public final class NodeReplicationMethods implements MethodSet {
         asked.add(job);
       }
     }
-    return jobs.statuses(asked).stream().map(jobs::row).toList();
+    return jobs.statuses(asked).stream().map(status -> jobs.row(status, Optional.empty())).toList();
   }
 
   private Section job(Call call) throws IOException {
@@ -117,12 +119,10 @@ public final class NodeReplicationMethods implements MethodSet {
                         call.node())));
   }
 
-  private Object status(Call call) throws IOException {
+  private ReplicationStatusRow status(Call call) throws IOException {
 
     JobStatus status = jobs.statuses(List.of(job(call))).getFirst();
-    Map<String, Object> row = jobs.row(status);
-    jobs.freezeWarning(status.job()).ifPresent(warning -> row.put("freeze-warning", warning));
-    return row;
+    return jobs.row(status, jobs.freezeWarning(status.job()));
   }
 
   private Object log(Call call) throws IOException {

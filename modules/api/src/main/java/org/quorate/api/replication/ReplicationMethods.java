@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Handler;
@@ -16,6 +17,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.guest.replication.job.ReplicationConfig;
+import org.quorate.guest.replication.job.ReplicationJobRow;
 import org.quorate.model.NodeName;
 import org.quorate.model.replication.ReplicationJob;
 
@@ -41,7 +43,10 @@ public final class ReplicationMethods implements MethodSet {
             "List the replication jobs.",
             Parameters.builder(),
             ReplicationRights.LIST,
-            call -> config.list().stream().map(ReplicationConfig::row).toList()),
+            Answering.withList(
+                ReplicationJobRow.class,
+                call ->
+                    config.list().stream().map(job -> ReplicationJobRow.of(job, null)).toList())),
         method(
             Verb.POST,
             ALL,
@@ -63,7 +68,7 @@ public final class ReplicationMethods implements MethodSet {
             "Get a replication job.",
             Parameters.builder(),
             ReplicationRights.READ,
-            this::read),
+            Answering.with(ReplicationJobRow.class, this::read)),
         method(
             Verb.PUT,
             ONE,
@@ -111,10 +116,8 @@ public final class ReplicationMethods implements MethodSet {
         .optional(SOURCE, Type.NODE, "Source node; updated automatically");
   }
 
-  private Object read(Call call) throws IOException {
-    Map<String, Object> row = ReplicationConfig.row(config.get(call.path("id")));
-    row.put("digest", config.digest());
-    return row;
+  private ReplicationJobRow read(Call call) throws IOException {
+    return ReplicationJobRow.of(config.get(call.path("id")), config.digest());
   }
 
   private @Nullable Object create(Call call) throws IOException {

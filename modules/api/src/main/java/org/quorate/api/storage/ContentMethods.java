@@ -2,11 +2,10 @@ package org.quorate.api.storage;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -21,7 +20,6 @@ import org.quorate.model.ObjectKind;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.Tree;
-import org.quorate.storage.BackupName;
 import org.quorate.storage.Content;
 import org.quorate.storage.DirectoryLayout;
 import org.quorate.storage.DiskFormat;
@@ -77,7 +75,7 @@ final class ContentMethods implements MethodSet {
                 .optional("vmid", Type.VMID, "Only list volumes of this guest")
                 .build(),
             StorageMethods.MAY_LOOK.and(rights.visibleVolumes()),
-            this::list),
+            Answering.withList(StorageVolume.class, this::list)),
         new Method(
             Verb.POST,
             CONTENT,
@@ -102,7 +100,7 @@ final class ContentMethods implements MethodSet {
             "Get a volume's path, size and format.",
             Parameters.none(),
             rights.view(ContentMethods::volume),
-            this::read),
+            Answering.with(StorageVolume.class, this::read)),
         new Method(
             Verb.PUT,
             VOLUME,
@@ -150,18 +148,18 @@ final class ContentMethods implements MethodSet {
     return null;
   }
 
-  private Object list(Call call) throws IOException {
+  private List<StorageVolume> list(Call call) throws IOException {
     StorageDefinition storage = storages.definition(new StorageId(call.path("storage")));
     Optional<String> kind = call.optional("content");
     Optional<VmId> vmid = call.optional("vmid").map(VmId::parse);
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<StorageVolume> rows = new ArrayList<>();
     if (kind.map(VOLUME_KINDS::contains).orElse(true)) {
       VolumeContents contents = VolumeContents.of(storage, tree);
       for (Volume volume : storages.list(storage.id())) {
         Content content = contents.of(volume.id());
         if (kind.map(content.word()::equals).orElse(true)
             && (vmid.isEmpty() || volume.id().owner().equals(vmid))) {
-          rows.add(row(volume, content));
+          rows.add(StorageVolume.of(volume, content));
         }
       }
     }
@@ -170,8 +168,8 @@ final class ContentMethods implements MethodSet {
         boolean wanted = kind.map(content.word()::equals).orElse(true);
         if (wanted && storage.content().contains(content.word())) {
           for (StoredFile file : storages.files(storage.id()).list(content)) {
-            Map<String, Object> row = row(file);
-            if (vmid.isEmpty() || Long.valueOf(vmid.get().value()).equals(row.get("vmid"))) {
+            StorageVolume row = StorageVolume.of(file);
+            if (vmid.isEmpty() || Long.valueOf(vmid.get().value()).equals(row.vmid())) {
               rows.add(row);
             }
           }
@@ -179,39 +177,6 @@ final class ContentMethods implements MethodSet {
       }
     }
     return rows;
-  }
-
-  private static Map<String, Object> row(Volume volume, Content content) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("volid", volume.id().toString());
-    row.put("content", content.word());
-    row.put("format", volume.format().word());
-    row.put("size", volume.size().bytes());
-    volume.id().owner().ifPresent(owner -> row.put("vmid", (long) owner.value()));
-    volume.id().origin().ifPresent(origin -> row.put("parent", origin.name()));
-    return row;
-  }
-
-  private static Map<String, Object> row(StoredFile file) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("volid", file.id().toString());
-    row.put("content", file.content().word());
-    row.put("format", file.format());
-    row.put("size", file.bytes());
-    row.put("ctime", file.createdSeconds());
-    if (file.content() == Content.BACKUP) {
-      BackupName.parse(file.id().name())
-          .ifPresent(
-              backup -> {
-                row.put("vmid", (long) backup.vmid().value());
-                row.put("subtype", backup.type());
-              });
-      row.put("protected", file.kept() ? 1 : 0);
-      if (!file.notes().isEmpty()) {
-        row.put("notes", file.notes());
-      }
-    }
-    return row;
   }
 
   private Object allocate(Call call) throws IOException, InterruptedException {
@@ -282,25 +247,23 @@ final class ContentMethods implements MethodSet {
     return volume;
   }
 
-  private Object read(Call call) throws IOException {
+  private StorageVolume read(Call call) throws IOException {
     VolumeId volume = volume(call);
 
     Optional<Content> content = DirectoryLayout.content(volume);
-    Map<String, Object> row =
+    StorageVolume row =
         content.isPresent()
-            ? storages.files(volume.storage()).find(volume).map(ContentMethods::row).orElse(null)
+            ? storages.files(volume.storage()).find(volume).map(StorageVolume::of).orElse(null)
             : volumeRow(volume).orElse(null);
     if (row == null) {
       throw ObjectKind.VOLUME.missing(volume);
     }
-    row.put("path", storages.address(volume));
-    row.put("used", row.get("size"));
-    return row;
+    return row.at(storages.address(volume));
   }
 
-  private Optional<Map<String, Object>> volumeRow(VolumeId volume) throws IOException {
+  private Optional<StorageVolume> volumeRow(VolumeId volume) throws IOException {
     Content content = VolumeContents.of(storages.definition(volume.storage()), tree).of(volume);
-    return storages.find(volume).map(found -> row(found, content));
+    return storages.find(volume).map(found -> StorageVolume.of(found, content));
   }
 
   private @Nullable Object change(Call call) throws IOException {

@@ -1,11 +1,13 @@
 package org.quorate.api.storage;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -18,6 +20,7 @@ import org.quorate.api.disclosure.OptionView;
 import org.quorate.model.Secret;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.json.OptionValue;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageType;
 import org.quorate.storage.config.StorageEditor;
@@ -51,6 +54,15 @@ final class DefinitionMethods implements MethodSet {
 
   private static final List<String> LISTS = List.of("content", "nodes", "monhost");
 
+  record StorageConfigRow(
+      String storage,
+      String type,
+      String content,
+      String digest,
+      @JsonAnyGetter Map<String, OptionValue> options) {}
+
+  record ChangedStorage(String storage, String type) {}
+
   private final Storages storages;
   private final StorageFile file;
   private final StorageEditor editor;
@@ -72,7 +84,7 @@ final class DefinitionMethods implements MethodSet {
                 .optional("type", Type.text(20), "Only list storages of this type")
                 .build(),
             Permission.rows("/storage/{storage}", "Datastore.Audit", "Datastore.AllocateSpace"),
-            this::list),
+            Answering.withList(StorageConfigRow.class, this::list)),
         new Method(
             Verb.POST,
             ALL,
@@ -83,14 +95,15 @@ final class DefinitionMethods implements MethodSet {
                         .required("storage", Type.STORAGE, "Storage ID"))
                 .build(),
             MAY_CHANGE,
-            this::create),
+            Answering.with(ChangedStorage.class, this::create)),
         new Method(
             Verb.GET,
             ONE,
             "Get a storage's configuration.",
             Parameters.none(),
             Permission.on(ONE, "Datastore.Allocate"),
-            call -> row(call, definition(call), file.digest())),
+            Answering.with(
+                StorageConfigRow.class, call -> row(call, definition(call), file.digest()))),
         new Method(
             Verb.PUT,
             ONE,
@@ -104,7 +117,7 @@ final class DefinitionMethods implements MethodSet {
                             "Reject the change if storage.cfg no longer has this digest"))
                 .build(),
             MAY_CHANGE,
-            this::change),
+            Answering.with(ChangedStorage.class, this::change)),
         new Method(
             Verb.DELETE,
             ONE,
@@ -114,7 +127,7 @@ final class DefinitionMethods implements MethodSet {
             this::delete));
   }
 
-  private Object list(Call call) throws IOException {
+  private List<StorageConfigRow> list(Call call) throws IOException {
     String digest = file.digest();
     return storages.config().storages().stream()
         .filter(one -> call.optional("type").map(one.type()::equals).orElse(true))
@@ -129,22 +142,20 @@ final class DefinitionMethods implements MethodSet {
     return value.matches("[0-9]{1,9}") ? number(value) : value;
   }
 
-  private static Map<String, Object> row(Call call, StorageDefinition storage, String digest) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("storage", storage.id().value());
-    row.put("type", storage.type());
+  private static StorageConfigRow row(Call call, StorageDefinition storage, String digest) {
+    Map<String, OptionValue> options = new LinkedHashMap<>();
     OptionView.STORAGE
         .shown(call, storage.options())
-        .forEach((key, value) -> row.put(key, json(key, value)));
+        .forEach((key, value) -> options.put(key, OptionValue.of(json(key, value))));
+    options.keySet().removeAll(Set.of("content", "digest"));
     if (storage.isDirectory()) {
-      row.put("path", storage.directory().toString());
+      options.put("path", OptionValue.of(storage.directory().toString()));
     }
-    row.put("content", storage.contentList());
     if (storage.shared()) {
-      row.put("shared", 1);
+      options.put("shared", OptionValue.of(true));
     }
-    row.put("digest", digest);
-    return row;
+    return new StorageConfigRow(
+        storage.id().value(), storage.type(), storage.contentList(), digest, options);
   }
 
   private static Object number(String value) {
@@ -170,17 +181,17 @@ final class DefinitionMethods implements MethodSet {
         call.optional("keyring").map(Secret::of));
   }
 
-  private Object create(Call call) throws IOException {
+  private ChangedStorage create(Call call) throws IOException {
     StorageId id = new StorageId(call.string("storage"));
     StorageType type = StorageType.of(call.string("type"));
     editor.create(id, type, settings(call));
-    return Map.of("storage", id.value(), "type", type.name());
+    return new ChangedStorage(id.value(), type.name());
   }
 
-  private Object change(Call call) throws IOException {
+  private ChangedStorage change(Call call) throws IOException {
     StorageDefinition storage = definition(call);
     editor.update(storage, settings(call), call.list("delete"), call.optional("digest"));
-    return Map.of("storage", storage.id().value(), "type", storage.type());
+    return new ChangedStorage(storage.id().value(), storage.type());
   }
 
   private @Nullable Object delete(Call call) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -18,6 +19,7 @@ import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.Message;
 import org.quorate.model.VmId;
+import org.quorate.model.json.OptionValue;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.image.FileRange;
 import org.quorate.storage.image.OvaArchive;
@@ -27,6 +29,15 @@ import org.quorate.storage.usage.PreallocatedDisks;
 
 /** The methods for copying volumes and reading the import metadata of other products' guests. */
 public final class ImportMethods implements MethodSet {
+  record ImportMetadata(
+      String type,
+      String source,
+      Map<String, OptionValue> createArgs,
+      Map<String, String> disks,
+      Map<String, ImportedNic> net) {}
+
+  record ImportedNic(String model) {}
+
   private final Storages storages;
   private final Guests guests;
   private final VolumeCopy copies;
@@ -70,7 +81,7 @@ public final class ImportMethods implements MethodSet {
                 .build(),
             new StorageRights(storages)
                 .importSource(call -> ContentMethods.volume(call, call.string("volume"))),
-            this::metadata));
+            Answering.with(ImportMetadata.class, this::metadata)));
   }
 
   private Object copy(Call call) throws IOException {
@@ -105,7 +116,7 @@ public final class ImportMethods implements MethodSet {
         : source.storage() + ":import/" + file;
   }
 
-  private Object metadata(Call call) throws IOException, InterruptedException {
+  private ImportMetadata metadata(Call call) throws IOException, InterruptedException {
     VolumeId volume = ContentMethods.volume(call, call.string("volume"));
 
     if (!volume.name().matches("import/.+\\.ov[fa]")) {
@@ -118,16 +129,15 @@ public final class ImportMethods implements MethodSet {
     try (FileRange file = storages.files(volume.storage()).openImport(volume)) {
       machine = guests.ovf().read(file);
     }
-    Map<String, Object> arguments = machine.options();
-    Map<String, Object> disks = new LinkedHashMap<>();
+
+    Map<String, String> disks = new LinkedHashMap<>();
     for (OvfMachine.Disk disk : machine.disks()) {
       disk.file().ifPresent(file -> disks.put(disk.key(), diskVolume(volume, file)));
     }
-    Map<String, Object> cards = new LinkedHashMap<>();
+    Map<String, ImportedNic> cards = new LinkedHashMap<>();
     for (int i = 0; i < machine.cards(); i++) {
-      cards.put("net" + i, Map.of("model", "virtio"));
+      cards.put("net" + i, new ImportedNic("virtio"));
     }
-    return Map.of(
-        "type", "vm", "source", "ovf", "create-args", arguments, "disks", disks, "net", cards);
+    return new ImportMetadata("vm", "ovf", OptionValue.ofAll(machine.options()), disks, cards);
   }
 }

@@ -1,11 +1,10 @@
 package org.quorate.api.storage;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -19,7 +18,6 @@ import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
-import org.quorate.storage.BackupName;
 import org.quorate.storage.Retention;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.node.BackupPruning;
@@ -56,7 +54,7 @@ final class PruneMethods implements MethodSet {
             "Preview which backups a prune would keep or remove.",
             which,
             StorageMethods.MAY_LOOK.and(new StorageRights(storages).visibleVolumes()),
-            this::marks),
+            Answering.withList(PruneMark.class, this::marks)),
         new Method(
             Verb.DELETE,
             PRUNE,
@@ -104,21 +102,10 @@ final class PruneMethods implements MethodSet {
     return new BackupPruning(storages, new StorageId(call.path("storage")));
   }
 
-  private Object marks(Call call) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    marked(call)
-        .forEach(
-            (file, mark) -> {
-              Map<String, Object> row = new LinkedHashMap<>();
-              row.put("volid", file.id().toString());
-              row.put("ctime", file.createdSeconds());
-              row.put("mark", mark);
-              Optional<BackupName> name = BackupName.parse(file.id().name());
-              row.put("type", name.map(BackupName::type).orElse("unknown"));
-              name.ifPresent(backup -> row.put("vmid", (long) backup.vmid().value()));
-              rows.add(row);
-            });
-    return rows;
+  private List<PruneMark> marks(Call call) throws IOException {
+    return marked(call).entrySet().stream()
+        .map(mark -> PruneMark.of(mark.getKey(), mark.getValue()))
+        .toList();
   }
 
   private Object prune(Call call) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
@@ -47,7 +48,7 @@ final class ScanMethods implements MethodSet {
             "nfs",
             "List the exports of an NFS server.",
             server,
-            call -> scan.nfs(call.string("server"))),
+            Answering.withList(Scan.ScannedExport.class, call -> scan.nfs(call.string("server")))),
         of(
             "cifs",
             "List the shares of a CIFS server.",
@@ -57,23 +58,29 @@ final class ScanMethods implements MethodSet {
                 .optional("password", Type.text(256), "Password")
                 .optional("domain", Type.text(100), "SMB domain")
                 .build(),
-            this::cifs),
+            Answering.withList(Scan.ScannedShare.class, this::cifs)),
         of(
             "iscsi",
             "List the targets of an iSCSI portal.",
             Parameters.builder().required("portal", SERVER, "Server address").build(),
-            call -> scan.iscsi(call.string("portal"))),
-        of("lvm", "List the node's LVM volume groups.", Parameters.none(), call -> scan.lvm()),
+            Answering.withList(
+                Scan.ScannedTarget.class, call -> scan.iscsi(call.string("portal")))),
+        of(
+            "lvm",
+            "List the node's LVM volume groups.",
+            Parameters.none(),
+            Answering.withList(Scan.ScannedGroup.class, call -> scan.lvm())),
         of(
             "lvmthin",
             "List the thin pools of a volume group.",
             Parameters.builder().required("vg", Type.text(127), "Volume group name").build(),
-            call -> scan.lvmThin(call.string("vg"))),
+            Answering.withList(
+                Scan.ScannedThinPool.class, call -> scan.lvmThin(call.string("vg")))),
         of(
             "zfs",
             "List the node's ZFS pools and datasets.",
             Parameters.none(),
-            call -> scan.zfs()));
+            Answering.withList(Scan.ScannedDataset.class, call -> scan.zfs())));
   }
 
   private static Method of(String name, String what, Parameters parameters, Handler handler) {
@@ -86,7 +93,7 @@ final class ScanMethods implements MethodSet {
         handler);
   }
 
-  private Object cifs(Call call) throws IOException {
+  private List<Scan.ScannedShare> cifs(Call call) throws IOException {
     if (call.optional("username").isEmpty()) {
       return scan.cifs(call.string("server"), "");
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorate.access.acl.RemovedObjects;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -25,6 +26,7 @@ import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.config.StorageFile;
 import org.quorate.storage.node.StorageStatus;
+import org.quorate.storage.node.StorageStatusRow;
 import org.quorate.storage.node.Storages;
 import org.quorate.storage.node.VolumeUses;
 import org.quorate.storage.scan.Scan;
@@ -106,7 +108,7 @@ public final class StorageMethods implements MethodSet {
             "List a node's storages and their usage.",
             FILTER,
             Permission.rows("/storage/{storage}", MAY_SEE),
-            this::list));
+            Answering.withList(StorageStatusRow.class, this::list)));
     methods.add(
         new Method(
             Verb.GET,
@@ -125,7 +127,7 @@ public final class StorageMethods implements MethodSet {
             "Get a storage's status and usage.",
             Parameters.none(),
             MAY_LOOK,
-            this::status));
+            Answering.with(StorageStatusRow.class, this::status)));
     methods.add(
         new Method(
             Verb.GET,
@@ -145,15 +147,13 @@ public final class StorageMethods implements MethodSet {
     return methods;
   }
 
-  private Object status(Call call) throws IOException {
+  private StorageStatusRow status(Call call) throws IOException {
     StorageId id = new StorageId(call.path("storage"));
     StorageConfig config = storages.config();
-    Map<String, Object> row = status.row(config.require(id, ObjectKind.STORAGE_STATUS));
-    row.remove("storage");
-    return row;
+    return status.row(config.require(id, ObjectKind.STORAGE_STATUS), StorageStatus.Parts.NONE);
   }
 
-  private Object list(Call call) throws IOException {
+  private List<StorageStatusRow> list(Call call) throws IOException {
     List<String> kinds = call.list("content");
     return status.usable().stream()
         // Querying a storage's usage takes time, so those that are not shown are skipped.
@@ -170,18 +170,14 @@ public final class StorageMethods implements MethodSet {
         .toList();
   }
 
-  private Map<String, Object> row(StorageDefinition storage, Call call) {
-    Map<String, Object> row = status.row(storage);
-    if (call.flag("format", false)) {
-      row.put(
-          "formats", Map.of("default", storage.defaultFormat(), "supported", storage.formats()));
-    }
-    if (call.flag("verify", false)) {
-      status.addReachability(
-          storage,
-          call.optional("verify-age").map(_ -> Duration.ofMillis(call.integer("verify-age", 0))),
-          row);
-    }
-    return row;
+  private StorageStatusRow row(StorageDefinition storage, Call call) {
+    return status.row(
+        storage,
+        new StorageStatus.Parts(
+            true,
+            call.flag("format", false),
+            call.flag("verify", false),
+            call.optional("verify-age")
+                .map(_ -> Duration.ofMillis(call.integer("verify-age", 0)))));
   }
 }

@@ -3,9 +3,10 @@ package org.quorate.api.storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -100,7 +101,7 @@ final class TransferMethods implements MethodSet {
                     "Verify the server's TLS certificate (default: 1)")
                 .build(),
             StorageRights.FETCH,
-            this::metadata));
+            Answering.with(UrlMetadata.class, this::metadata)));
   }
 
   private static Content content(Call call) {
@@ -111,20 +112,20 @@ final class TransferMethods implements MethodSet {
     return Download.of(call.flag("verify-certificates", true), configuration.datacenter(), guard);
   }
 
-  private Object metadata(Call call) throws IOException, InterruptedException {
+  record UrlMetadata(@Nullable String filename, @Nullable Long size, Optional<String> mimetype) {}
+
+  private UrlMetadata metadata(Call call) throws IOException, InterruptedException {
     Download download = downloads(call);
     Download.File file = download.open("HEAD", Download.uri(call.string("url")));
     file.content().close();
-    Map<String, Object> row = new LinkedHashMap<>();
+
     String name = String.valueOf(file.uri().getPath()).replaceFirst("^.*/", "");
-    if (!name.isEmpty()) {
-      row.put("filename", name);
-    }
-    if (file.length() >= 0) {
-      row.put("size", new DiskSize(Math.min(file.length(), DiskSize.MAX_BYTES)).bytes());
-    }
-    file.type().ifPresent(type -> row.put("mimetype", type.replaceFirst("\\s*;.*", "")));
-    return row;
+    return new UrlMetadata(
+        name.isEmpty() ? null : name,
+        file.length() < 0
+            ? null
+            : new DiskSize(Math.min(file.length(), DiskSize.MAX_BYTES)).bytes(),
+        file.type().map(type -> type.replaceFirst("\\s*;.*", "")));
   }
 
   private static Parameters.Builder withChecksum(Parameters.Builder to) {

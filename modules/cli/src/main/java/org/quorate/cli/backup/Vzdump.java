@@ -12,6 +12,7 @@ import org.quorate.cli.schema.HelpCommand;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -73,7 +74,12 @@ public final class Vzdump implements Program {
         Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm")))) {
       String node = Rows.text(row, "node");
       if (Rows.text(row, "vmid").equals(vmid) && !node.equals(session.node().value())) {
-        throw new Refused("guest " + vmid + " is on node '" + node + "': run vzdump there");
+        throw new Refused(
+            Message.of(
+                "backup.run-on-other-node",
+                "guest {vmid} is on node '{node}': run vzdump there",
+                vmid,
+                node));
       }
     }
   }

@@ -2,11 +2,11 @@ package org.quorate.cli.pveam;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import org.quorate.api.storage.OfferedTemplate;
+import org.quorate.api.storage.StorageVolume;
 import org.quorate.api.storage.TemplateMirrorRow;
 import org.quorate.cli.output.Rows;
 import org.quorate.model.json.JsonData;
@@ -34,11 +34,8 @@ final class TemplateText {
 
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     session.out().printf("%-60s %s%n", "NAME", "SIZE");
-    for (Map<?, ?> row : Rows.by("volid", answer)) {
-      session
-          .out()
-          .printf(
-              Locale.ROOT, "%-60s %.2fMB%n", row.get("volid"), Rows.number(row, "size") / MEBIBYTE);
+    for (StorageVolume row : JsonData.readList(Rows.by("volid", answer), StorageVolume.class)) {
+      session.out().printf(Locale.ROOT, "%-60s %.2fMB%n", row.volid(), row.size() / MEBIBYTE);
     }
     return 0;
   }

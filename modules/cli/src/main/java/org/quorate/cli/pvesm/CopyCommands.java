@@ -19,13 +19,14 @@ import java.util.Map;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.api.storage.ExportedImage;
-import org.quorate.cli.output.Rows;
+import org.quorate.api.storage.StorageVolume;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cli.schema.Unsupported;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -99,10 +100,9 @@ final class CopyCommands {
   private static int export(CommandSession session, String volume, String typed, String name)
       throws IOException {
     String format = format(typed);
-    Object row = session.calls().call(Verb.GET, VolumeCommands.url(session, volume), Map.of());
-    Map<?, ?> found = row instanceof Map<?, ?> map ? map : Map.of();
-    if (!format.equals(found.get("format"))) {
-      throw new InvalidInput("'" + volume + "' is " + found.get("format") + ", not " + format);
+    StorageVolume found = VolumeCommands.read(session, volume);
+    if (!format.equals(found.format())) {
+      throw new InvalidInput("'" + volume + "' is " + found.format() + ", not " + format);
     }
     whileActive(
         session,
@@ -203,8 +203,10 @@ final class CopyCommands {
       parameters.put("format", format);
       String url = VolumeCommands.url(session, volume).replaceFirst("/content/.*", "/content");
       if (mayRename
-          && Rows.of(session.calls().call(Verb.GET, url, Map.of("vmid", vmid))).stream()
-              .anyMatch(row -> Rows.text(row, "volid").replaceFirst(".*[:/]", "").equals(file))) {
+          && JsonData.readList(
+                  session.calls().call(Verb.GET, url, Map.of("vmid", vmid)), StorageVolume.class)
+              .stream()
+              .anyMatch(row -> row.volid().replaceFirst(".*[:/]", "").equals(file))) {
         parameters.put("filename", "");
       }
       String made = String.valueOf(session.calls().call(Verb.POST, url, parameters));

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.storage.PruneMark;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.model.config.Flag;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -84,11 +86,9 @@ final class PruneCommand {
     if (!parsed.hasMatchedOption(DRY_RUN) || Flag.isOff(parsed.matchedOptionValue(DRY_RUN, "1"))) {
       return TaskFollower.show(session, session.calls().call(Verb.DELETE, url, parameters));
     }
-    if (session.calls().call(Verb.GET, url, parameters) instanceof List<?> rows) {
-      for (Object row : rows) {
-        Map<?, ?> backup = (Map<?, ?>) row;
-        session.out().printf("%-10s %s%n", backup.get("mark"), backup.get("volid"));
-      }
+    for (PruneMark backup :
+        JsonData.readList(session.calls().call(Verb.GET, url, parameters), PruneMark.class)) {
+      session.out().printf("%-10s %s%n", backup.mark(), backup.volid());
     }
     return 0;
   }

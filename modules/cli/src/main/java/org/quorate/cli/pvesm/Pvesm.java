@@ -9,6 +9,7 @@ import org.quorate.cli.schema.KeyFile;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.Unsupported;
 import org.quorate.model.config.Flag;
+import org.quorate.storage.scan.Scan;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pvesm}: storages and their content. */
@@ -92,12 +93,30 @@ public final class Pvesm implements Program {
         group,
         session,
         arguments,
-        scan("nfs" + ending, "nfs", "server").show(StorageText.columns("path", "options")),
-        scan("cifs" + ending, "cifs", "server").show(StorageText.columns("share", "description")),
-        scan("iscsi" + ending, "iscsi", "portal").show(StorageText.columns("target", "portal")),
-        scan("lvm" + ending, "lvm").show(StorageText.columns("vg")),
-        scan("lvmthin" + ending, "lvmthin", "vg").show(StorageText.columns("lv")),
-        scan("zfs" + ending, "zfs").show(StorageText.columns("pool")));
+        scan("nfs" + ending, "nfs", "server")
+            .show(
+                StorageText.columns(
+                    "path", Scan.ScannedExport.class, row -> List.of(row.path(), row.options()))),
+        scan("cifs" + ending, "cifs", "server")
+            .show(
+                StorageText.columns(
+                    "share",
+                    Scan.ScannedShare.class,
+                    row -> List.of(row.share(), row.description()))),
+        scan("iscsi" + ending, "iscsi", "portal")
+            .show(
+                StorageText.columns(
+                    "target",
+                    Scan.ScannedTarget.class,
+                    row -> List.of(row.target(), row.portal()))),
+        scan("lvm" + ending, "lvm")
+            .show(StorageText.columns("vg", Scan.ScannedGroup.class, row -> List.of(row.vg()))),
+        scan("lvmthin" + ending, "lvmthin", "vg")
+            .show(StorageText.columns("lv", Scan.ScannedThinPool.class, row -> List.of(row.lv()))),
+        scan("zfs" + ending, "zfs")
+            .show(
+                StorageText.columns(
+                    "pool", Scan.ScannedDataset.class, row -> List.of(row.pool()))));
   }
 
   private static ApiCommand scan(String name, String what, String... arguments) {

@@ -2,11 +2,15 @@ package org.quorate.cli.pvesm;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.storage.StorageVolume;
 import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
+import org.quorate.model.json.JsonData;
+import org.quorate.storage.node.StorageStatusRow;
 import picocli.CommandLine.ParseResult;
 
 /** Storages and volumes as text, in the columns that scripts parse. */
@@ -16,38 +20,40 @@ final class StorageText {
   private StorageText() {}
 
   static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
+    List<StorageStatusRow> storages =
+        JsonData.readList(Rows.by("storage", answer), StorageStatusRow.class);
     String row = "%-20s %-10s %-10s %15s %15s %15s %8s%n";
     session
         .out()
         .printf(row, "Name", "Type", "Status", "Total (KiB)", "Used (KiB)", "Available (KiB)", "%");
-    for (Map<?, ?> storage : Rows.by("storage", answer)) {
-      boolean active = Rows.number(storage, "active") > 0;
-      boolean enabled = Rows.number(storage, "enabled") > 0;
-      long total = Rows.number(storage, "total");
-      long used = Rows.number(storage, "used");
+    for (StorageStatusRow storage : storages) {
+      boolean active = storage.active();
+      boolean enabled = storage.enabled();
+      long total = storage.total();
+      long used = storage.used();
       session
           .out()
           .printf(
               row,
-              storage.get("storage"),
-              storage.get("type"),
+              storage.storage(),
+              storage.type(),
               !enabled ? "disabled" : active ? "active" : "inactive",
               enabled ? total / KIB : "N/A",
               enabled ? used / KIB : "N/A",
-              enabled ? Rows.number(storage, "avail") / KIB : "N/A",
+              enabled ? storage.avail() / KIB : "N/A",
               enabled
                   ? String.format(Locale.ROOT, "%.2f%%", total > 0 ? 100.0 * used / total : 0)
                   : "N/A");
     }
-    for (Map<?, ?> storage : Rows.by("storage", answer)) {
-      if (storage.get("absent") instanceof Number seconds) {
+    for (StorageStatusRow storage : storages) {
+      if (storage.absent() != null) {
         session
             .err()
             .println(
                 "WARN: storage '"
-                    + storage.get("storage")
+                    + storage.storage()
                     + "' has been unavailable on this node for "
-                    + seconds
+                    + storage.absent()
                     + " s");
       }
     }
@@ -55,20 +61,20 @@ final class StorageText {
   }
 
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    List<Map<?, ?>> rows = Rows.by("volid", answer);
-    int width = rows.stream().mapToInt(row -> Rows.text(row, "volid").length()).max().orElse(0);
+    List<StorageVolume> rows = JsonData.readList(Rows.by("volid", answer), StorageVolume.class);
+    int width = rows.stream().mapToInt(row -> row.volid().length()).max().orElse(0);
     String form = "%-" + Math.max(width, "Volid".length()) + "s %-7s %-8s %14s %s%n";
     session.out().printf(form, "Volid", "Format", "Type", "Size", "VMID");
-    for (Map<?, ?> row : rows) {
+    for (StorageVolume row : rows) {
       session
           .out()
           .printf(
               form,
-              Rows.text(row, "volid"),
-              Rows.text(row, "format"),
-              Rows.text(row, "content"),
-              Rows.text(row, "size"),
-              Rows.text(row, "vmid"));
+              row.volid(),
+              row.format(),
+              row.content(),
+              row.size(),
+              Objects.toString(row.vmid(), ""));
     }
     return 0;
   }
@@ -84,17 +90,18 @@ final class StorageText {
   }
 
   /** Rows as space-separated columns, without a header. */
-  static ApiCommand.Renderer columns(String... keys) {
+  static <T> ApiCommand.Renderer columns(
+      String sortKey, Class<T> type, Function<T, List<String>> cells) {
     return (session, answer, parsed) -> {
-      List<Map<?, ?>> rows = Rows.by(keys[0], answer);
-      int width = rows.stream().mapToInt(row -> Rows.text(row, keys[0]).length()).max().orElse(0);
-      for (Map<?, ?> row : rows) {
-        StringBuilder line = new StringBuilder(Rows.text(row, keys[0]));
-        line.append(" ".repeat(width - line.length()));
-        for (int i = 1; i < keys.length; i++) {
-          line.append(' ').append(Rows.text(row, keys[i]));
-        }
-        session.out().println(line.toString().stripTrailing());
+      List<List<String>> rows =
+          JsonData.readList(Rows.by(sortKey, answer), type).stream().map(cells).toList();
+      int width = rows.stream().mapToInt(row -> row.getFirst().length()).max().orElse(0);
+      for (List<String> row : rows) {
+        String line =
+            row.getFirst()
+                + " ".repeat(width + 1 - row.getFirst().length())
+                + String.join(" ", row.subList(1, row.size()));
+        session.out().println(line.stripTrailing());
       }
       return 0;
     };

@@ -1,15 +1,18 @@
 package org.quorate.cli.pvesm;
 
 import java.util.Map;
+import java.util.Objects;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.storage.StorageVolume;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cli.schema.Unsupported;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Quoted;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -97,7 +100,11 @@ final class VolumeCommands {
   }
 
   static String path(CommandSession session, String volume) {
-    Object row = session.calls().call(Verb.GET, url(session, volume), Map.of());
-    return row instanceof Map<?, ?> map ? String.valueOf(map.get("path")) : "";
+    return Objects.toString(read(session, volume).path(), "");
+  }
+
+  static StorageVolume read(CommandSession session, String volume) {
+    return JsonData.read(
+        session.calls().call(Verb.GET, url(session, volume), Map.of()), StorageVolume.class);
   }
 }

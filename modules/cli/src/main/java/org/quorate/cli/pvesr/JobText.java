@@ -8,6 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.Rows;
+import org.quorate.guest.replication.job.ReplicationJobRow;
+import org.quorate.guest.replication.job.ReplicationStatusRow;
+import org.quorate.model.json.JsonData;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.replication.ReplicationJob;
 import picocli.CommandLine.ParseResult;
 
@@ -21,16 +25,16 @@ final class JobText {
   static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     String row = "%-20s %-32s %-10s %-10s %s%n";
     session.out().printf(row, "JobID", "Target", "Schedule", "Rate", "Enabled");
-    for (Map<?, ?> job : Rows.by("id", answer)) {
+    for (var job : JsonData.readList(Rows.by("id", answer), ReplicationJobRow.class)) {
       session
           .out()
           .printf(
               row,
-              job.get("id"),
-              target(job),
-              text(job, "schedule", ReplicationJob.DEFAULT_SCHEDULE),
-              text(job, "rate", "-"),
-              isEnabled(job) ? "yes" : "no");
+              job.id(),
+              job.type() + "/" + job.options().get("target"),
+              text(job.options(), "schedule", ReplicationJob.DEFAULT_SCHEDULE),
+              text(job.options(), "rate", "-"),
+              isEnabled(job.options()) ? "yes" : "no");
     }
     return 0;
   }
@@ -50,48 +54,51 @@ final class JobText {
             "FailCount",
             "State");
     long now = Instant.now().getEpochSecond();
-    for (Map<?, ?> job : Rows.by("id", answer)) {
-      long next = Rows.number(job, "next_sync");
+    for (var job : JsonData.readList(Rows.by("id", answer), ReplicationStatusRow.class)) {
+      long next = job.nextSync().orElse(0L);
       session
           .out()
           .printf(
               row,
-              job.get("id"),
-              isEnabled(job) ? "Yes" : "No",
-              target(job),
-              time(Rows.number(job, "last_sync")),
-              next > 0 && next <= now || next == 0 && isEnabled(job) ? "pending" : time(next),
-              text(job, "duration", "-"),
-              text(job, "fail_count", "0"),
-              job.get("pid") != null ? "SYNCING" : state(job));
+              job.id(),
+              isEnabled(job.options()) ? "Yes" : "No",
+              job.type() + "/" + job.options().get("target"),
+              time(job.lastSync()),
+              next > 0 && next <= now || next == 0 && isEnabled(job.options())
+                  ? "pending"
+                  : time(next),
+              job.duration(),
+              job.failCount(),
+              job.pid().isPresent() ? "SYNCING" : state(job));
     }
     return 0;
   }
 
   static int read(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> job) {
-      job.forEach((key, value) -> session.out().println(key + ": " + value));
-    }
+    ReplicationJobRow job = JsonData.read(answer, ReplicationJobRow.class);
+    session.out().println("id: " + job.id());
+    session.out().println("type: " + job.type());
+    job.options().forEach((key, value) -> session.out().println(key + ": " + value));
+    session.out().println("digest: " + job.digest());
     return 0;
   }
 
   /** OK only for a replica that exists and has the guest's present disks. */
-  private static String state(Map<?, ?> job) {
-    if (job.get("error") != null) {
-      return text(job, "error", "");
+  private static String state(ReplicationStatusRow job) {
+    if (job.error().isPresent()) {
+      return job.error().get().text();
     }
-    if (Rows.number(job, "last_sync") == 0) {
+    if (job.lastSync() == 0) {
       return "no replica yet";
     }
-    return job.get("warning") == null ? "OK" : "OK (" + job.get("warning") + ")";
+    return job.warning().map(warning -> "OK (" + warning + ")").orElse("OK");
   }
 
-  private static String target(Map<?, ?> job) {
-    return job.get("type") + "/" + job.get("target");
-  }
-
-  private static boolean isEnabled(Map<?, ?> job) {
-    return Rows.number(job, "disable") == 0;
+  private static boolean isEnabled(Map<String, OptionValue> options) {
+    OptionValue disable = options.get("disable");
+    return disable == null
+        || !(disable.plain() instanceof Number number)
+        || number.longValue() == 0;
   }
 
   private static String time(long seconds) {
@@ -100,7 +107,7 @@ final class JobText {
         : TIME.format(Instant.ofEpochSecond(seconds).atZone(ZoneId.systemDefault()));
   }
 
-  private static String text(Map<?, ?> row, String key, String otherwise) {
+  private static String text(Map<String, OptionValue> row, String key, String otherwise) {
     Object value = row.get(key);
     return value == null ? otherwise : value.toString();
   }

@@ -11,6 +11,10 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cli.schema.Unsupported;
+import org.quorate.guest.replication.job.ReplicationJobRow;
+import org.quorate.guest.replication.job.ReplicationStatusRow;
+import org.quorate.model.json.JsonData;
+import org.quorate.model.json.OptionValue;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code pvesr}: storage replication. */
@@ -82,15 +86,19 @@ public final class Pvesr implements Program {
     session.calls().call(Verb.POST, JOBS, given);
     String id = given.getOrDefault("id", "");
     try {
-      if (session.calls().call(Verb.GET, JOBS + "/" + id, Map.of()) instanceof Map<?, ?> job
-          && job.get("source") instanceof String node
-          && session
-                  .calls()
-                  .call(Verb.GET, "/nodes/" + node + "/replication/" + id + "/status", Map.of())
-              instanceof Map<?, ?> status
-          && status.get("freeze-warning") instanceof String warning) {
-        session.err().println("warning: " + warning);
-      }
+      OptionValue node =
+          JsonData.read(
+                  session.calls().call(Verb.GET, JOBS + "/" + id, Map.of()),
+                  ReplicationJobRow.class)
+              .options()
+              .get("source");
+      Object status =
+          session
+              .calls()
+              .call(Verb.GET, "/nodes/" + node + "/replication/" + id + "/status", Map.of());
+      JsonData.read(status, ReplicationStatusRow.class)
+          .freezeWarning()
+          .ifPresent(warning -> session.err().println("warning: " + warning));
     } catch (ApiException unknown) {
       // The job exists, and the log of each sync has the warning too.
     }

@@ -13,8 +13,11 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.json.CodedText;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
+import org.quorate.storage.StorageUnavailable;
 
 /** The status and usage of this node's storages, as the node lists and publishes them. */
 public final class StorageStatus {
@@ -41,14 +44,14 @@ public final class StorageStatus {
   private Storage.Space query(StorageDefinition storage) throws IOException {
     Optional<Message> refusal = storage.refusal(node);
     if (refusal.isPresent()) {
-      throw new IOException(refusal.get().text());
+      throw new ExplainedIoException(refusal.get());
     }
     if (directories.isPresent()) {
       directories.get().createIfNew(storage);
     }
     Storage.Space space = storages.space(storage);
     if (space.total() == 0 && storage.isDirectory() && Files.notExists(storage.directory())) {
-      throw new IOException("directory '" + storage.directory() + "' does not exist");
+      throw new ExplainedIoException(StorageUnavailable.noDirectory(storage.directory()));
     }
     return space;
   }
@@ -95,53 +98,55 @@ public final class StorageStatus {
     return out;
   }
 
-  /** A storage's status and usage, as a mutable row of the node's storage list. */
-  public Map<String, Object> row(StorageDefinition storage) {
-    Storage.Space space = space(storage);
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("storage", storage.id().value());
-    out.put("type", storage.type());
-    out.put("content", storage.contentList());
-    out.put("enabled", storage.disabled() ? 0 : 1);
-    out.put("shared", storage.shared() ? 1 : 0);
-    out.put("active", space.total() > 0 ? 1 : 0);
-    out.put("total", space.total());
-    out.put("used", space.used());
-    out.put("avail", space.available());
-    if (space.total() > 0) {
-      out.put("used_fraction", (double) space.used() / space.total());
-    }
-    tellAbsence(storage, space, out);
-    return out;
-  }
-
   /**
-   * Adds to an enabled storage's {@link #row} whether its data is reachable, without waiting.
+   * The optional parts of a row.
    *
+   * @param verify whether its data is reachable, which is answered without waiting
    * @param ageMax a shared storage is reachable only by a check that began within this time
    */
-  public void addReachability(
-      StorageDefinition storage, Optional<Duration> ageMax, Map<String, Object> row) {
-    if (!storage.disabled()) {
-      Reachability found = reachability(storage, row.containsKey("absent"), ageMax);
-      row.put("reachability", found.state().name().toLowerCase(Locale.ROOT));
-      if (!found.reason().isEmpty()) {
-        row.put("reason", found.reason());
-      }
-    }
+  public record Parts(boolean name, boolean formats, boolean verify, Optional<Duration> ageMax) {
+    public static final Parts NONE = new Parts(false, false, false, Optional.empty());
+  }
+
+  public StorageStatusRow row(StorageDefinition storage, Parts parts) {
+    Storage.Space space = space(storage);
+    boolean active = space.total() > 0;
+    boolean absent = !active && !storage.disabled();
+    Message reason = absent ? spaces.reason(storage.id()) : null;
+    Reachability found =
+        parts.verify() && !storage.disabled()
+            ? reachability(storage, absent, parts.ageMax())
+            : null;
+    return new StorageStatusRow(
+        parts.name() ? storage.id().value() : null,
+        storage.type(),
+        storage.contentList(),
+        !storage.disabled(),
+        storage.shared(),
+        active,
+        space.total(),
+        space.used(),
+        space.available(),
+        active ? (double) space.used() / space.total() : null,
+        absent ? spaces.absence(storage.id()).toSeconds() : null,
+        found == null || found.reason().isEmpty() ? reason : found.reason(),
+        parts.formats()
+            ? new StorageStatusRow.StorageFormats(storage.defaultFormat(), storage.formats())
+            : null,
+        found == null ? null : found.state().name().toLowerCase(Locale.ROOT));
   }
 
   /** If only its management fails, running guests work, but a start may not. */
   private Reachability reachability(
       StorageDefinition storage, boolean absent, Optional<Duration> ageMax) {
-    String reason = spaces.reason(storage.id());
+    Message reason = spaces.reason(storage.id());
     try {
       if (paths.covers(storage)) {
         Reachability data = paths.latest(storage, ageMax);
         return absent && data.equals(Reachability.REACHABLE) ? Reachability.unknown(reason) : data;
       }
     } catch (IOException | InvalidInput unreadable) {
-      return Reachability.unknown(ErrorText.describe(unreadable));
+      return Reachability.unknown(ErrorText.message(unreadable));
     }
     if (!absent) {
       boolean unverified =
@@ -149,7 +154,7 @@ public final class StorageStatus {
               && storage.shared()
               && storage.holdsVolumes()
               && !paths.latest(storage, ageMax).equals(Reachability.REACHABLE);
-      return unverified ? Reachability.unknown("") : Reachability.REACHABLE;
+      return unverified ? Reachability.unknown(Message.EMPTY) : Reachability.REACHABLE;
     }
     return spaces.isUndecided(storage.id())
         ? Reachability.unknown(reason)
@@ -164,7 +169,11 @@ public final class StorageStatus {
       StorageDefinition storage, Storage.Space space, Map<String, Object> row) {
     if (space.total() == 0 && !storage.disabled()) {
       row.put("absent", spaces.absence(storage.id()).toSeconds());
-      row.put("reason", spaces.reason(storage.id()));
+      Message reason = spaces.reason(storage.id());
+      row.put("reason", reason.text());
+      if (!reason.code().equals(Message.VERBATIM)) {
+        row.put("reason" + CodedText.SUFFIX, CodedText.write(reason));
+      }
     }
   }
 

@@ -5,9 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
@@ -24,6 +22,24 @@ public final class Scan {
   private static final String TARGET = "Target:";
 
   private static final String PORTAL = "Portal:";
+
+  /** An NFS export, with its allowed clients. */
+  public record ScannedExport(String path, String options) {}
+
+  /** A CIFS share. */
+  public record ScannedShare(String share, String description) {}
+
+  /** An iSCSI target. */
+  public record ScannedTarget(String target, String portal) {}
+
+  /** A volume group, with sizes in bytes. */
+  public record ScannedGroup(String vg, long size, long free) {}
+
+  /** An LVM thin pool. */
+  public record ScannedThinPool(String lv) {}
+
+  /** A ZFS pool or dataset. */
+  public record ScannedDataset(String pool) {}
 
   private final ProgramRunner programs;
 
@@ -64,20 +80,19 @@ public final class Scan {
   }
 
   /** The exports of an NFS server: {@code path}, and the allowed clients as {@code options}. */
-  public List<Map<String, Object>> nfs(String server) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<ScannedExport> nfs(String server) throws IOException {
+    List<ScannedExport> rows = new ArrayList<>();
     run("nfs-common", List.of("showmount", "--no-headers", "--exports", host(server)))
         .lines()
         .map(line -> line.strip().split("\\s+", 2))
         .filter(words -> words[0].startsWith("/"))
-        .forEach(
-            words -> rows.add(row("path", words[0], "options", words.length > 1 ? words[1] : "")));
+        .forEach(words -> rows.add(new ScannedExport(words[0], words.length > 1 ? words[1] : "")));
     return rows;
   }
 
   /** The targets of an iSCSI portal, discovered with the host's initiator or libiscsi. */
-  public List<Map<String, Object>> iscsi(String portal) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<ScannedTarget> iscsi(String portal) throws IOException {
+    List<ScannedTarget> rows = new ArrayList<>();
     List<String> host =
         List.of("iscsiadm", "-m", "discovery", "-t", "sendtargets", "-p", host(portal));
     try {
@@ -106,25 +121,22 @@ public final class Scan {
     return "iscsi://" + portal + "/";
   }
 
-  private static Map<String, Object> target(String name, String portal) {
-    return row("target", name, "portal", portal.replaceFirst(",[0-9]+$", ""));
+  private static ScannedTarget target(String name, String portal) {
+    return new ScannedTarget(name, portal.replaceFirst(",[0-9]+$", ""));
   }
 
   /** The host's volume groups. */
-  public List<Map<String, Object>> lvm() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<ScannedGroup> lvm() throws IOException {
+    List<ScannedGroup> rows = new ArrayList<>();
     for (String line : lvm("vgs", "vg_name,vg_size,vg_free", "")) {
       String[] words = line.split(":", -1);
-      Map<String, Object> row = row("vg", words[0]);
-      row.put("size", Long.parseLong(words[1]));
-      row.put("free", Long.parseLong(words[2]));
-      rows.add(row);
+      rows.add(new ScannedGroup(words[0], Long.parseLong(words[1]), Long.parseLong(words[2])));
     }
     return rows;
   }
 
   /** The thin pools of a volume group. */
-  public List<Map<String, Object>> lvmThin(String group) throws IOException {
+  public List<ScannedThinPool> lvmThin(String group) throws IOException {
     if (!group.matches("[A-Za-z0-9+_.][A-Za-z0-9+_.-]{0,126}")) {
       throw new InvalidInput(
           Message.of(
@@ -132,11 +144,11 @@ public final class Scan {
               "'{group}' is not a valid volume group name",
               Quoted.of(group)));
     }
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<ScannedThinPool> rows = new ArrayList<>();
     for (String line : lvm("lvs", "lv_name,lv_layout", group)) {
       String[] words = line.split(":", -1);
       if (words[1].equals("thin,pool")) {
-        rows.add(row("lv", words[0]));
+        rows.add(new ScannedThinPool(words[0]));
       }
     }
     return rows;
@@ -152,21 +164,13 @@ public final class Scan {
   }
 
   /** The host's ZFS pools and datasets. */
-  public List<Map<String, Object>> zfs() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<ScannedDataset> zfs() throws IOException {
+    List<ScannedDataset> rows = new ArrayList<>();
     run("zfsutils-linux", List.of("zfs", "list", "-H", "-t", "filesystem", "-o", "name"))
         .lines()
         .filter(name -> !name.isBlank())
-        .forEach(name -> rows.add(row("pool", name.strip())));
+        .forEach(name -> rows.add(new ScannedDataset(name.strip())));
     return rows;
-  }
-
-  private static Map<String, Object> row(String... pairs) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    for (int i = 0; i < pairs.length; i += 2) {
-      row.put(pairs[i], pairs[i + 1]);
-    }
-    return row;
   }
 
   /**
@@ -174,21 +178,21 @@ public final class Scan {
    *
    * @param credentials a file for smbclient's {@code --authentication-file}; empty for a guest
    */
-  public List<Map<String, Object>> cifs(String server, String credentials) throws IOException {
+  public List<ScannedShare> cifs(String server, String credentials) throws IOException {
     List<String> argv = new ArrayList<>(List.of("smbclient", "--grepable", "--list"));
     argv.add(host(server));
     argv.add(credentials.isEmpty() ? "--no-pass" : "--authentication-file=" + credentials);
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<ScannedShare> rows = new ArrayList<>();
     run("smbclient", argv)
         .lines()
         .map(line -> line.split("\\|", 3))
         .filter(words -> words.length == 3 && words[0].equals("Disk"))
-        .forEach(words -> rows.add(row("share", words[1], "description", words[2])));
+        .forEach(words -> rows.add(new ScannedShare(words[1], words[2])));
     return rows;
   }
 
   /** The password is passed in a file, because process arguments are world-readable. */
-  public List<Map<String, Object>> cifs(String server, String user, Secret password, String domain)
+  public List<ScannedShare> cifs(String server, String user, Secret password, String domain)
       throws IOException {
     Path file =
         Files.createTempFile(

@@ -12,13 +12,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.process.Program;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.block.ProgramRunner;
@@ -56,9 +59,19 @@ class StorageStatusTest {
   }
 
   private Map<String, Object> row() throws IOException, InterruptedException {
+    return row(StorageStatus.Parts.NONE);
+  }
+
+  @SuppressWarnings("unchecked")
+  private Map<String, Object> row(StorageStatus.Parts parts)
+      throws IOException, InterruptedException {
     while (true) {
       Map<String, Object> row =
-          status.row(storages.config().storage(new StorageId("fresh")).orElseThrow());
+          (Map<String, Object>)
+              Objects.requireNonNull(
+                  JsonData.of(
+                      status.row(
+                          storages.config().storage(new StorageId("fresh")).orElseThrow(), parts)));
       if (!"it is not responding".equals(row.get("reason"))) {
         return row;
       }
@@ -130,7 +143,7 @@ class StorageStatusTest {
     for (String option :
         new String[] {"shared 1", "create-base-path 0", "mkdir 0", "is_mountpoint 1"}) {
       Map<String, Object> row = row("\t" + option + "\n");
-      assertThat(row).containsEntry("active", 0);
+      assertThat(row).containsEntry("active", 0).containsKey("reason-coded");
       assertThat(row.get("reason")).asString().contains(directory.resolve("fresh").toString());
       assertThat(row.get("reason")).asString().doesNotStartWith("storage 'fresh': ");
       assertThat(directory.resolve("fresh")).doesNotExist();
@@ -140,12 +153,7 @@ class StorageStatusTest {
   private Map<String, Object> verifiedRow() throws Exception {
     start();
     Callable<Map<String, Object>> verified =
-        () -> {
-          Map<String, Object> row = row();
-          status.addReachability(
-              storages.definition(new StorageId("fresh")), Optional.empty(), row);
-          return row;
-        };
+        () -> row(new StorageStatus.Parts(true, false, true, Optional.empty()));
     return await()
         .until(
             verified,
@@ -169,7 +177,7 @@ class StorageStatusTest {
 
   @Test
   void aStorageIsLostOnlyWithAllOfItsDevices() {
-    Reachability lost = Reachability.unreachable("timeout");
+    Reachability lost = Reachability.unreachable(Message.verbatim("timeout"));
     assertThat(Reachability.ofDevices(List.of(lost, lost))).isEqualTo(lost);
     assertThat(Reachability.ofDevices(List.of(lost, DataPaths.SLOW))).isEqualTo(DataPaths.SLOW);
     assertThat(Reachability.ofDevices(List.of(lost, Reachability.REACHABLE)).state())
@@ -180,7 +188,8 @@ class StorageStatusTest {
   void aFailureOfTheCheckItselfIsNoFault() {
     String missing =
         catchThrowable(() -> ProgramRunner.REAL.run(List.of(directory + "/rbd"))).getMessage();
-    assertThat(Reachability.ofAbsence(missing)).isEqualTo(Reachability.unknown(missing));
+    assertThat(Reachability.ofAbsence(Message.verbatim(missing)))
+        .isEqualTo(Reachability.unknown(Message.verbatim(missing)));
     assertThat(
             List.of(
                 missing,
@@ -188,7 +197,10 @@ class StorageStatusTest {
                 "/etc/pve/ceph.conf: Transport endpoint is not connected",
                 "cannot open /dev/sda: errno 24",
                 "a test write failed: permission denied"))
-        .allMatch(error -> Reachability.ofError(error).equals(Reachability.unknown(error)));
+        .allMatch(
+            error ->
+                Reachability.ofError(Message.verbatim(error))
+                    .equals(Reachability.unknown(Message.verbatim(error))));
   }
 
   @Test
@@ -197,7 +209,10 @@ class StorageStatusTest {
         catchThrowable(() -> Program.run(List.of("sleep", "60"), Duration.ofMillis(1)))
             .getMessage();
     assertThat(List.of(killed, "a test write failed: Input/output error"))
-        .allMatch(error -> Reachability.ofError(error).equals(Reachability.unreachable(error)));
+        .allMatch(
+            error ->
+                Reachability.ofError(Message.verbatim(error))
+                    .equals(Reachability.unreachable(Message.verbatim(error))));
   }
 
   private StorageDefinition shared() throws IOException {

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.json.JsonData;
 
 /** Tests scanning for storage candidates, from the programs' output. */
 class ScanTest {
@@ -31,22 +33,28 @@ class ScanTest {
     Map<String, Object> store =
         Map.of("target", "iqn.2026-01.example:store", "portal", "10.0.0.9:3260");
     answers.put("iscsi-ls", "Target:iqn.2026-01.example:store Portal:10.0.0.9:3260,1\n");
-    assertThat(scan.iscsi("10.0.0.9")).containsExactly(store);
+    assertThat(JsonData.of(scan.iscsi("10.0.0.9")))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
+        .containsExactly(store);
     assertThat(called).last().isEqualTo("iscsi-ls iscsi://10.0.0.9/");
     answers.put("iscsiadm", "10.0.0.9:3260,1 iqn.2026-01.example:store\n");
-    assertThat(scan.iscsi("10.0.0.9")).containsExactly(store);
+    assertThat(JsonData.of(scan.iscsi("10.0.0.9")))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
+        .containsExactly(store);
     assertThat(called).last().asString().startsWith("iscsiadm ");
   }
 
   @Test
   void exportsAndSharesKeepTheirNames() throws Exception {
     answers.put("showmount", "/srv/vms 10.0.0.0/24\n/srv/iso  *\n");
-    assertThat(scan.nfs("filer"))
+    assertThat(JsonData.of(scan.nfs("filer")))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
         .containsExactly(
             Map.of("path", "/srv/vms", "options", "10.0.0.0/24"),
             Map.of("path", "/srv/iso", "options", "*"));
     answers.put("smbclient", "Disk|vms|disks of machines\nDisk|old iso|\nIPC|IPC$|IPC Service\n");
-    assertThat(scan.cifs("office", ""))
+    assertThat(JsonData.of(scan.cifs("office", "")))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
         .containsExactly(
             Map.of("share", "vms", "description", "disks of machines"),
             Map.of("share", "old iso", "description", ""));
@@ -55,12 +63,17 @@ class ScanTest {
   @Test
   void theHostsPoolsAreFound() throws Exception {
     answers.put("vgs", "  pve:1069547520:1069547520\n");
-    assertThat(scan.lvm())
+    assertThat(JsonData.of(scan.lvm()))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
         .containsExactly(Map.of("vg", "pve", "size", 1069547520L, "free", 1069547520L));
     answers.put("lvs", "  data:thin,pool\n  root:linear\n  vm-100-disk-0:thin,sparse\n");
-    assertThat(scan.lvmThin("pve")).containsExactly(Map.of("lv", "data"));
+    assertThat(JsonData.of(scan.lvmThin("pve")))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
+        .containsExactly(Map.of("lv", "data"));
     answers.put("zfs", "rpool\nrpool/data\n");
-    assertThat(scan.zfs()).containsExactly(Map.of("pool", "rpool"), Map.of("pool", "rpool/data"));
+    assertThat(JsonData.of(scan.zfs()))
+        .asInstanceOf(InstanceOfAssertFactories.LIST)
+        .containsExactly(Map.of("pool", "rpool"), Map.of("pool", "rpool/data"));
   }
 
   @Test

@@ -1,7 +1,7 @@
 package org.quorate.guest.replication.job;
 
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 
 /**
  * The state of a job on this node; times in seconds since 1970.
@@ -20,10 +20,10 @@ public record JobState(
     long lastTry,
     double duration,
     int failures,
-    String error,
+    Message error,
     boolean wanted,
     @Nullable String subject) {
-  static final JobState NEW = new JobState(0, 0, 0, 0, "", false, "");
+  static final JobState NEW = new JobState(0, 0, 0, 0, Message.EMPTY, false, "");
 
   /** The retry delay stops growing after this many consecutive failures. */
   private static final int SHORT_PAUSES = 3;
@@ -43,7 +43,7 @@ public record JobState(
   }
 
   JobState done(long moment, double seconds) {
-    return new JobState(moment, lastTry, seconds, 0, "", wanted, subject);
+    return new JobState(moment, lastTry, seconds, 0, Message.EMPTY, wanted, subject);
   }
 
   /** The guest was busy with another operation: the job is retried soon. */
@@ -51,7 +51,7 @@ public record JobState(
     return new JobState(lastSync, lastTry, duration, failures, error, true, subject);
   }
 
-  JobState failed(String why) {
+  JobState failed(Message why) {
     return new JobState(lastSync, lastTry, duration, failures + 1, why, wanted, subject);
   }
 
@@ -59,7 +59,7 @@ public record JobState(
    * The target is offline: the sync runs soon after it returns, regardless of the number of
    * attempts.
    */
-  JobState away(String why) {
+  JobState away(Message why) {
     return new JobState(lastSync, lastTry, duration, Math.max(1, failures), why, true, subject);
   }
 
@@ -71,16 +71,5 @@ public record JobState(
   /** When a failed job is retried; the delay grows up to a limit. */
   long retry() {
     return lastTry + (failures > SHORT_PAUSES ? LONG_PAUSE_SECONDS : failures * PAUSE_SECONDS);
-  }
-
-  /** Adds the state to a row of the API. */
-  void into(Map<String, Object> row) {
-    row.put("last_sync", lastSync);
-    row.put("last_try", lastTry);
-    row.put("duration", duration);
-    row.put("fail_count", failures);
-    if (!error.isEmpty()) {
-      row.put("error", error);
-    }
   }
 }

@@ -1,24 +1,28 @@
 package org.quorate.guest.replication.job;
 
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.json.StoredJson;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The persistent state of this node's jobs, in one file. */
 final class JobStates {
   private static final Logger LOG = LoggerFactory.getLogger(JobStates.class);
-  private static final JsonMapper JSON = JsonMapper.shared();
+
+  /** The content of the file, by job ID. */
+  record Content(@JsonAnySetter Map<String, JobState> jobs) {}
 
   private final Path file;
 
@@ -29,9 +33,10 @@ final class JobStates {
     this.file = file;
     try {
       states.putAll(
-          JSON.readValue(
-              ReadLimit.DEFAULT.readBytes(file),
-              new TypeReference<SortedMap<String, JobState>>() {}));
+          StoredJson.read(
+                  new String(ReadLimit.DEFAULT.readBytes(file), StandardCharsets.UTF_8),
+                  Content.class)
+              .jobs());
     } catch (NoSuchFileException none) {
       // No job has run on this node yet.
     } catch (IOException | JacksonException unreadable) {
@@ -59,6 +64,6 @@ final class JobStates {
   }
 
   private void write() throws IOException {
-    DurableFile.writeUnsynced(file, JSON.writeValueAsString(states));
+    DurableFile.writeUnsynced(file, StoredJson.text(states));
   }
 }

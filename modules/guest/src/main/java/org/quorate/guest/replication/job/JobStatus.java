@@ -2,12 +2,11 @@ package org.quorate.guest.replication.job;
 
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Section;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaState;
 import org.quorate.model.replication.ReplicationJob;
@@ -24,7 +23,7 @@ public record JobStatus(
     Section job,
     JobState state,
     Optional<GuestReplicas> replicas,
-    Optional<String> diskLoss,
+    Optional<Message> diskLoss,
     long reinstalledSeconds) {
   /** Clocks that NTP keeps in step differ by less. */
   private static final int CLOCK_TOLERANCE_SECONDS = 60;
@@ -83,30 +82,38 @@ public record JobStatus(
     }
   }
 
-  /** Adds it to a row of the API. The time of the last sync is that of the replica itself. */
-  void into(Map<String, Object> row, NodeName node, long now) {
-    state.into(row);
-    if (diskLoss.isPresent() && replica().isPresent()) {
-      row.put("error", diskLoss.get());
-    }
-    if (needsReplica()) {
-      row.put("last_sync", replica().map(ReplicaState::seconds).orElse(0L));
-    }
-    next(now).ifPresent(time -> row.put("next_sync", time));
+  /** The time of the last sync is that of the replica itself. */
+  long lastSync() {
+    return needsReplica() ? replica().map(ReplicaState::seconds).orElse(0L) : state.lastSync();
+  }
+
+  /** Its most basic problem. */
+  Optional<Message> error(NodeName node) {
     try {
       if (ReplicationJob.of(job).target().equals(node)) {
-        row.put("error", JobReversal.noTarget(job.id()));
+        return Optional.of(JobReversal.noTarget(job.id()));
       }
     } catch (InvalidInput unreadable) {
-      row.put("error", ErrorText.describe(unreadable));
+      return Optional.of(unreadable.message());
     }
-    replica()
-        .filter(replica -> !replica.canStart())
-        .ifPresent(
+    return diskLoss
+        .filter(_ -> replica().isPresent())
+        .or(() -> Optional.of(state.error()).filter(error -> !error.isEmpty()))
+        .or(() -> gaps(true));
+  }
+
+  Optional<Message> warning() {
+    return gaps(false).or(() -> replicas.flatMap(GuestReplicas::imageWarning));
+  }
+
+  private Optional<Message> gaps(boolean outdated) {
+    return replica()
+        .filter(replica -> !replica.canStart() && replica.isOutdated() == outdated)
+        .map(
             replica ->
-                row.putIfAbsent(
-                    replica.isOutdated() ? "error" : "warning",
-                    "HA cannot fail over to this replica: " + replica.gapsText()));
-    replicas.flatMap(GuestReplicas::imageWarning).ifPresent(why -> row.putIfAbsent("warning", why));
+                Message.of(
+                    "replica.no-failover",
+                    "HA cannot fail over to this replica: {gaps}",
+                    replica.gapsMessage()));
   }
 }

@@ -1,7 +1,6 @@
 package org.quorate.guest.replication.job;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,28 +129,6 @@ public final class ReplicationConfig {
               ? config.without(id)
               : config.with(job.with(REMOVE, keep ? "local" : "full"));
         });
-  }
-
-  /** A job as a row of the API, even if its definition is invalid. */
-  public static Map<String, Object> row(Section job) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", job.id());
-    row.put("type", job.type());
-    row.put("guest", number(job.id().replaceFirst("-.*", "")));
-    row.put("jobnum", number(job.id().replaceFirst(".*-", "")));
-    job.properties().forEach((key, value) -> row.put(key, number(value)));
-    job.get("disable").flatMap(Flag::parse).ifPresent(off -> row.put("disable", off ? 1L : 0L));
-    for (String text : List.of("comment", "schedule")) {
-      job.get(text).ifPresent(value -> row.put(text, value));
-    }
-    return row;
-  }
-
-  private static Object number(String value) {
-    if (value.matches("[0-9]{1,18}")) {
-      return Long.valueOf(value);
-    }
-    return value.matches("[0-9]{1,9}\\.[0-9]{1,9}") ? Double.valueOf(value) : value;
   }
 
   private static Section job(SectionConfig config, String id) {

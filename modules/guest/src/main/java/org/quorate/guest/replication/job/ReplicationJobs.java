@@ -27,6 +27,7 @@ import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.guest.vm.Guests;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -75,7 +76,7 @@ public final class ReplicationJobs {
   private final InstantSource clock;
   private final Path logs;
   private final JobStates states;
-  private final BoundedQueries<String, Optional<String>> freezeWarnings = new BoundedQueries<>();
+  private final BoundedQueries<String, Optional<Message>> freezeWarnings = new BoundedQueries<>();
 
   /** Set when the jobs were brought up to date; reset by the cleanup that follows. */
   private final AtomicBoolean cleanupDue = new AtomicBoolean();
@@ -218,7 +219,7 @@ public final class ReplicationJobs {
     return statuses;
   }
 
-  private Optional<String> diskLoss(ReplicaLookup lookup, VmId guest) throws IOException {
+  private Optional<Message> diskLoss(ReplicaLookup lookup, VmId guest) throws IOException {
     List<LocalData.Disk> lost = lookup.lostDisks(guest, node);
     return lost.isEmpty()
         ? Optional.empty()
@@ -232,16 +233,25 @@ public final class ReplicationJobs {
   }
 
   /** The row of the API for a job. */
-  public Map<String, Object> row(JobStatus status) {
-    Map<String, Object> row = ReplicationConfig.row(status.job());
-    row.put(
-        "vmtype",
-        guests.replication().guests().type(ReplicationJob.guest(status.job().id())).apiName());
-    status.into(row, node, clock.instant().getEpochSecond());
-    if (running.containsValue(status.job().id())) {
-      row.put("pid", ProcessHandle.current().pid());
-    }
-    return row;
+  public ReplicationStatusRow row(JobStatus status, Optional<Message> freezeWarning) {
+    Section job = status.job();
+    JobState state = status.state();
+    return new ReplicationStatusRow(
+        job.id(),
+        job.type(),
+        ReplicationJobRow.optionsOf(job),
+        guests.replication().guests().type(ReplicationJob.guest(job.id())).apiName(),
+        status.lastSync(),
+        state.lastTry(),
+        state.duration(),
+        state.failures(),
+        status.error(node),
+        status.next(clock.instant().getEpochSecond()),
+        status.warning(),
+        running.containsValue(job.id())
+            ? Optional.of(ProcessHandle.current().pid())
+            : Optional.empty(),
+        freezeWarning);
   }
 
   private ReplicaCatalogs catalogs() {
@@ -277,7 +287,7 @@ public final class ReplicationJobs {
   }
 
   /** A warning if the job freezes a container for a whole copy. Empty if a storage hangs. */
-  public Optional<String> freezeWarning(Section section) throws IOException {
+  public Optional<Message> freezeWarning(Section section) throws IOException {
     return Uninterruptible.get(
             freezeWarnings.start(
                     section.id(), section.id(), STORAGE_LIMIT, () -> readFreezeWarning(section))
@@ -285,7 +295,7 @@ public final class ReplicationJobs {
         .flatMap(warning -> warning);
   }
 
-  private Optional<String> readFreezeWarning(Section section) {
+  private Optional<Message> readFreezeWarning(Section section) {
     try {
       ReplicationJob job = ReplicationJob.of(section);
       var config = guests.containers().configs().read(job.guest());
@@ -295,7 +305,8 @@ public final class ReplicationJobs {
               .containers()
               .syncViews()
               .admission()
-              .warning(job.guest(), config.get(), job.target());
+              .warning(job.guest(), config.get(), job.target())
+              .map(Message::verbatim);
     } catch (IOException | InvalidInput | Refused unreadable) {
       return Optional.empty(); // the job's error reports it
     }
@@ -441,7 +452,9 @@ public final class ReplicationJobs {
   }
 
   private void fail(Section job, String subject, Exception failed) {
-    String why = ErrorText.describe(failed).strip().replaceAll("\\s*\\R\\s*", "; ");
+    Message cause = ErrorText.message(failed);
+    String line = cause.text().strip().replaceAll("\\s*\\R\\s*", "; ");
+    Message why = line.equals(cause.text()) ? cause : Message.verbatim(line);
     boolean away = failed.getCause() instanceof TargetUnreachable;
     LOG.warn("replication job {}: {}", job.id(), why);
     try {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,10 +20,12 @@ import org.quorate.guest.files.ReplicaCatalogs;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.replication.LocalData;
 import org.quorate.model.replication.ReplicationJob;
 import org.quorate.model.tree.SectionFile;
@@ -111,8 +114,11 @@ class JobStatusTest {
     return syncs - before;
   }
 
+  @SuppressWarnings("unchecked")
   private Map<String, Object> status() throws IOException {
-    return jobs.row(jobs.statuses(jobs.here()).getFirst());
+    return (Map<String, Object>)
+        Objects.requireNonNull(
+            JsonData.of(jobs.row(jobs.statuses(jobs.here()).getFirst(), Optional.empty())));
   }
 
   private Path published() {
@@ -223,10 +229,21 @@ class JobStatusTest {
   @Test
   void aFailureFromBeforeAReinstallationDoesNotDelayTheJob() throws Exception {
     Section job = jobs.here().getFirst();
-    JobState failed = JobState.NEW.begun(1000).failed("no such cluster node");
+    JobState failed = JobState.NEW.begun(1000).failed(Message.verbatim("no such cluster node"));
     assertThat(new JobStatus(job, failed, Optional.empty(), Optional.empty(), 500).next(1010))
         .contains(1300L);
     assertThat(new JobStatus(job, failed, Optional.empty(), Optional.empty(), 1005).next(1010))
         .contains(1020L);
+  }
+
+  @Test
+  void aStoredErrorKeepsItsCodeAndItsText() throws Exception {
+    Path file = dir.resolve("states.json");
+    JobState failed = JobState.NEW.failed(JobReversal.noTarget("100-0"));
+    new JobStates(file).put("100-0", failed);
+    assertThat(new JobStates(file).of("100-0")).isEqualTo(failed);
+    assertThat(file)
+        .content()
+        .contains("\"error\":\"job '100-0' has", "\"wanted\":false", "lastSync");
   }
 }

@@ -1,0 +1,70 @@
+package org.quorate.api.storage;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorate.storage.BackupName;
+import org.quorate.storage.Content;
+import org.quorate.storage.StoredFile;
+import org.quorate.storage.Volume;
+import org.quorate.storage.VolumeId;
+
+/**
+ * A disk or a file on a storage, with sizes in bytes.
+ *
+ * @param parent the base of a linked clone
+ * @param subtype the guest type of a backup
+ * @param path only in the answer for a single volume, as {@code used}
+ */
+public record StorageVolume(
+    String volid,
+    String content,
+    String format,
+    long size,
+    @Nullable Long ctime,
+    @Nullable Long vmid,
+    @Nullable String parent,
+    @Nullable String subtype,
+    @JsonProperty("protected") @Nullable Boolean kept,
+    @Nullable String notes,
+    @Nullable String path,
+    @Nullable Long used) {
+  static StorageVolume of(Volume volume, Content content) {
+    return new StorageVolume(
+        volume.id().toString(),
+        content.word(),
+        volume.format().word(),
+        volume.size().bytes(),
+        null,
+        volume.id().owner().map(owner -> (long) owner.value()).orElse(null),
+        volume.id().origin().map(VolumeId::name).orElse(null),
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  static StorageVolume of(StoredFile file) {
+    boolean backup = file.content() == Content.BACKUP;
+    Optional<BackupName> name = backup ? BackupName.parse(file.id().name()) : Optional.empty();
+    return new StorageVolume(
+        file.id().toString(),
+        file.content().word(),
+        file.format(),
+        file.bytes(),
+        file.createdSeconds(),
+        name.map(one -> (long) one.vmid().value()).orElse(null),
+        null,
+        name.map(BackupName::type).orElse(null),
+        backup ? file.kept() : null,
+        backup && !file.notes().isEmpty() ? file.notes() : null,
+        null,
+        null);
+  }
+
+  StorageVolume at(String address) {
+    return new StorageVolume(
+        volid, content, format, size, ctime, vmid, parent, subtype, kept, notes, address, size);
+  }
+}
