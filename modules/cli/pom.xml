@@ -27,6 +27,14 @@
     </dependency>
     <dependency>
       <groupId>org.quorate</groupId>
+      <artifactId>storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
+      <artifactId>guest</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quorate</groupId>
       <artifactId>cluster</artifactId>
     </dependency>
     <dependency>

@@ -99,7 +99,16 @@ class ArchitectureTest {
           Map.entry(
               "cli",
               List.of(
-                  "model", "corosync", "ha", "cluster", "health", "update", "api", "preflight")),
+                  "model",
+                  "corosync",
+                  "ha",
+                  "storage",
+                  "guest",
+                  "cluster",
+                  "health",
+                  "update",
+                  "api",
+                  "preflight")),
           Map.entry("simulator", List.of("model", "clusterfs", "fencing", "ha", "update")),
           Map.entry("lab", List.of("model")),
           Map.entry(

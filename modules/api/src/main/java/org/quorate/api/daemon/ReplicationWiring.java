@@ -2,7 +2,6 @@ package org.quorate.api.daemon;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.api.MethodSet;
 import org.quorate.api.replication.LostDiskMethods;
@@ -14,6 +13,7 @@ import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.guest.replication.job.GuestReplicator;
 import org.quorate.guest.replication.job.ReplicationConfig;
 import org.quorate.guest.replication.job.ReplicationJobs;
+import org.quorate.guest.replication.job.ReplicationStatusRow;
 import org.quorate.guest.replication.loss.LocalDataSurvey;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.ServiceSuspension;
@@ -56,8 +56,10 @@ final class ReplicationWiring {
   }
 
   /** The jobs of this node's guests. */
-  List<Map<String, Object>> rows() throws IOException {
-    return jobs.statuses(jobs.here()).stream().map(jobs::row).toList();
+  List<ReplicationStatusRow> rows() throws IOException {
+    return jobs.statuses(jobs.here()).stream()
+        .map(status -> jobs.row(status, Optional.empty()))
+        .toList();
   }
 
   void schedule() {

@@ -16,6 +16,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.api.tasks.TaskLogLine;
 import org.quorate.guest.replication.job.JobStatus;
 import org.quorate.guest.replication.job.ReplicationJobs;
 import org.quorate.guest.replication.job.ReplicationStatusRow;
@@ -66,7 +67,7 @@ public final class NodeReplicationMethods implements MethodSet {
                     Type.integer(0, Integer.MAX_VALUE),
                     "Maximum number of lines; 0 returns all"),
             ReplicationRights.LOG,
-            this::log),
+            Answering.withRowsOf(TaskLogLine.class, this::log)),
         method(
             Verb.POST,
             ONE + "/schedule_now",

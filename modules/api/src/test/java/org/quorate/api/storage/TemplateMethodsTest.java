@@ -34,6 +34,7 @@ import org.quorate.api.rest.TestNode;
 import org.quorate.guest.lxc.catalog.DebianTemplate;
 import org.quorate.guest.lxc.catalog.Mirrors;
 import org.quorate.guest.lxc.catalog.TemplateCatalog;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
@@ -76,7 +77,11 @@ class TemplateMethodsTest {
     Mirrors mirrors = new Mirrors(tree, lock);
     catalog =
         new TemplateCatalog(
-            mirrors, tree, storages, dir.resolve("state"), _ -> Optional.of("refused by the test"));
+            mirrors,
+            tree,
+            storages,
+            dir.resolve("state"),
+            _ -> Optional.of(Message.verbatim("refused by the test")));
     node =
         new TestNode(
             "node1",

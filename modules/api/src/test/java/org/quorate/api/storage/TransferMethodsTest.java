@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.rest.RawHttps;
 import org.quorate.api.rest.TestNode;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 import org.quorate.storage.node.Storages;
@@ -63,7 +64,7 @@ class TransferMethodsTest {
             new TransferMethods(
                 new Storages(pve.resolve("storage.cfg"), new NodeName("node1")),
                 StorageMethods.storageFile(new Tree(pve, Tree.LIMIT), (file, edit) -> edit.call()),
-                address -> refusal));
+                address -> refusal.map(Message::verbatim)));
     client = node.client().loggedIn(node);
   }
 

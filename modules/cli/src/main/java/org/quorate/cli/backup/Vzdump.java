@@ -6,17 +6,18 @@ import java.util.Map;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.HelpCommand;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -71,9 +72,11 @@ public final class Vzdump implements Program {
       return;
     }
     for (var row :
-        Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm")))) {
-      String node = Rows.text(row, "node");
-      if (Rows.text(row, "vmid").equals(vmid) && !node.equals(session.node().value())) {
+        JsonData.readList(
+            session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm")),
+            ReportedGuest.class)) {
+      String node = row.node().value();
+      if (row.vmid().toString().equals(vmid) && !node.equals(session.node().value())) {
         throw new Refused(
             Message.of(
                 "backup.run-on-other-node",

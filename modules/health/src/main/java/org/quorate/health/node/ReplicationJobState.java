@@ -19,7 +19,7 @@ public record ReplicationJobState(
   private static final int PROBLEM_MAX = 200;
 
   public static List<NodeReport.ReplicationStatus> summarize(List<?> rows) {
-    return JsonData.readList(rows, ReplicationJobState.class).stream()
+    return JsonData.readList(JsonData.of(rows), ReplicationJobState.class).stream()
         .map(ReplicationJobState::status)
         .toList();
   }

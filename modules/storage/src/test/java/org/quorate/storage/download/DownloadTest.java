@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.process.Program;
 import org.quorate.model.tls.HttpProxy;
 import org.quorate.model.tls.UnverifiedTls;
@@ -191,7 +192,9 @@ class DownloadTest {
           Download.of(
               true,
               "",
-              address -> Optional.of("not you").filter(why -> checks.incrementAndGet() == last));
+              address ->
+                  Optional.of(Message.verbatim("not you"))
+                      .filter(why -> checks.incrementAndGet() == last));
       assertThatThrownBy(() -> wary.open("GET", home.resolve("/old.iso")))
           .isInstanceOf(InvalidInput.class)
           .hasMessage("not you");

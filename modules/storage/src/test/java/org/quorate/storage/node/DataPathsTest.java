@@ -76,7 +76,7 @@ class DataPathsTest {
   private void is(String storage, State state, Duration limit) throws Exception {
     Reachability found =
         new DataPaths(storages, NODE).check(storages.definition(new StorageId(storage)), limit);
-    assertThat(found.state()).as(found.reason()).isEqualTo(state);
+    assertThat(found.state()).as(found.reason().text()).isEqualTo(state);
   }
 
   private void mount(String arguments) throws Exception {

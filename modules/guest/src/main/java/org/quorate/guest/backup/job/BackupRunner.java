@@ -22,6 +22,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIoException;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
@@ -309,10 +310,12 @@ public final class BackupRunner {
       }
     }
     if (report.failures() > 0) {
-      throw new IOException(
-          "job errors: %d of %d %s failed"
-              .formatted(
-                  report.failures(), chosen.size(), chosen.size() == 1 ? "guest" : "guests"));
+      throw new ExplainedIoException(
+          Message.of(
+              "backup.job.errors",
+              "job errors: {failed} of {count} {count|guest|guests} failed",
+              report.failures(),
+              chosen.size()));
     }
     log.line(VzdumpLines.JOB_SUCCEEDED);
   }

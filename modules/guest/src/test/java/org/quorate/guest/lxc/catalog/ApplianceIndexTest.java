@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.storage.download.AddressGuard;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
@@ -46,7 +47,7 @@ class ApplianceIndexTest {
 
   @Test
   void aHostNameGetsNoExceptionFromTheGuard() throws Exception {
-    AddressGuard refusing = _ -> Optional.of("no");
+    AddressGuard refusing = _ -> Optional.of(Message.verbatim("no"));
     InetAddress loopback = InetAddress.ofLiteral("::1");
     assertThat(unsigned("http://[::1]:8080").guard(refusing).refusal(loopback)).isEmpty();
     assertThat(MIRROR.guard(refusing).refusal(loopback)).isPresent();

@@ -222,7 +222,7 @@ scsi2: /dev/absent
 unused0: tank:100/vm-100-disk-2.raw
 vmstate: tank:100/vm-100-state-suspend.raw""");
     assertThat(owner.survey().disks())
-        .extracting(LocalData.Disk::problem)
+        .extracting(disk -> disk.problem().text())
         .containsExactly(
             "'" + VOLUME + "' is present", "'tank:100/vm-100-disk-1.raw' does not exist");
   }
