@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.CephConfig;
 import org.quorate.storage.block.ProgramRunner;
@@ -52,15 +53,19 @@ public record CephNode(
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "Ceph is not initialized on this cluster: run 'pveceph init --network 10.0.3.0/24'"
-                        + " with your Ceph network"));
+                    Message.of(
+                        "ceph.not-initialized",
+                        "Ceph is not initialized on this cluster: run 'pveceph init --network 10.0.3.0/24' with your Ceph network")));
   }
 
   /** Throws if Ceph is not installed on this node. */
   void requireInstalled() {
     if (CephPackages.missing(root)) {
       throw new InvalidInput(
-          "Ceph is not installed on node '" + node + "': run 'pveceph install' there");
+          Message.of(
+              "ceph.not-installed",
+              "Ceph is not installed on node '{node}': run 'pveceph install' there",
+              node));
     }
   }
 
@@ -69,7 +74,9 @@ public record CephNode(
     if (!Files.exists(adminKey())) {
       config();
       throw new InvalidInput(
-          "Ceph has no monitor yet: create one on this node with 'pveceph mon create'");
+          Message.of(
+              "ceph.no-monitor",
+              "Ceph has no monitor yet: create one on this node with 'pveceph mon create'"));
     }
     List<String> argv = new java.util.ArrayList<>(List.of("ceph", "--conf"));
     argv.add(configFile().toString());

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.Program;
@@ -68,18 +69,20 @@ public final class CephPackages {
     String name = name(version);
     if (wanted.isPresent() && !wanted.get().toLowerCase(Locale.ROOT).equals(name)) {
       throw new InvalidInput(
-          "Ceph '"
-              + Quoted.of(wanted.get())
-              + "' is not available: "
-              + (installed
-                  ? "node '" + place.node() + "' has "
-                  : "the configured repositories provide ")
-              + name
-              + " ("
-              + number(version)
-              + "). Use 'pveceph install --version "
-              + name
-              + "'");
+          installed
+              ? Message.of(
+                  "ceph.other-release-installed",
+                  "Ceph '{wanted}' is not available: node '{node}' has {name} ({version}). Use 'pveceph install --version {name}'",
+                  Quoted.of(wanted.get()),
+                  place.node(),
+                  name,
+                  number(version))
+              : Message.of(
+                  "ceph.other-release-offered",
+                  "Ceph '{wanted}' is not available: the configured repositories provide {name} ({version}). Use 'pveceph install --version {name}'",
+                  Quoted.of(wanted.get()),
+                  name,
+                  number(version)));
     }
     if (installed) {
       progress.line("Ceph " + name + " (" + number(version) + ") is installed");
@@ -110,8 +113,9 @@ public final class CephPackages {
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "the configured repositories have no Ceph packages: run 'apt-get update', or add"
-                        + " Debian's repository"));
+                    Message.of(
+                        "ceph.no-packages",
+                        "the configured repositories have no Ceph packages: run 'apt-get update', or add Debian's repository")));
   }
 
   private static String number(String version) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 
@@ -41,12 +42,21 @@ public final class CephSetup {
   public void begin(Options wish) throws IOException {
     place.requireInstalled();
     if (wish.minSize() > wish.size()) {
-      throw new InvalidInput("min_size " + wish.minSize() + " is greater than size " + wish.size());
+      throw new InvalidInput(
+          Message.of(
+              "ceph.min-size-above-size",
+              "min_size {minSize} is greater than size {size}",
+              wish.minSize(),
+              wish.size()));
     }
     for (String network : wish.network().stream().toList()) {
       if (CephNode.address(network).isEmpty()) {
         throw new InvalidInput(
-            "node '" + place.node() + "' has no address in " + network + ": configure one first");
+            Message.of(
+                "ceph.no-address",
+                "node '{node}' has no address in {network}: configure one first",
+                place.node(),
+                network));
       }
     }
     for (String network : wish.clusterNetwork().stream().toList()) {
@@ -86,9 +96,10 @@ public final class CephSetup {
     }
     if (Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidInput(
-          "'"
-              + own
-              + "' belongs to another Ceph cluster: remove or rename it if this node does not need it");
+          Message.of(
+              "ceph.foreign-config",
+              "'{file}' belongs to another Ceph cluster: remove or rename it if this node does not need it",
+              own));
     }
     Files.createSymbolicLink(own, place.configFile());
   }
@@ -118,10 +129,11 @@ public final class CephSetup {
             || monitors.equals(here.stream().map(id -> "mon." + id).toList());
     if (!left.isEmpty() && !(last && left.size() == here.size())) {
       throw new InvalidInput(
-          "node '"
-              + place.node()
-              + "' still has Ceph daemons, whose data would be lost: remove them first with "
-              + String.join(", ", left));
+          Message.of(
+              "ceph.daemons-left",
+              "node '{node}' still has Ceph daemons, whose data would be lost: remove them first with {commands}",
+              place.node(),
+              left));
     }
     for (String id : here) {
       daemons.stop(DaemonType.MONITOR, id);

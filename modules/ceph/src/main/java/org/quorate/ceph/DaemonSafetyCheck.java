@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import tools.jackson.databind.JsonNode;
@@ -19,6 +20,10 @@ public final class DaemonSafetyCheck {
     DESTROY
   }
 
+  /** The daemons without which guest I/O blocks. Guests keep running without a manager. */
+  static final List<DaemonType> ESSENTIAL =
+      List.of(DaemonType.OSD, DaemonType.MONITOR, DaemonType.METADATA);
+
   private final CephNode place;
 
   public DaemonSafetyCheck(CephNode place) {
@@ -26,7 +31,7 @@ public final class DaemonSafetyCheck {
   }
 
   /** Why the action is unsafe; empty if it would block no reads or writes. */
-  public Optional<String> obstacle(DaemonType kind, List<String> ids, Action action)
+  public Optional<Message> obstacle(DaemonType kind, List<String> ids, Action action)
       throws IOException {
     List<String> question = new ArrayList<>(List.of(kind.word()));
     question.add(
@@ -39,8 +44,8 @@ public final class DaemonSafetyCheck {
                 case MANAGER, METADATA -> "ok-to-stop";
               };
         });
-    if (kind == DaemonType.MANAGER) {
-      return Optional.empty(); // guests keep running without any
+    if (!ESSENTIAL.contains(kind)) {
+      return Optional.empty();
     }
     question.addAll(ids);
     if (kind == DaemonType.OSD) {
@@ -50,7 +55,7 @@ public final class DaemonSafetyCheck {
       }
       // Ceph's answer is some seconds old: an OSD that was just stopped still counts as up.
       Set<Integer> stopped = ids.stream().map(Integer::valueOf).collect(Collectors.toSet());
-      Optional<String> tooFew = copies.without(stopped);
+      Optional<Message> tooFew = copies.without(stopped);
       if (action == Action.STOP && tooFew.isPresent()) {
         return tooFew;
       }
@@ -64,44 +69,46 @@ public final class DaemonSafetyCheck {
         throw refused;
       }
       return Optional.of(
-          why.replaceFirst("(?s)^.*Error E[A-Z]+: *", "").replaceFirst("[.;\\s]+$", ""));
+          Message.verbatim(
+              why.replaceFirst("(?s)^.*Error E[A-Z]+: *", "").replaceFirst("[.;\\s]+$", "")));
     }
   }
 
   /**
-   * Refuses an action that would leave fewer replicas than a pool's min_size, or the monitors
-   * without quorum.
+   * Refuses an action that would leave fewer replicas than a pool's min_size, the monitors without
+   * quorum, or a CephFS without a metadata server.
    */
   public void require(DaemonType kind, String id, Action action) throws IOException {
     require(kind, List.of(id), action);
   }
 
   void require(DaemonType kind, List<String> ids, Action action) throws IOException {
-    Optional<String> obstacle = obstacle(kind, ids, action);
+    Optional<Message> obstacle = obstacle(kind, ids, action);
     if (obstacle.isPresent()) {
       throw new InvalidInput(
-          ((ids.size() == 1 ? kind.title() + " '" : kind.title() + "s '")
-                  + String.join("', '", ids))
-              + "' cannot be stopped now without blocking guest I/O: "
-              + obstacle.get()
-              + ". See 'ceph -s', and try again when Ceph is healthy");
+          Message.of(
+              "ceph.unsafe-stop",
+              "{type} '{ids}' cannot be stopped now without blocking guest I/O: {reason}. See 'ceph -s', and try again when Ceph is healthy",
+              kind.title(ids.size()),
+              Message.joined("', '", ids.stream().map(Message::verbatim).toList()),
+              obstacle.get()));
     }
   }
 
   /** Why a node cannot be shut down now; empty also when the cluster has no Ceph. */
-  public Optional<String> withoutNode(NodeName node) {
+  public Optional<Message> withoutNode(NodeName node) {
     if (!place.isSetUp()) {
       return Optional.empty();
     }
     try {
-      for (DaemonType kind : List.of(DaemonType.OSD, DaemonType.MONITOR)) {
+      for (DaemonType kind : ESSENTIAL) {
         List<String> ids = new ArrayList<>();
         for (JsonNode daemon : place.json(kind.word(), "metadata")) {
           if (daemon.path("hostname").asString("").equals(node.value())) {
             ids.add(daemon.path(kind == DaemonType.OSD ? "id" : "name").asString(""));
           }
         }
-        Optional<String> obstacle =
+        Optional<Message> obstacle =
             ids.isEmpty() ? Optional.empty() : obstacle(kind, ids, Action.STOP);
         if (obstacle.isPresent()) {
           return obstacle;
@@ -109,7 +116,9 @@ public final class DaemonSafetyCheck {
       }
       return Optional.empty();
     } catch (IOException silent) {
-      return Optional.of("Ceph does not respond: " + ErrorText.describe(silent));
+      return Optional.of(
+          Message.of(
+              "ceph.unreachable", "Ceph does not respond: {error}", ErrorText.message(silent)));
     }
   }
 }

@@ -1,20 +1,19 @@
 package org.quorate.ceph;
 
 import java.util.List;
+import org.quorate.model.Message;
 
 /** The types of Ceph daemons. */
 public enum DaemonType {
-  MONITOR("mon", "monitor"),
-  MANAGER("mgr", "manager"),
-  METADATA("mds", "metadata server"),
-  OSD("osd", "OSD");
+  MONITOR("mon"),
+  MANAGER("mgr"),
+  METADATA("mds"),
+  OSD("osd");
 
   private final String word;
-  private final String title;
 
-  DaemonType(String word, String title) {
+  DaemonType(String word) {
     this.word = word;
-    this.title = title;
   }
 
   /** Ceph's short name, also used for the unit and the directory. */
@@ -23,8 +22,18 @@ public enum DaemonType {
   }
 
   /** The display name. */
-  String title() {
-    return title;
+  Message title() {
+    return title(1);
+  }
+
+  Message title(int count) {
+    return switch (this) {
+      case MONITOR -> Message.of("ceph.daemon.mon", "{count|monitor|monitors}", count);
+      case MANAGER -> Message.of("ceph.daemon.mgr", "{count|manager|managers}", count);
+      case METADATA ->
+          Message.of("ceph.daemon.mds", "{count|metadata server|metadata servers}", count);
+      case OSD -> Message.of("ceph.daemon.osd", "{count|OSD|OSDs}", count);
+    };
   }
 
   /** The capabilities of a daemon with its own key, as arguments of {@code ceph auth}. */

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.DurableFile;
@@ -46,7 +47,10 @@ public final class Daemons {
   Path data(DaemonType kind, String id) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(id) + "' is not a valid daemon name: use letters and digits");
+          Message.of(
+              "ceph.daemon.invalid-name",
+              "'{id}' is not a valid daemon name: use letters and digits",
+              Quoted.of(id)));
     }
     return directory(kind).resolve("ceph-" + id);
   }
@@ -72,7 +76,12 @@ public final class Daemons {
     Path data = data(kind, id);
     if (Files.exists(data)) {
       throw new InvalidInput(
-          kind.title() + " '" + id + "' already exists on node '" + place.node() + "'");
+          Message.of(
+              "ceph.daemon.exists",
+              "{type} '{id}' already exists on node '{node}'",
+              kind.title(),
+              id,
+              place.node()));
     }
     Files.createDirectories(directory(kind));
     own(directory(kind));
@@ -221,7 +230,12 @@ public final class Daemons {
   public void destroy(DaemonType kind, String id, Progress progress) throws IOException {
     if (!Files.exists(data(kind, id))) {
       throw new InvalidInput(
-          kind.title() + " '" + Quoted.of(id) + "' does not exist on node '" + place.node() + "'");
+          Message.of(
+              "ceph.daemon.missing",
+              "{type} '{id}' does not exist on node '{node}'",
+              kind.title(),
+              Quoted.of(id),
+              place.node()));
     }
     stop(kind, id);
     place.ceph("auth", "del", kind.word() + "." + id);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.config.PropertyString;
 import tools.jackson.databind.JsonNode;
@@ -53,7 +54,10 @@ public final class ErasurePools {
       for (String key : all.asMap().keySet()) {
         if (!List.of("k", "m", "failure-domain", "device-class", "profile").contains(key)) {
           throw new InvalidInput(
-              "unknown erasure-coding option '" + key + "': use for example k=4,m=2");
+              Message.of(
+                  "ceph.erasure.unknown-option",
+                  "unknown erasure-coding option '{key}': use for example k=4,m=2",
+                  key));
         }
       }
       Optional<String> profile = word(all, "profile");
@@ -70,13 +74,12 @@ public final class ErasurePools {
       int number = text.matches("[0-9]{1,2}") ? Integer.parseInt(text) : 0;
       if (number < least || number > MOST) {
         throw new InvalidInput(
-            "erasure-coding requires '"
-                + key
-                + "' between "
-                + least
-                + " and "
-                + MOST
-                + ", for example k=4,m=2");
+            Message.of(
+                "ceph.erasure.out-of-range",
+                "erasure-coding requires '{key}' between {least} and {most}, for example k=4,m=2",
+                key,
+                least,
+                MOST));
       }
       return number;
     }
@@ -84,7 +87,11 @@ public final class ErasurePools {
     private static Optional<String> word(PropertyString all, String key) {
       Optional<String> word = all.get(key);
       if (word.isPresent() && !word.get().matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,79}")) {
-        throw new InvalidInput("erasure-coding: '" + key + "' must consist of letters and digits");
+        throw new InvalidInput(
+            Message.of(
+                "ceph.erasure.invalid-value",
+                "erasure-coding: '{key}' must consist of letters and digits",
+                key));
       }
       return word;
     }
@@ -111,15 +118,13 @@ public final class ErasurePools {
     long hosts = ReplicaCheck.settled(place, code.parts() + code.checks(), progress).hosts();
     if (code.domain().equals("host") && hosts < code.parts() + code.checks()) {
       throw new InvalidInput(
-          "k="
-              + code.parts()
-              + ",m="
-              + code.checks()
-              + " needs OSDs on "
-              + (code.parts() + code.checks())
-              + " hosts, found "
-              + hosts
-              + ": create more with 'pveceph osd create', or use smaller values");
+          Message.of(
+              "ceph.erasure.too-few-hosts",
+              "k={k},m={m} needs OSDs on {needed} hosts, found {hosts}: create more with 'pveceph osd create', or use smaller values",
+              code.parts(),
+              code.checks(),
+              (code.parts() + code.checks()),
+              hosts));
     }
     Map<String, String> copied = new LinkedHashMap<>(settings);
     Map<String, String> cut = new LinkedHashMap<>(settings);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import tools.jackson.databind.JsonNode;
@@ -24,12 +25,16 @@ public final class FileSystems {
    */
   public void create(String name, int groups, Progress progress) throws IOException {
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,99}")) {
-      throw new InvalidInput("'" + Quoted.of(name) + "' is not a valid file system name");
+      throw new InvalidInput(
+          Message.of(
+              "ceph.fs.invalid-name", "'{name}' is not a valid file system name", Quoted.of(name)));
     }
     JsonNode map = place.json("fs", "dump");
     if (map.path("standbys").isEmpty()) {
       throw new InvalidInput(
-          "no metadata server is available: create one with 'pveceph mds create'");
+          Message.of(
+              "ceph.fs.no-metadata-server",
+              "no metadata server is available: create one with 'pveceph mds create'"));
     }
     Pools pools = new Pools(place);
     List<String> made = new ArrayList<>();
@@ -91,6 +96,7 @@ public final class FileSystems {
         return;
       }
     }
-    throw new InvalidInput("file system '" + Quoted.of(name) + "' does not exist");
+    throw new InvalidInput(
+        Message.of("ceph.fs.missing", "file system '{name}' does not exist", Quoted.of(name)));
   }
 }

@@ -5,6 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** The file system that a monitor is to write to. */
 record MonitorDiskSpace(Path directory, long freeBytes, long allBytes) {
@@ -21,13 +22,12 @@ record MonitorDiskSpace(Path directory, long freeBytes, long allBytes) {
     long percent = allBytes == 0 ? 100 : 100 * freeBytes / allBytes;
     if (percent <= CRITICAL_PERCENT) {
       throw new InvalidInput(
-          "the file system of '"
-              + directory
-              + "' has "
-              + percent
-              + " % free, and a monitor shuts down at "
-              + CRITICAL_PERCENT
-              + " %: free up space first");
+          Message.of(
+              "ceph.monitor.disk-full",
+              "the file system of '{directory}' has {percent} % free, and a monitor shuts down at {criticalPercent} %: free up space first",
+              directory,
+              percent,
+              CRITICAL_PERCENT));
     }
   }
 }

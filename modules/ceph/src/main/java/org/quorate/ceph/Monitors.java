@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.io.DurableFile;
@@ -89,17 +90,19 @@ public final class Monitors {
     Optional<String> network = config.global("public_network");
     if (network.isEmpty()) {
       throw new InvalidInput(
-          "public_network is not set in ceph.conf: specify the monitor's address with --mon-address");
+          Message.of(
+              "ceph.monitor.no-network",
+              "public_network is not set in ceph.conf: specify the monitor's address with --mon-address"));
     }
     return CephNode.address(network.get())
         .orElseThrow(
             () ->
                 new InvalidInput(
-                    "node '"
-                        + place.node()
-                        + "' has no address in Ceph's network "
-                        + network.get()
-                        + ": configure one, or use --mon-address"));
+                    Message.of(
+                        "ceph.monitor.no-address",
+                        "node '{node}' has no address in Ceph's network {network}: configure one, or use --mon-address",
+                        place.node(),
+                        network.get())));
   }
 
   private static List<String> hosts(CephConfig config) {
@@ -113,11 +116,10 @@ public final class Monitors {
       CephConfig before, String id, String address, AtomicBoolean first) {
     if (before.sections().contains(section(id))) {
       throw new InvalidInput(
-          "monitor '"
-              + id
-              + "' already exists on another node: choose another ID with --monid. If this node had it before a reinstallation, run 'pveceph mon destroy "
-              + id
-              + "' first");
+          Message.of(
+              "ceph.monitor.exists",
+              "monitor '{id}' already exists on another node: choose another ID with --monid. If this node had it before a reinstallation, run 'pveceph mon destroy {id}' first",
+              id));
     }
     List<String> hosts = new ArrayList<>(hosts(before));
     first.set(hosts.isEmpty());
@@ -222,9 +224,10 @@ public final class Monitors {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "Ceph is in stretch mode, but node '"
-                            + place.node()
-                            + "' belongs to no site: assign it with 'ha-manager site set'"));
+                        Message.of(
+                            "ceph.monitor.no-site",
+                            "Ceph is in stretch mode, but node '{node}' belongs to no site: assign it with 'ha-manager site set'",
+                            place.node())));
     for (JsonNode known : place.json("mon", "dump").path("mons")) {
       if (known.path("name").asString("").equals(id)) {
         return id;
@@ -286,14 +289,16 @@ public final class Monitors {
   public void destroy(String id, Progress progress) throws IOException {
     boolean hasData = Files.exists(daemons.data(DaemonType.MONITOR, id));
     if (!hasData && !wasLostHere(id)) {
-      throw new InvalidInput("node '" + place.node() + "' has no monitor '" + id + "'");
+      throw new InvalidInput(
+          Message.of(
+              "ceph.monitor.missing", "node '{node}' has no monitor '{id}'", place.node(), id));
     }
     if (hosts(place.config()).size() < 2) {
       throw new InvalidInput(
-          "cannot remove monitor '"
-              + id
-              + "': it is the last monitor, and all Ceph data would be lost. To remove Ceph"
-              + " permanently, use 'pveceph purge'");
+          Message.of(
+              "ceph.monitor.last",
+              "cannot remove monitor '{id}': it is the last monitor, and all Ceph data would be lost. To remove Ceph permanently, use 'pveceph purge'",
+              id));
     }
     new DaemonSafetyCheck(place).require(DaemonType.MONITOR, id, DaemonSafetyCheck.Action.DESTROY);
     place.ceph("mon", "remove", id);

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -51,14 +52,11 @@ public final class OsdVolumes {
       }
     }
     throw new InvalidInput(
-        "osd."
-            + osd
-            + " has no volume '"
-            + part
-            + "' on node '"
-            + place.node()
-            + "': 'pveceph osd details "
-            + osd
-            + "' shows its devices");
+        Message.of(
+            "ceph.osd.no-volume",
+            "osd.{osd} has no volume '{part}' on node '{node}': 'pveceph osd details {osd}' shows its devices",
+            osd,
+            part,
+            place.node()));
   }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import tools.jackson.databind.JsonNode;
@@ -63,7 +64,9 @@ public final class Osds {
   public void create(Options wish, Progress progress) throws IOException {
     if (wish.count() > 1 && (wish.database().isPresent() || wish.log().isPresent())) {
       throw new InvalidInput(
-          "OSDs that share a disk keep their DB and WAL on it: omit 'db_dev' and 'wal_dev'");
+          Message.of(
+              "ceph.osd.shared-disk",
+              "OSDs that share a disk keep their DB and WAL on it: omit 'db_dev' and 'wal_dev'"));
     }
     place.requireInstalled();
     place.config();
@@ -80,13 +83,16 @@ public final class Osds {
   private static Path disk(String name) throws IOException {
     if (!name.matches("/[^\\p{Cntrl}]+") || !Files.exists(Path.of(name))) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(name)
-              + "' is not a disk of this node: use a device such as /dev/sdb, see 'lsblk'");
+          Message.of(
+              "ceph.osd.no-disk",
+              "'{name}' is not a disk of this node: use a device such as /dev/sdb, see 'lsblk'",
+              Quoted.of(name)));
     }
     Path real = Path.of(name).toRealPath();
     if (Files.isDirectory(real)) {
-      throw new InvalidInput("'" + Quoted.of(name) + "' is a directory: specify a disk");
+      throw new InvalidInput(
+          Message.of(
+              "ceph.osd.directory", "'{name}' is a directory: specify a disk", Quoted.of(name)));
     }
     return real;
   }
@@ -94,9 +100,10 @@ public final class Osds {
   private void onDisk(Options wish, Path device, Progress progress) throws IOException {
     if (!Files.exists(place.root().resolve("dev/mapper/control"))) {
       throw new InvalidInput(
-          "this kernel has no device mapper, which 'ceph-volume' needs for '"
-              + device
-              + "': load it with 'modprobe dm_mod'");
+          Message.of(
+              "ceph.osd.no-device-mapper",
+              "this kernel has no device mapper, which 'ceph-volume' needs for '{device}': load it with 'modprobe dm_mod'",
+              device));
     }
     Path key = place.root().resolve("var/lib/ceph/bootstrap-osd/ceph.keyring");
     Files.createDirectories(key.resolveSibling(""));
@@ -139,7 +146,10 @@ public final class Osds {
   private void onFile(Options wish, Path file, Progress progress) throws IOException {
     requireEmpty(file, SMALLEST_BYTES);
     if (wish.encrypted() || wish.count() > 1) {
-      throw new InvalidInput("a file-backed OSD cannot share its file or be encrypted: use a disk");
+      throw new InvalidInput(
+          Message.of(
+              "ceph.osd.file-options",
+              "a file-backed OSD cannot share its file or be encrypted: use a disk"));
     }
     UUID uuid = UUID.randomUUID();
     String secret = place.programs().run(List.of("ceph-authtool", "--gen-print-key")).strip();
@@ -189,15 +199,20 @@ public final class Osds {
   private static void requireEmpty(Path file, long smallest) throws IOException {
     if (!Files.isRegularFile(file) || Files.size(file) < smallest) {
       throw new InvalidInput(
-          "'" + file + "' is too small for Ceph: it needs " + (smallest >> 20) + " MiB");
+          Message.of(
+              "ceph.osd.too-small",
+              "'{file}' is too small for Ceph: it needs {mib} MiB",
+              file,
+              (smallest >> 20)));
     }
     try (InputStream in = Files.newInputStream(file)) {
       for (byte one : in.readNBytes(BEGINNING)) {
         if (one != 0) {
           throw new InvalidInput(
-              "'"
-                  + file
-                  + "' contains data: if it is not needed, erase it with 'wipefs --all' and 'truncate'");
+              Message.of(
+                  "ceph.osd.file-not-empty",
+                  "'{file}' contains data: if it is not needed, erase it with 'wipefs --all' and 'truncate'",
+                  file));
         }
       }
     }
@@ -207,7 +222,11 @@ public final class Osds {
   private void requireOwn(int id) throws IOException {
     if (!daemons.ids(DaemonType.OSD).contains(Integer.toString(id))) {
       throw new InvalidInput(
-          "osd." + id + " is not on node '" + place.node() + "': 'ceph osd tree' shows its node");
+          Message.of(
+              "ceph.osd.other-node",
+              "osd.{id} is not on node '{node}': 'ceph osd tree' shows its node",
+              id,
+              place.node()));
     }
   }
 
@@ -221,11 +240,10 @@ public final class Osds {
     String name = Integer.toString(id);
     if (state(id).path("in").asInt(0) == 1) {
       throw new InvalidInput(
-          "osd."
-              + id
-              + " still holds data: run 'pveceph osd out "
-              + id
-              + "' first and wait for Ceph to rebalance, see 'ceph -s'");
+          Message.of(
+              "ceph.osd.holds-data",
+              "osd.{id} still holds data: run 'pveceph osd out {id}' first and wait for Ceph to rebalance, see 'ceph -s'",
+              id));
     }
     new DaemonSafetyCheck(place).require(DaemonType.OSD, name, DaemonSafetyCheck.Action.DESTROY);
     Path block = daemons.data(DaemonType.OSD, name).resolve("block");
@@ -253,7 +271,8 @@ public final class Osds {
         return osd;
       }
     }
-    throw new InvalidInput("osd." + id + " does not exist: see 'ceph osd tree'");
+    throw new InvalidInput(
+        Message.of("ceph.osd.missing", "osd.{id} does not exist: see 'ceph osd tree'", id));
   }
 
   /** Marks an OSD in, so that Ceph places data on it again. */
@@ -269,9 +288,10 @@ public final class Osds {
    */
   public void out(int id) throws IOException {
     state(id);
-    Optional<String> why = ReplicaCheck.of(place).without(Set.of(id));
+    Optional<Message> why = ReplicaCheck.of(place).without(Set.of(id));
     if (why.isPresent()) {
-      throw new InvalidInput("cannot mark osd." + id + " out: " + why.get());
+      throw new InvalidInput(
+          Message.of("ceph.osd.unsafe-out", "cannot mark osd.{id} out: {reason}", id, why.get()));
     }
     place.ceph("osd", "out", "osd." + id);
   }

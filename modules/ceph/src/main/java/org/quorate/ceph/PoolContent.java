@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +41,7 @@ record PoolContent(CephNode place, String pool) {
    * @throws IOException when that cannot be found out
    */
   void requireEmpty() throws IOException {
-    Optional<String> content;
+    Optional<Message> content;
     try {
       content = content();
     } catch (IOException unreadable) {
@@ -51,16 +52,20 @@ record PoolContent(CephNode place, String pool) {
     }
     if (content.isPresent()) {
       throw new InvalidInput(
-          "pool '%s' contains %s: move the data to another storage, or destroy it with --force 1"
-              .formatted(pool, content.get()));
+          Message.of(
+              "ceph.pool.not-empty",
+              "pool '{pool}' contains {content}: move the data to another storage, or destroy it with --force 1",
+              pool,
+              content.get()));
     }
   }
 
-  private Optional<String> content() throws IOException {
+  private Optional<Message> content() throws IOException {
     for (JsonNode one : place.json("df").path("pools")) {
       long objects = one.path("stats").path("objects").asLong(0);
       if (one.path("name").asString("").equals(pool) && objects > MAX_LISTED_OBJECTS) {
-        return Optional.of("data in " + objects + " objects");
+        return Optional.of(
+            Message.of("ceph.content.many-objects", "data in {count} objects", objects));
       }
     }
     List<String> argv = new ArrayList<>(List.of("rados", "--conf", place.configFile().toString()));
@@ -78,14 +83,22 @@ record PoolContent(CephNode place, String pool) {
         objects.add(namespace + name);
       }
     }
-    return described(images, "disk")
-        .or(() -> described(objects, "object").map(some -> "data in " + some));
-  }
-
-  private static Optional<String> described(List<String> names, String noun) {
-    String first = names.size() == 1 ? ", '" : "s, among them '";
-    return names.stream()
+    if (!images.isEmpty()) {
+      return Optional.of(
+          Message.of(
+              "ceph.content.disks",
+              "{count} {count|disk,|disks, among them} '{first}'",
+              images.size(),
+              Quoted.of(images.getFirst())));
+    }
+    return objects.stream()
         .findFirst()
-        .map(name -> names.size() + " " + noun + first + Quoted.of(name) + "'");
+        .map(
+            first ->
+                Message.of(
+                    "ceph.content.objects",
+                    "data in {count} {count|object,|objects, among them} '{first}'",
+                    objects.size(),
+                    Quoted.of(first)));
   }
 }

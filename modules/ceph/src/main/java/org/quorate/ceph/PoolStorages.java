@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
@@ -90,9 +91,10 @@ public final class PoolStorages {
     new StorageId(storage);
     if (storages.read().section(storage).isPresent()) {
       throw new InvalidInput(
-          "storage '"
-              + storage
-              + "' already exists: choose another name, or omit the option that adds the storage");
+          Message.of(
+              "ceph.storage-exists",
+              "storage '{storage}' already exists: choose another name, or omit the option that adds the storage",
+              storage));
     }
   }
 
@@ -122,13 +124,12 @@ public final class PoolStorages {
             .toList();
     if (!users.isEmpty() && !remove) {
       throw new InvalidInput(
-          "'"
-              + name
-              + "' is used by storage '"
-              + String.join("', '", users)
-              + "': remove it with 'pvesm remove "
-              + users.getFirst()
-              + "' first");
+          Message.of(
+              "ceph.used-by-storage",
+              "'{name}' is used by storage '{storages}': remove it with 'pvesm remove {first}' first",
+              name,
+              Message.joined("', '", users.stream().map(Message::verbatim).toList()),
+              users.getFirst()));
     }
     return users;
   }

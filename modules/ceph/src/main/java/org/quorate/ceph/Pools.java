@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +41,10 @@ public final class Pools {
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(name) + "' is not a valid pool name: use letters, digits and '._+-'");
+          Message.of(
+              "ceph.pool.invalid-name",
+              "'{name}' is not a valid pool name: use letters, digits and '._+-'",
+              Quoted.of(name)));
     }
     return name;
   }
@@ -57,36 +61,48 @@ public final class Pools {
     int size = usual(settings, "size", 3);
     int minSize = usual(settings, "min_size", Math.min(size, 2));
     if (minSize > size) {
-      throw new InvalidInput("min_size " + minSize + " is greater than size " + size);
+      throw new InvalidInput(
+          Message.of(
+              "ceph.min-size-above-size",
+              "min_size {minSize} is greater than size {size}",
+              minSize,
+              size));
     }
     ReplicaCheck copies = ReplicaCheck.settled(place, size, progress);
     if (copies.pools().stream().anyMatch(pool -> pool.name().equals(name))) {
-      throw new InvalidInput("pool '" + name + "' already exists");
+      throw new InvalidInput(Message.of("ceph.pool.exists", "pool '{pool}' already exists", name));
     }
     Optional<String> kind = Optional.ofNullable(settings.get(KIND));
     long hosts = kind.map(copies::on).orElse(copies).hosts();
     if (hosts < minSize) {
       throw new InvalidInput(
-          "pool '"
-              + Quoted.of(name)
-              + "' needs OSDs "
-              + kind.map(one -> "of class '" + Quoted.of(one) + "' ").orElse("")
-              + "on "
-              + minSize
-              + " hosts to accept writes, found "
-              + hosts
-              + ": create more with 'pveceph osd create'");
+          kind.isPresent()
+              ? Message.of(
+                  "ceph.pool.too-few-hosts-of-class",
+                  "pool '{pool}' needs OSDs of class '{class}' on {minSize} hosts to accept writes, found {hosts}: create more with 'pveceph osd create'",
+                  Quoted.of(name),
+                  Quoted.of(kind.get()),
+                  minSize,
+                  hosts)
+              : Message.of(
+                  "ceph.pool.too-few-hosts",
+                  "pool '{pool}' needs OSDs on {minSize} hosts to accept writes, found {hosts}: create more with 'pveceph osd create'",
+                  Quoted.of(name),
+                  minSize,
+                  hosts));
     }
     boolean sites = settings.get("crush_rule") == null && new SiteRule(place).fits();
     if (kind.isPresent() && (sites || settings.containsKey("crush_rule"))) {
       throw new InvalidInput(
-          "'"
-              + KIND
-              + "' cannot be combined with "
-              + (sites
-                  ? "a pool that spans two sites"
-                  : "'crush_rule', which already selects the OSDs")
-              + ": omit it");
+          sites
+              ? Message.of(
+                  "ceph.pool.class-with-sites",
+                  "'{option}' cannot be combined with a pool that spans two sites: omit it",
+                  KIND)
+              : Message.of(
+                  "ceph.pool.class-with-rule",
+                  "'{option}' cannot be combined with 'crush_rule', which already selects the OSDs: omit it",
+                  KIND));
     }
     if (sites && size == SiteRule.COPIES) {
       new SiteRule(place).make();
@@ -161,24 +177,23 @@ public final class Pools {
     int minSize = number(settings, "min_size", now);
     if (minSize > size) {
       throw new InvalidInput(
-          "pool '"
-              + name
-              + "' would have size "
-              + size
-              + ", which is less than min_size "
-              + minSize
-              + ": change both 'size' and 'min_size'");
+          Message.of(
+              "ceph.pool.size-below-min",
+              "pool '{pool}' would have size {size}, which is less than min_size {minSize}: change both 'size' and 'min_size'",
+              name,
+              size,
+              minSize));
     }
     if (settings.containsKey("min_size")) {
       long hosts = ReplicaCheck.of(place).hosts();
       if (hosts < minSize) {
         throw new InvalidInput(
-            "pool '"
-                + name
-                + "' would block writes: it would need "
-                + minSize
-                + " replicas, but the number of hosts with OSDs is "
-                + hosts);
+            Message.of(
+                "ceph.pool.would-block",
+                "pool '{pool}' would block writes: it would need {minSize} replicas, but the number of hosts with OSDs is {hosts}",
+                name,
+                minSize,
+                hosts));
       }
     }
     set(name, settings, size < now.path("size").asInt(0));
@@ -219,7 +234,11 @@ public final class Pools {
         return pool;
       }
     }
-    throw new InvalidInput("pool '" + Quoted.of(name) + "' does not exist: see 'pveceph pool ls'");
+    throw new InvalidInput(
+        Message.of(
+            "ceph.pool.missing",
+            "pool '{pool}' does not exist: see 'pveceph pool ls'",
+            Quoted.of(name)));
   }
 
   /**

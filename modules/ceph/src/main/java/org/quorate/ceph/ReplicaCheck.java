@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import tools.jackson.databind.JsonNode;
 
@@ -116,7 +117,7 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
   }
 
   /** Why these OSDs are required: without them a pool would block writes. */
-  Optional<String> without(Set<Integer> ids) {
+  Optional<Message> without(Set<Integer> ids) {
     ReplicaCheck rest =
         new ReplicaCheck(osds.stream().filter(osd -> !ids.contains(osd.id())).toList(), pools);
     long hosts = rest.hosts();
@@ -125,13 +126,11 @@ record ReplicaCheck(List<Osd> osds, List<Pool> pools) {
         .findFirst()
         .map(
             pool ->
-                "pool '"
-                    + pool.name()
-                    + "' needs "
-                    + pool.minSize()
-                    + " replicas on separate hosts to accept writes (min_size), but the number of hosts"
-                    + " with OSDs would drop to "
-                    + hosts
-                    + ". Add an OSD on another host first");
+                Message.of(
+                    "ceph.pool.needs-osd",
+                    "pool '{pool}' needs {minSize} replicas on separate hosts to accept writes (min_size), but the number of hosts with OSDs would drop to {hosts}. Add an OSD on another host first",
+                    pool.name(),
+                    pool.minSize(),
+                    hosts));
   }
 }

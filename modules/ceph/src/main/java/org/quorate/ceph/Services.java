@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 
@@ -51,7 +52,7 @@ public final class Services {
   public void act(Verb verb, String service, boolean force, Progress progress) throws IOException {
     List<Unit> units = units(service);
     if (verb != Verb.START && !force) {
-      for (DaemonType kind : List.of(DaemonType.OSD, DaemonType.MONITOR)) {
+      for (DaemonType kind : DaemonSafetyCheck.ESSENTIAL) {
         List<String> ids =
             units.stream().filter(unit -> unit.kind() == kind).map(Unit::id).toList();
         if (!ids.isEmpty()) {
@@ -70,7 +71,10 @@ public final class Services {
     Matcher m = NAME.matcher(name);
     if (!m.matches()) {
       throw new InvalidInput(
-          "'" + Quoted.of(service) + "' is not a Ceph service: use ceph.target, osd or osd.3");
+          Message.of(
+              "ceph.service.invalid",
+              "'{service}' is not a Ceph service: use ceph.target, osd or osd.3",
+              Quoted.of(service)));
     }
     List<Unit> units = new ArrayList<>();
     for (DaemonType kind : DaemonType.values()) {
@@ -84,7 +88,11 @@ public final class Services {
     }
     if (units.isEmpty()) {
       throw new InvalidInput(
-          "node '" + place.node() + "' has no Ceph service '" + Quoted.of(service) + "'");
+          Message.of(
+              "ceph.service.missing",
+              "node '{node}' has no Ceph service '{service}'",
+              place.node(),
+              Quoted.of(service)));
     }
     return units;
   }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.quorate.ceph.StretchState.Monitor;
 import org.quorate.ceph.StretchState.Osd;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.config.Sites;
 
@@ -66,7 +67,10 @@ public final class Stretch {
     }
     if (!plan.obstacles().isEmpty()) {
       throw new InvalidInput(
-          "cannot enable stretch mode yet: " + String.join("; ", plan.obstacles()));
+          Message.of(
+              "ceph.stretch.not-ready",
+              "cannot enable stretch mode yet: {obstacles}",
+              Message.joined("; ", plan.obstacles())));
     }
     plan.steps().forEach(progress::line);
     String tiebreaker = plan.tiebreaker().orElseThrow();

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.quorate.ceph.StretchState.Monitor;
 import org.quorate.ceph.StretchState.Osd;
 import org.quorate.ceph.StretchState.Pool;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Sites;
 
@@ -19,7 +20,7 @@ import org.quorate.model.config.Sites;
  * @param tiebreaker the monitor outside both sites; empty unless there is exactly one
  */
 public record StretchPlan(
-    boolean enabled, List<String> obstacles, List<String> steps, Optional<String> tiebreaker) {
+    boolean enabled, List<Message> obstacles, List<String> steps, Optional<String> tiebreaker) {
   /** The hosts needed per site, one for each of its replicas. */
   private static final int HOSTS_EACH = 2;
 
@@ -42,15 +43,16 @@ public record StretchPlan(
             .toList();
     Optional<String> tiebreaker =
         away.size() == 1 ? Optional.of(away.getFirst()) : Optional.empty();
-    List<String> obstacles = new ArrayList<>();
+    List<Message> obstacles = new ArrayList<>();
     if (sites.all().size() == 2) {
       monitors(facts, sites, away, obstacles);
       osds(facts, sites, obstacles);
     } else {
       obstacles.add(
-          "stretch mode needs exactly two sites, found "
-              + sites.all().size()
-              + ": define a site with 'ha-manager site add east --nodes node1,node2,node3'");
+          Message.of(
+              "ceph.stretch.site-count",
+              "stretch mode needs exactly two sites, found {count}: define a site with 'ha-manager site add east --nodes node1,node2,node3'",
+              sites.all().size()));
     }
     pools(facts, obstacles);
     List<String> steps =
@@ -67,22 +69,27 @@ public record StretchPlan(
   }
 
   private static void monitors(
-      StretchState facts, Sites sites, List<String> away, List<String> obstacles) {
+      StretchState facts, Sites sites, List<String> away, List<Message> obstacles) {
     for (Monitor one : facts.monitors()) {
       if (one.host().isEmpty()) {
-        obstacles.add("monitor '" + one.name() + "' is not in the quorum: start it first");
+        obstacles.add(
+            Message.of(
+                "ceph.stretch.monitor-down",
+                "monitor '{name}' is not in the quorum: start it first",
+                one.name()));
       }
     }
     if (away.isEmpty()) {
       obstacles.add(
-          "there is no tiebreaker monitor outside the two sites: create one on a third host"
-              + " with 'pveceph stretch tiebreaker ADDRESS'");
+          Message.of(
+              "ceph.stretch.no-tiebreaker",
+              "there is no tiebreaker monitor outside the two sites: create one on a third host with 'pveceph stretch tiebreaker ADDRESS'"));
     } else if (away.size() > 1) {
       obstacles.add(
-          "monitors '"
-              + String.join("', '", away)
-              + "' belong to no site, but only one monitor, the tiebreaker, may be outside the"
-              + " sites: assign the nodes of the others with 'ha-manager site set'");
+          Message.of(
+              "ceph.stretch.monitors-without-site",
+              "monitors '{monitors}' belong to no site, but only one monitor, the tiebreaker, may be outside the sites: assign the nodes of the others with 'ha-manager site set'",
+              Message.joined("', '", away.stream().map(Message::verbatim).toList())));
     }
     int all = facts.monitors().size();
     for (String site : sites.all().keySet()) {
@@ -92,21 +99,23 @@ public record StretchPlan(
               .count();
       if (here == 0) {
         obstacles.add(
-            "site '" + site + "' has no monitor: run 'pveceph mon create' on two of its nodes");
+            Message.of(
+                "ceph.stretch.no-monitor",
+                "site '{site}' has no monitor: run 'pveceph mon create' on two of its nodes",
+                site));
       } else if ((all - here) * 2 <= all) {
         obstacles.add(
-            "if site '"
-                + site
-                + "' failed, "
-                + (all - here)
-                + " of "
-                + all
-                + " monitors would remain, which is not a quorum: run the same number of monitors on each site");
+            Message.of(
+                "ceph.stretch.uneven-monitors",
+                "if site '{site}' failed, {left} of {all} monitors would remain, which is not a quorum: run the same number of monitors on each site",
+                site,
+                (all - here),
+                all));
       }
     }
   }
 
-  private static void osds(StretchState facts, Sites sites, List<String> obstacles) {
+  private static void osds(StretchState facts, Sites sites, List<Message> obstacles) {
     for (String site : sites.all().keySet()) {
       SortedSet<String> hosts = new TreeSet<>();
       for (Osd osd : facts.osds()) {
@@ -114,12 +123,11 @@ public record StretchPlan(
       }
       if (hosts.size() < HOSTS_EACH) {
         obstacles.add(
-            "site '"
-                + site
-                + "' has OSDs on "
-                + hosts.size()
-                + " hosts, but must store two replicas on separate hosts: run 'pveceph osd create' on"
-                + " more hosts");
+            Message.of(
+                "ceph.stretch.too-few-hosts",
+                "site '{site}' has OSDs on {hosts} hosts, but must store two replicas on separate hosts: run 'pveceph osd create' on more hosts",
+                site,
+                hosts.size()));
       }
     }
     SortedSet<String> nowhere = new TreeSet<>();
@@ -130,43 +138,48 @@ public record StretchPlan(
     }
     if (!nowhere.isEmpty()) {
       obstacles.add(
-          String.join(", ", nowhere) + " has OSDs but belongs to no site: see 'ha-manager site'");
+          Message.of(
+              "ceph.stretch.hosts-without-site",
+              "{hosts} has OSDs but belongs to no site: see 'ha-manager site'",
+              nowhere));
     }
   }
 
-  private static void pools(StretchState facts, List<String> obstacles) {
+  private static void pools(StretchState facts, List<Message> obstacles) {
     for (Pool pool : facts.pools()) {
       if (!pool.replicated()) {
         obstacles.add(
-            "pool '" + pool.name() + "' is erasure-coded, which stretch mode does not support");
+            Message.of(
+                "ceph.stretch.erasure-pool",
+                "pool '{pool}' is erasure-coded, which stretch mode does not support",
+                pool.name()));
       } else if (pool.size() < HOSTS_EACH) {
         obstacles.add(
-            "pool '"
-                + pool.name()
-                + "' has only one replica and would block writes in stretch mode, which requires two:"
-                + " run 'pveceph pool set "
-                + pool.name()
-                + " --size 2' first, and wait until 'pveceph health' is clean");
+            Message.of(
+                "ceph.stretch.single-replica",
+                "pool '{pool}' has only one replica and would block writes in stretch mode, which requires two: run 'pveceph pool set {pool} --size 2' first, and wait until 'pveceph health' is clean",
+                pool.name()));
       }
     }
     if (facts.unclean() > 0) {
       obstacles.add(
-          facts.unclean()
-              + " placement groups are not clean, so rebalancing would block guest I/O: see 'pveceph"
-              + " health', and try again when Ceph is healthy");
+          Message.of(
+              "ceph.stretch.unclean",
+              "{count} placement groups are not clean, so rebalancing would block guest I/O: see 'pveceph health', and try again when Ceph is healthy",
+              facts.unclean()));
     }
     if (facts.stored() * SiteRule.COPIES > facts.bytes() * FULL) {
       obstacles.add(
-          "four replicas of "
-              + gib(facts.stored())
-              + " do not fit into the total OSD capacity of "
-              + gib(facts.bytes())
-              + ": add OSDs with 'pveceph osd create'");
+          Message.of(
+              "ceph.stretch.too-small",
+              "four replicas of {stored} GiB do not fit into the total OSD capacity of {capacity} GiB: add OSDs with 'pveceph osd create'",
+              gib(facts.stored()),
+              gib(facts.bytes())));
     }
   }
 
-  private static String gib(long bytes) {
-    return (bytes >> 30) + " GiB";
+  private static long gib(long bytes) {
+    return bytes >> 30;
   }
 
   private static List<String> steps(StretchState facts, Sites sites, String tiebreaker) {

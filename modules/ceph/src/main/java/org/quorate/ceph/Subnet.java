@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -30,7 +31,10 @@ record Subnet(InetAddress address, int bits) {
       }
     }
     throw new InvalidInput(
-        "'" + Quoted.of(text) + "' is not a network: use CIDR notation, for example 10.0.3.0/24");
+        Message.of(
+            "ceph.invalid-network",
+            "'{network}' is not a network: use CIDR notation, for example 10.0.3.0/24",
+            Quoted.of(text)));
   }
 
   boolean contains(InetAddress other) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.CephConfig;
@@ -35,7 +36,10 @@ public record Tiebreaker(String address) {
   public Tiebreaker {
     if (!address.matches("[0-9a-fA-F.:]{2,45}")) {
       throw new InvalidInput(
-          "'" + Quoted.of(address) + "' is not an IP address, which Ceph monitors require");
+          Message.of(
+              "ceph.tiebreaker.invalid-address",
+              "'{address}' is not an IP address, which Ceph monitors require",
+              Quoted.of(address)));
     }
   }
 
@@ -73,15 +77,20 @@ public record Tiebreaker(String address) {
       }
       if (quorum.contains(one.path("rank").asInt(-1))) {
         throw new InvalidInput(
-            "Ceph monitor '" + NAME + "' already exists: see 'pveceph stretch status'");
+            Message.of(
+                "ceph.tiebreaker.exists",
+                "Ceph monitor '{name}' already exists: see 'pveceph stretch status'",
+                NAME));
       }
       String before =
           one.path("public_addr").asString("").replaceFirst("^\\[?(.*?)]?:[0-9]+/[0-9]+$", "$1");
       if (!InetAddress.ofLiteral(before).equals(InetAddress.ofLiteral(address))) {
         throw new InvalidInput(
-            ("the failed monitor '%s' had the address %s: assign that address to the new"
-                    + " tiebreaker host, and use it here")
-                .formatted(NAME, before));
+            Message.of(
+                "ceph.tiebreaker.other-address",
+                "the failed monitor '{name}' had the address {address}: assign that address to the new tiebreaker host, and use it here",
+                NAME,
+                before));
       }
     }
   }

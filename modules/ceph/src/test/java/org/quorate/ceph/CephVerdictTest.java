@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.ceph.DaemonSafetyCheck.Action;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.testing.Suite;
 
@@ -90,7 +91,8 @@ class CephVerdictTest {
         .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
             () ->
-                assertThat(check.obstacle(type, List.of(id), action).orElse("")).matches(pattern));
+                assertThat(check.obstacle(type, List.of(id), action).map(Message::text).orElse(""))
+                    .matches(pattern));
   }
 
   private static String ceph(String command) throws IOException {

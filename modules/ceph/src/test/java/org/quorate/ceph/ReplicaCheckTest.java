@@ -64,7 +64,7 @@ class ReplicaCheckTest {
                          "NEW_ONE":{"severity":"HEALTH_WARN","summary":{"message":"new"}},
                          "OSD_FULL":{"severity":"HEALTH_ERR","summary":{"message":"1 full osd(s)"}}}}}
                         """)))
-        .extracting(Health::code, one -> one.remedy().isBlank())
+        .extracting(Health::code, one -> one.remedy().text().isBlank())
         .containsExactly(
             tuple("OSD_FULL", false), tuple("OSD_DOWN", false), tuple("NEW_ONE", false));
   }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ceph.StretchState.Monitor;
 import org.quorate.ceph.StretchState.Osd;
 import org.quorate.ceph.StretchState.Pool;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Sites;
 import tools.jackson.databind.json.JsonMapper;
@@ -59,6 +60,7 @@ class StretchPlanTest {
     monitors.add(2, new Monitor("node3", "node3", Optional.of("east")));
     osds.removeLast();
     assertThat(plan().obstacles())
+        .map(Message::text)
         .satisfiesExactly(
             one ->
                 assertThat(one).startsWith("if site 'east' failed, 3 of 6 monitors would remain"),
@@ -67,6 +69,7 @@ class StretchPlanTest {
     monitors.removeLast();
     monitors.removeLast();
     assertThat(plan().obstacles())
+        .map(Message::text)
         .anySatisfy(one -> assertThat(one).contains("'pveceph stretch tiebreaker ADDRESS'"));
   }
 
@@ -77,6 +80,7 @@ class StretchPlanTest {
     unclean = 3;
     stored = 30L << 30;
     assertThat(plan().obstacles())
+        .map(Message::text)
         .satisfiesExactly(
             one -> assertThat(one).contains("'pveceph pool set single --size 2' first"),
             one -> assertThat(one).startsWith("pool 'coded' is erasure-coded"),

@@ -6,6 +6,7 @@ import static org.quorate.ceph.status.CephJson.plain;
 
 import java.io.IOException;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Page;
@@ -39,7 +40,10 @@ final class CephConfigMethods {
         get(
             NODE + "/cfg/raw",
             "Get the contents of ceph.conf.",
-            call -> CephView.text(call, place.shared().read().map(CephConfig::text).orElse(""))),
+            Answering.with(
+                String.class,
+                call ->
+                    CephView.text(call, place.shared().read().map(CephConfig::text).orElse("")))),
         get(NODE + "/cfg/db", "Get the monitors' configuration database.", this::database),
         new Method(
             Verb.GET,

@@ -6,6 +6,7 @@ import static org.quorate.api.ceph.CommonMethods.get;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
@@ -16,6 +17,7 @@ import org.quorate.ceph.DaemonType;
 import org.quorate.ceph.Daemons;
 import org.quorate.ceph.FileSystems;
 import org.quorate.ceph.Monitors;
+import org.quorate.ceph.status.CephDaemon;
 import org.quorate.ceph.status.DaemonStatus;
 import org.quorate.operations.tasks.TaskBody;
 
@@ -29,13 +31,22 @@ final class CephDaemonMethods {
 
   List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(get(NODE + "/mon", "Ceph's monitors.", call -> new DaemonStatus(place).monitors()));
-    methods.add(get(NODE + "/mgr", "Ceph's managers.", call -> new DaemonStatus(place).managers()));
+    methods.add(
+        get(
+            NODE + "/mon",
+            "Ceph's monitors.",
+            Answering.withList(CephDaemon.class, call -> new DaemonStatus(place).monitors())));
+    methods.add(
+        get(
+            NODE + "/mgr",
+            "Ceph's managers.",
+            Answering.withList(CephDaemon.class, call -> new DaemonStatus(place).managers())));
     methods.add(
         get(
             NODE + "/mds",
             "List the Ceph metadata servers.",
-            call -> new DaemonStatus(place).metadataServers()));
+            Answering.withList(
+                CephDaemon.class, call -> new DaemonStatus(place).metadataServers())));
     methods.add(
         create(
             "mon/{monid}",

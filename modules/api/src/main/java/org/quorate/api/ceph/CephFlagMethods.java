@@ -63,7 +63,8 @@ final class CephFlagMethods {
 
   private static String flag(String name) {
     if (!FLAGS.containsKey(name)) {
-      throw ApiException.parameter("flag", "use " + String.join(", ", FLAGS.keySet()));
+      throw ApiException.parameter(
+          "flag", Message.of("ceph.unknown-flag", "use {flags}", FLAGS.keySet()));
     }
     return name;
   }

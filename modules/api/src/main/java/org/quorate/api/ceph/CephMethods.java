@@ -3,18 +3,18 @@ package org.quorate.api.ceph;
 import static org.quorate.api.ceph.CommonMethods.MAY_CHANGE;
 import static org.quorate.api.ceph.CommonMethods.NODE;
 import static org.quorate.api.ceph.CommonMethods.get;
-import static org.quorate.ceph.status.CephJson.plain;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
+import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -30,13 +30,22 @@ import org.quorate.ceph.Health;
 import org.quorate.ceph.Services;
 import org.quorate.ceph.status.CephJson;
 import org.quorate.ceph.status.DaemonStatus;
+import org.quorate.model.Message;
 import org.quorate.storage.config.StorageFile;
+import tools.jackson.core.type.TypeReference;
 
 /** The hyper-converged Ceph cluster as a whole: initialization, status, services and removal. */
 public final class CephMethods implements MethodSet {
   private static final String CLUSTER = "/cluster/ceph";
   private static final Type NETWORK = Type.matching("[0-9a-fA-F.:]{2,45}/[0-9]{1,3}");
   private static final Type SERVICE = Type.matching("[A-Za-z0-9_.@-]{1,80}");
+
+  record CrushRule(String name) {}
+
+  /**
+   * @param status why the action is unsafe
+   */
+  record CephSafety(boolean safe, Optional<Message> status) {}
 
   private final CephNode place;
   private final StorageFile storages;
@@ -50,13 +59,12 @@ public final class CephMethods implements MethodSet {
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>();
     methods.add(CommonMethods.index(CLUSTER, "flags", "health", "metadata", "status", "stretch"));
-    methods.add(
-        get(CLUSTER + "/status", "Get the Ceph status.", call -> plain(place.json("status"))));
+    methods.add(get(CLUSTER + "/status", "Get the Ceph status.", status()));
     methods.add(
         get(
             CLUSTER + "/health",
             "List Ceph health problems and their remedies.",
-            call -> health()));
+            Answering.withList(CephProblem.class, call -> health())));
     methods.add(
         new Method(
             Verb.GET,
@@ -89,16 +97,18 @@ public final class CephMethods implements MethodSet {
             "pool",
             "rules",
             "status"));
-    methods.add(get(NODE + "/status", "Get the Ceph status.", call -> plain(place.json("status"))));
+    methods.add(get(NODE + "/status", "Get the Ceph status.", status()));
     methods.add(get(NODE + "/crush", "Get the CRUSH map.", call -> crush()));
     methods.add(
         get(
             NODE + "/rules",
             "List the CRUSH rules.",
-            call ->
-                CephJson.all(place.json("osd", "crush", "rule", "ls")).stream()
-                    .map(rule -> Map.of("name", rule.asString("")))
-                    .toList()));
+            Answering.withList(
+                CrushRule.class,
+                call ->
+                    CephJson.all(place.json("osd", "crush", "rule", "ls")).stream()
+                        .map(rule -> new CrushRule(rule.asString("")))
+                        .toList())));
     methods.addAll(new CephConfigMethods(place).methods());
     methods.add(safety());
     methods.add(begin());
@@ -114,15 +124,18 @@ public final class CephMethods implements MethodSet {
     return methods;
   }
 
-  private Object health() throws IOException {
+  /** Ceph's own JSON, whose keys depend on its release. */
+  private Handler status() {
+    return Answering.with(
+        new TypeReference<Map<String, Object>>() {}, call -> CephJson.fields(place.json("status")));
+  }
+
+  private List<CephProblem> health() throws IOException {
     return Health.of(place.json("status")).stream()
         .map(
             one ->
-                Map.of(
-                    "check", one.code(),
-                    "severity", one.severe() ? "error" : "warning",
-                    "summary", one.summary(),
-                    "remedy", one.remedy()))
+                new CephProblem(
+                    one.code(), one.severe() ? "error" : "warning", one.summary(), one.remedy()))
         .toList();
   }
 
@@ -141,23 +154,20 @@ public final class CephMethods implements MethodSet {
             .required("action", Type.oneOf("stop", "destroy"), "Action to check")
             .build(),
         Permission.on("/", "Sys.Audit"),
-        call -> {
-          DaemonType kind =
-              Arrays.stream(DaemonType.values())
-                  .filter(one -> one.word().equals(call.string("service")))
-                  .findFirst()
-                  .orElseThrow();
-          var action =
-              DaemonSafetyCheck.Action.valueOf(call.string("action").toUpperCase(Locale.ROOT));
-          String typed = call.string("id");
-          String id =
-              kind == DaemonType.OSD ? Integer.toString(CephOsdMethods.number(typed)) : typed;
-          var obstacle = new DaemonSafetyCheck(place).obstacle(kind, List.of(id), action);
-          Map<String, Object> answer =
-              new LinkedHashMap<>(Map.of("safe", obstacle.isEmpty() ? 1 : 0));
-          obstacle.ifPresent(why -> answer.put("status", why));
-          return answer;
-        });
+        Answering.with(CephSafety.class, this::safe));
+  }
+
+  private CephSafety safe(Call call) throws IOException {
+    DaemonType kind =
+        Arrays.stream(DaemonType.values())
+            .filter(one -> one.word().equals(call.string("service")))
+            .findFirst()
+            .orElseThrow();
+    var action = DaemonSafetyCheck.Action.valueOf(call.string("action").toUpperCase(Locale.ROOT));
+    String typed = call.string("id");
+    String id = kind == DaemonType.OSD ? Integer.toString(CephOsdMethods.number(typed)) : typed;
+    var obstacle = new DaemonSafetyCheck(place).obstacle(kind, List.of(id), action);
+    return new CephSafety(obstacle.isEmpty(), obstacle);
   }
 
   private Method begin() {

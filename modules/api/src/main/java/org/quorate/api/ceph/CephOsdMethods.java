@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
@@ -17,8 +18,11 @@ import org.quorate.api.Verb;
 import org.quorate.ceph.CephNode;
 import org.quorate.ceph.OsdVolumes;
 import org.quorate.ceph.Osds;
+import org.quorate.ceph.status.OsdDetails;
 import org.quorate.ceph.status.OsdStatus;
+import org.quorate.ceph.status.OsdTree;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** OSDs: Ceph's disks. */
@@ -40,7 +44,11 @@ final class CephOsdMethods {
 
   List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(get(ALL, "List the Ceph OSDs by host.", call -> new OsdStatus(place).tree()));
+    methods.add(
+        get(
+            ALL,
+            "List the Ceph OSDs by host.",
+            Answering.with(OsdTree.class, call -> new OsdStatus(place).tree())));
     methods.add(
         new Method(
             Verb.POST,
@@ -76,7 +84,7 @@ final class CephOsdMethods {
         CommonMethods.audit(
             ONE + "/metadata",
             "Get an OSD's metadata.",
-            call -> new OsdStatus(place).details(id(call))));
+            Answering.with(OsdDetails.class, call -> new OsdStatus(place).details(id(call)))));
     methods.add(
         new Method(
             Verb.GET,
@@ -147,7 +155,10 @@ final class CephOsdMethods {
     String typed = name.replaceFirst("^osd\\.", "");
     if (!typed.matches("[0-9]{1,6}")) {
       throw new InvalidInput(
-          "'" + Quoted.of(typed) + "' is not a valid OSD ID: use the OSD's number");
+          Message.of(
+              "ceph.osd.invalid-id",
+              "'{id}' is not a valid OSD ID: use the OSD's number",
+              Quoted.of(typed)));
     }
     return Integer.parseInt(typed);
   }

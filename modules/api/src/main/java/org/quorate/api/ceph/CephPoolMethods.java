@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -20,8 +21,12 @@ import org.quorate.ceph.CephNode;
 import org.quorate.ceph.ErasurePools;
 import org.quorate.ceph.PoolStorages;
 import org.quorate.ceph.Pools;
+import org.quorate.ceph.status.CephFileSystem;
+import org.quorate.ceph.status.CephPool;
+import org.quorate.ceph.status.CephPoolSettings;
 import org.quorate.ceph.status.PoolStatus;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.storage.config.StorageFile;
 
@@ -67,7 +72,11 @@ final class CephPoolMethods {
 
   List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(get(ALL, "Ceph's pools.", call -> new PoolStatus(place).pools()));
+    methods.add(
+        get(
+            ALL,
+            "Ceph's pools.",
+            Answering.withList(CephPool.class, call -> new PoolStatus(place).pools())));
     methods.add(
         new Method(
             Verb.POST,
@@ -100,7 +109,9 @@ final class CephPoolMethods {
                     "verbose", Type.BOOLEAN, "Include usage statistics and the autoscaler status")
                 .build(),
             CommonMethods.MAY_LOOK,
-            call -> new PoolStatus(place).of(call.path("name"), call.flag("verbose", false))));
+            Answering.with(
+                CephPoolSettings.class,
+                call -> new PoolStatus(place).of(call.path("name"), call.flag("verbose", false)))));
     methods.add(
         new Method(
             Verb.PUT,
@@ -152,7 +163,7 @@ final class CephPoolMethods {
         get(
             NODE + "/fs",
             "List the CephFS file systems.",
-            call -> new PoolStatus(place).fileSystems()));
+            Answering.withList(CephFileSystem.class, call -> new PoolStatus(place).fileSystems())));
     methods.add(
         new Method(
             Verb.POST,
@@ -230,10 +241,10 @@ final class CephPoolMethods {
         call.optional("erasure-coding").map(ErasurePools.Code::parse);
     if (code.isPresent() && call.optional(Pools.KIND).isPresent()) {
       throw new InvalidInput(
-          "'"
-              + Pools.KIND
-              + "' applies only to replicated pools: specify it in 'erasure-coding', such as"
-              + " k=2,m=2,device-class=ssd");
+          Message.of(
+              "ceph.erasure.class-option",
+              "'{option}' applies only to replicated pools: specify it in 'erasure-coding', such as k=2,m=2,device-class=ssd",
+              Pools.KIND));
     }
     return task(
         call,

@@ -5,7 +5,7 @@ import static org.quorate.api.ceph.CommonMethods.get;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.Parameters;
@@ -33,7 +33,7 @@ final class CephStretchMethods {
             PATH,
             "Get the stretch mode status, its unmet prerequisites, and the changes that enabling"
                 + " it would make.",
-            call -> status()),
+            Answering.with(StretchStatus.class, call -> status())),
         new Method(
             Verb.POST,
             PATH,
@@ -60,25 +60,23 @@ final class CephStretchMethods {
                     "Do not use SSH; print the commands to run on the tiebreaker host")
                 .build(),
             Permission.rootOnly(),
-            this::tiebreaker));
+            Answering.with(TiebreakerSetup.class, this::tiebreaker)));
   }
 
-  private Object status() throws IOException {
+  private StretchStatus status() throws IOException {
     StretchPlan plan = new Stretch(place).plan();
-    return Map.of(
-        "enabled", plan.enabled() ? 1 : 0,
-        "tiebreaker", plan.tiebreaker().orElse(""),
-        "missing", plan.obstacles(),
-        "steps", plan.steps());
+    return new StretchStatus(
+        plan.enabled(), plan.tiebreaker().orElse(""), plan.obstacles(), plan.steps());
   }
 
-  private Object tiebreaker(Call call) throws IOException {
+  private TiebreakerSetup tiebreaker(Call call) throws IOException {
     Tiebreaker witness = new Tiebreaker(call.string("address"));
     if (call.flag("manual", false)) {
-      return Map.of("paste", witness.command(place));
+      return new TiebreakerSetup.TiebreakerCommand(witness.command(place));
     }
-    return call.tasks()
-        .start("cephtiebreaker", "", call.user(), log -> witness.make(place, log))
-        .toString();
+    return new TiebreakerSetup.TiebreakerTask(
+        call.tasks()
+            .start("cephtiebreaker", "", call.user(), log -> witness.make(place, log))
+            .toString());
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.api.disks;
 
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -8,6 +9,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.disks.DirectoryMount;
 import org.quorate.host.disks.DirectoryMounts;
 
 /**
@@ -32,7 +34,7 @@ final class DirectoryMethods implements MethodSet {
             "List the node's disks that are mounted as directory storages.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> mounts.list()),
+            Answering.withList(DirectoryMount.class, call -> mounts.list())),
         new Method(
             Verb.POST,
             ALL,

@@ -1,13 +1,16 @@
 package org.quorate.api.disks;
 
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.disks.PhysicalDisk;
 import org.quorate.host.disks.PhysicalDisks;
+import org.quorate.host.disks.SmartData;
 
 /** {@code /nodes/{node}/disks}: lists a node's disks and their health, and wipes them. */
 final class LocalDiskMethods implements MethodSet {
@@ -36,11 +39,13 @@ final class LocalDiskMethods implements MethodSet {
                     "Only list unused disks, or disks with free space for Ceph journals")
                 .build(),
             Permission.on("/nodes/{node}", "Sys.Audit").or(Permission.on("/", "Sys.Audit")),
-            call ->
-                disks.list(
-                    call.optional("type").orElse(""),
-                    call.flag("include-partitions", false),
-                    !call.flag("skipsmart", false))),
+            Answering.withList(
+                PhysicalDisk.class,
+                call ->
+                    disks.list(
+                        call.optional("type").orElse(""),
+                        call.flag("include-partitions", false),
+                        !call.flag("skipsmart", false)))),
         new Method(
             Verb.GET,
             DISKS + "/smart",
@@ -50,7 +55,9 @@ final class LocalDiskMethods implements MethodSet {
                 .optional("healthonly", Type.BOOLEAN, "Only return the overall health status")
                 .build(),
             Permission.on("/", "Sys.Audit"),
-            call -> disks.smart(call.string("disk"), call.flag("healthonly", false))),
+            Answering.with(
+                SmartData.class,
+                call -> disks.smart(call.string("disk"), call.flag("healthonly", false)))),
         new Method(
             Verb.POST,
             DISKS + "/initgpt",

@@ -2,6 +2,7 @@ package org.quorate.api.disks;
 
 import java.io.IOException;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -10,6 +11,8 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.disks.LvmTree;
+import org.quorate.host.disks.ThinPoolUsage;
 import org.quorate.host.disks.VolumeGroups;
 
 /** {@code /nodes/{node}/disks/lvm} and {@code …/lvmthin}: volume groups and their thin pools. */
@@ -36,7 +39,7 @@ final class VolumeGroupMethods implements MethodSet {
             "List the node's LVM volume groups and their physical volumes.",
             Parameters.none(),
             look,
-            call -> groups.list()),
+            Answering.with(LvmTree.class, call -> groups.list())),
         new Method(
             Verb.POST,
             GROUPS,
@@ -60,7 +63,7 @@ final class VolumeGroupMethods implements MethodSet {
             "List the node's LVM thin pools and their usage.",
             Parameters.none(),
             look,
-            call -> groups.thinPools()),
+            Answering.withList(ThinPoolUsage.class, call -> groups.thinPools())),
         new Method(
             Verb.POST,
             POOLS,

@@ -2,6 +2,7 @@ package org.quorate.api.disks;
 
 import java.io.IOException;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -10,6 +11,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.host.disks.ZfsPoolUsage;
 import org.quorate.host.disks.ZfsPools;
 
 /** {@code /nodes/{node}/disks/zfs}: ZFS pools. */
@@ -32,7 +34,7 @@ final class ZfsMethods implements MethodSet {
             "List the node's ZFS pools.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> pools.list()),
+            Answering.withList(ZfsPoolUsage.class, call -> pools.list())),
         new Method(
             Verb.GET,
             ONE,

@@ -3,7 +3,7 @@ package org.quorate.api.hardware;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
@@ -13,6 +13,11 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.host.hardware.HostDevices;
+import org.quorate.host.hardware.HostPciDevice;
+import org.quorate.host.hardware.HostUsbDevice;
+import org.quorate.host.hardware.MediatedType;
+import org.quorate.host.hardware.PciListing;
+import org.quorate.model.Message;
 
 /** {@code /nodes/{node}/hardware}: the devices that a node can pass through to guests. */
 public final class HardwareMethods implements MethodSet {
@@ -40,42 +45,45 @@ public final class HardwareMethods implements MethodSet {
                     "verbose", Type.BOOLEAN, "Include device details; 0 returns only the addresses")
                 .build(),
             Permission.anyOn("/", "Sys.Audit", "Sys.Modify"),
-            this::pci),
+            Answering.withList(PciListing.class, this::pci)),
         new Method(
             Verb.GET,
             "/nodes/{node}/hardware/pci/{pci-id-or-mapping}/mdev",
             "List the mediated device types of a PCI device.",
             Parameters.none(),
             Permission.anyOn("/", "Sys.Audit", "Sys.Modify"),
-            this::parts),
+            Answering.withList(MediatedType.class, this::parts)),
         new Method(
             Verb.GET,
             "/nodes/{node}/hardware/usb",
             "List the node's USB devices.",
             Parameters.none(),
             Permission.on("/", "Sys.Modify"),
-            call -> devices.usb()));
+            Answering.withList(HostUsbDevice.class, call -> devices.usb())));
   }
 
-  private Object parts(Call call) throws IOException {
+  private List<MediatedType> parts(Call call) throws IOException {
     String address = call.path("pci-id-or-mapping");
     if (!address.matches("[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\\.[0-7]")) {
       throw ApiException.parameter(
-          "pci-id-or-mapping", "Specify the PCI address of the device, such as 0000:01:00.0.");
+          "pci-id-or-mapping",
+          Message.of(
+              "host.invalid-pci-address",
+              "Specify the PCI address of the device, such as 0000:01:00.0."));
     }
     return devices.parts(address);
   }
 
-  private Object pci(Call call) throws IOException {
+  private List<? extends PciListing> pci(Call call) throws IOException {
     List<String> except = call.optional(EXCEPT).isPresent() ? call.list(EXCEPT) : UNFIT;
-    List<Map<String, Object>> rows = new ArrayList<>(devices.pci());
+    List<HostPciDevice> rows = new ArrayList<>(devices.pci());
     rows.removeIf(
         device -> {
-          String number = String.valueOf(device.get("class")).replaceFirst("^0x", "");
+          String number = device.deviceClass().replaceFirst("^0x", "");
           return except.stream().anyMatch(one -> number.startsWith(one.replaceFirst("^0x", "")));
         });
     return call.flag("verbose", true)
         ? rows
-        : rows.stream().map(device -> Map.of("id", device.getOrDefault("id", ""))).toList();
+        : rows.stream().map(device -> new PciListing.HostPciAddress(device.id())).toList();
   }
 }

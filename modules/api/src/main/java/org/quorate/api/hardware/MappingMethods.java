@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.acl.RemovedObjects;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Caller;
 import org.quorate.api.ChangeScope;
@@ -20,8 +21,11 @@ import org.quorate.api.Request;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.host.hardware.MappingKind;
+import org.quorate.host.hardware.ResourceMapping;
+import org.quorate.host.hardware.ResourceMapping.MappingFault;
 import org.quorate.host.hardware.ResourceMappings;
 import org.quorate.model.NodeName;
+import org.quorate.model.json.JsonData;
 
 /**
  * {@code /cluster/mapping}: resource mappings, which name a device or directory on each node so
@@ -69,7 +73,7 @@ public final class MappingMethods implements MethodSet {
                     CHECKED, Type.NODE, "Also check the mappings against this node's hardware")
                 .build(),
             Permission.rows(access + "/{id}", SEES),
-            call -> list(kind, call)),
+            Answering.withList(ResourceMapping.class, call -> list(kind, call))),
         new Method(
             Verb.POST,
             all,
@@ -78,7 +82,7 @@ public final class MappingMethods implements MethodSet {
                     kind,
                     Parameters.builder()
                         .required("id", NAME, "Mapping ID")
-                        .required("map", Type.LIST, kind.form()))
+                        .required("map", Type.LIST, kind.form().text()))
                 .build(),
             Permission.on(access, "Mapping.Modify"),
             call -> create(kind, call)),
@@ -88,12 +92,12 @@ public final class MappingMethods implements MethodSet {
             "Get a resource mapping.",
             Parameters.none(),
             Permission.anyOn(access + "/{id}", SEES),
-            call -> mappings.get(kind, call.path("id"))),
+            Answering.with(ResourceMapping.class, call -> mappings.get(kind, call.path("id")))),
         new Method(
             Verb.PUT,
             one,
             "Update a resource mapping.",
-            options(kind, Parameters.builder().optional("map", Type.LIST, kind.form()))
+            options(kind, Parameters.builder().optional("map", Type.LIST, kind.form().text()))
                 .optional("delete", Type.LIST, "Settings to reset to their defaults")
                 .optional(
                     "digest",
@@ -120,8 +124,8 @@ public final class MappingMethods implements MethodSet {
   }
 
   /** Another node's check results for its devices, by name. */
-  private Map<String, Object> askedFor(MappingKind kind, NodeName node) {
-    Map<String, Object> lacks = new LinkedHashMap<>();
+  private Map<String, List<MappingFault>> askedFor(MappingKind kind, NodeName node) {
+    Map<String, List<MappingFault>> lacks = new LinkedHashMap<>();
     Request same =
         new Request(
             Verb.GET,
@@ -129,18 +133,13 @@ public final class MappingMethods implements MethodSet {
             Map.of(CHECKED, node.value()),
             Caller.LOCAL_ROOT);
     if (others.ask(node, same) instanceof List<?> rows) {
-      for (Object row : rows) {
-        if (row instanceof Map<?, ?> known
-            && known.get("id") instanceof String id
-            && known.get(kind.faults()) instanceof List<?> said) {
-          lacks.put(id, said);
-        }
-      }
+      JsonData.readList(rows, ResourceMapping.class)
+          .forEach(row -> lacks.put(row.id(), row.faults()));
     }
     return lacks;
   }
 
-  private List<Map<String, Object>> list(MappingKind kind, Call call) throws IOException {
+  private List<ResourceMapping> list(MappingKind kind, Call call) throws IOException {
     Optional<NodeName> checked = call.optional(CHECKED).map(NodeName::new);
     if (checked.isEmpty()) {
       return mappings.list(kind);
@@ -148,10 +147,10 @@ public final class MappingMethods implements MethodSet {
     if (checked.get().equals(self)) {
       return mappings.check(kind, self);
     }
-    Map<String, Object> lacks = askedFor(kind, checked.get());
-    List<Map<String, Object>> rows = mappings.list(kind);
-    rows.forEach(row -> row.put(kind.faults(), lacks.getOrDefault(row.get("id"), List.of())));
-    return rows;
+    Map<String, List<MappingFault>> lacks = askedFor(kind, checked.get());
+    return mappings.list(kind).stream()
+        .map(row -> row.checked(kind, lacks.getOrDefault(row.id(), List.of())))
+        .toList();
   }
 
   private @Nullable Object create(MappingKind kind, Call call) {

@@ -3,15 +3,15 @@ package org.quorate.api.host;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.host.status.HostDetails;
 import org.quorate.host.status.HostStatus;
 
 /** The status and settings of a node's host. */
@@ -38,8 +38,11 @@ public final class HostMethods implements MethodSet {
         ofNode(
             "version", "Get a node's version.", Permission.anyUser(), call -> ProductVersion.row()),
         ofNode(
-            "status", "Get a node's status: load, memory and versions.", audit, call -> status()),
-        ofNode("time", "A node's clock.", audit, call -> time()));
+            "status",
+            "Get a node's status: load, memory and versions.",
+            audit,
+            Answering.with(HostDetails.class, call -> status())),
+        ofNode("time", "A node's clock.", audit, Answering.with(HostTime.class, call -> time())));
   }
 
   private static Method ofNode(
@@ -51,19 +54,17 @@ public final class HostMethods implements MethodSet {
   /**
    * {@code localtime} is the local wall-clock time encoded as if it were UTC, as clients expect.
    */
-  private Map<String, Object> time() {
+  record HostTime(long time, long localtime, String timezone) {}
+
+  private HostTime time() {
     ZonedDateTime now = clock.instant().atZone(ZoneId.systemDefault());
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("time", now.toEpochSecond());
-    out.put("localtime", now.toEpochSecond() + now.getOffset().getTotalSeconds());
-    out.put("timezone", now.getZone().getId());
-    return out;
+    return new HostTime(
+        now.toEpochSecond(),
+        now.toEpochSecond() + now.getOffset().getTotalSeconds(),
+        now.getZone().getId());
   }
 
-  private Map<String, Object> status() {
-    Map<String, Object> status = host.status();
-    status.put(
-        "pveversion", "pve-manager/" + ProductVersion.VERSION + "/" + ProductVersion.REPOSITORY);
-    return status;
+  private HostDetails status() {
+    return host.status("pve-manager/" + ProductVersion.VERSION + "/" + ProductVersion.REPOSITORY);
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.api.host;
 
 import java.io.IOException;
 import java.util.List;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -69,7 +70,7 @@ public final class LogMethods implements MethodSet {
                 .optional("startcursor", CURSOR, "Start after this journal cursor")
                 .optional("endcursor", CURSOR, "Show the last entries before this journal cursor")
                 .build(),
-            this::journal));
+            Answering.withList(String.class, this::journal)));
   }
 
   private static Method get(
@@ -90,7 +91,7 @@ public final class LogMethods implements MethodSet {
     return Page.ofLines(lines, call.integer("start", 0), call.integer("limit", LINES));
   }
 
-  private Object journal(Call call) throws IOException, InterruptedException {
+  private List<String> journal(Call call) throws IOException, InterruptedException {
     return log.between(
         call.optional("since"),
         call.optional("until"),

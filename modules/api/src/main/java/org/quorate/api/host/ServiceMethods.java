@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -11,6 +12,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
 import org.quorate.host.system.ServiceUnits;
+import org.quorate.host.system.UnitStatus;
 
 /** {@code /nodes/{node}/services}: the units that a cluster's node needs. */
 public final class ServiceMethods implements MethodSet {
@@ -26,7 +28,11 @@ public final class ServiceMethods implements MethodSet {
   @Override
   public List<Method> methods() {
     List<Method> methods = new ArrayList<>();
-    methods.add(get(ALL, "List the node's cluster services.", call -> units.list()));
+    methods.add(
+        get(
+            ALL,
+            "List the node's cluster services.",
+            Answering.withList(UnitStatus.class, call -> units.list())));
     methods.add(
         get(
             ONE,
@@ -36,7 +42,10 @@ public final class ServiceMethods implements MethodSet {
                     .map(name -> Map.of("name", name, "subdir", name))
                     .toList()));
     methods.add(
-        get(ONE + "/state", "A service's state.", call -> units.state(call.path("service"))));
+        get(
+            ONE + "/state",
+            "A service's state.",
+            Answering.with(UnitStatus.class, call -> units.state(call.path("service")))));
     for (String verb : List.of("start", "stop", "restart", "reload")) {
       methods.add(
           new Method(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -36,7 +37,7 @@ public final class SystemMethods implements MethodSet {
             "Get a node's DNS settings.",
             Parameters.none(),
             audit,
-            call -> settings.dns()),
+            Answering.with(SystemSettings.DnsSettings.class, call -> settings.dns())),
         new Method(
             Verb.PUT,
             NODE + "/dns",
@@ -56,7 +57,7 @@ public final class SystemMethods implements MethodSet {
             "A node's /etc/hosts.",
             Parameters.none(),
             Permission.on("/", "Sys.Audit"),
-            call -> settings.hosts()),
+            Answering.with(SystemSettings.HostsContent.class, call -> settings.hosts())),
         new Method(
             Verb.POST,
             NODE + "/hosts",

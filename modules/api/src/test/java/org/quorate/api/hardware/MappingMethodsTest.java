@@ -60,7 +60,12 @@ class MappingMethodsTest {
                     new ResourceMappings(tree, (file, edit) -> edit.call(), devices),
                     new NodeName("node1"),
                     (node, request) ->
-                        List.of(Map.of("id", "gpu", "checks", List.of("it has none"))))));
+                        List.of(
+                            Map.of(
+                                "id",
+                                "gpu",
+                                "checks",
+                                List.of(Map.of("severity", "error", "message", "it has none")))))));
   }
 
   private Path device(String path) throws IOException {
@@ -118,7 +123,7 @@ class MappingMethodsTest {
     assertThat(call(Verb.GET, all, Map.of("check-node", "node1"))).asString().contains("checks=[]");
     assertThat(call(Verb.GET, all, Map.of("check-node", "node2")))
         .asString()
-        .contains("checks=[it has none]");
+        .contains("checks=[{severity=error, message=it has none}]");
     call(Verb.PUT, all + "/gpu", Map.of("map", GPU.replace("2204", "1eb8"), "delete", "mdev"));
     assertThat(call(Verb.GET, all, Map.of("check-node", "node1")))
         .asString()

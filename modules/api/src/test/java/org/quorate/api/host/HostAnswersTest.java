@@ -1,6 +1,5 @@
 package org.quorate.api.host;
 
-import org.quorate.api.disks.DiskMethods;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -22,6 +21,7 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.ceph.CephMethods;
+import org.quorate.api.disks.DiskMethods;
 import org.quorate.api.hardware.CpuModelMethods;
 import org.quorate.api.hardware.HardwareMethods;
 import org.quorate.api.hardware.MappingMethods;
@@ -62,7 +62,7 @@ class HostAnswersTest {
     MethodTable table = methods();
     Map<String, String> answers = sections("answers.txt");
     assertThat(answers).isNotEmpty();
-    
+
     SoftAssertions.assertSoftly(
         softly ->
             answers.forEach(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,5 +32,25 @@ public final class CephJson {
     List<JsonNode> all = new ArrayList<>();
     array.forEach(all::add);
     return all;
+  }
+
+  /** Null if Ceph omits the value. */
+  static @Nullable String text(JsonNode value) {
+    return value.isMissingNode() || value.isNull() ? null : value.asString("");
+  }
+
+  /** An integer or a fraction, as Ceph writes it; null if Ceph omits it. */
+  static @Nullable Number number(JsonNode value) {
+    return value.isNumber() ? value.numberValue() : null;
+  }
+
+  /** Null if Ceph omits the value. */
+  static @Nullable Long integer(JsonNode value) {
+    return value.isNumber() ? value.asLong(0) : null;
+  }
+
+  /** An object that is passed on as Ceph writes it. */
+  public static Map<String, Object> fields(JsonNode object) {
+    return row(object, object.propertyNames().toArray(String[]::new));
   }
 }

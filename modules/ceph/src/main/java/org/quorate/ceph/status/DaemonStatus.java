@@ -22,57 +22,53 @@ public final class DaemonStatus {
     this.place = place;
   }
 
-  public List<Object> monitors() throws IOException {
+  public List<CephDaemon> monitors() throws IOException {
     JsonNode status = place.json("quorum_status");
     Set<String> quorum = new HashSet<>();
     status.path("quorum_names").forEach(name -> quorum.add(name.asString("")));
     Map<String, JsonNode> known = metadata(DaemonType.MONITOR);
-    List<Object> rows = new ArrayList<>();
+    List<CephDaemon> rows = new ArrayList<>();
     for (JsonNode monitor : status.path("monmap").path("mons")) {
       String name = monitor.path("name").asString("");
       boolean in = quorum.contains(name);
-      Map<String, Object> row =
-          described(known.getOrDefault(name, monitor), name, in ? "running" : "stopped");
-      row.put("quorum", in ? 1 : 0);
-      row.putAll(row(monitor, "rank", "addr"));
-      rows.add(row);
+      rows.add(
+          CephDaemon.of(known.getOrDefault(name, monitor), name, in ? "running" : "stopped")
+              .asMonitor(monitor, in));
     }
     return rows;
   }
 
-  public List<Object> managers() throws IOException {
+  public List<CephDaemon> managers() throws IOException {
     JsonNode dump = place.json("mgr", "dump");
     Map<String, JsonNode> known = metadata(DaemonType.MANAGER);
-    List<Object> rows = new ArrayList<>();
+    List<CephDaemon> rows = new ArrayList<>();
     String active = dump.path("active_name").asString("");
     if (!active.isEmpty()) {
-      rows.add(described(known.getOrDefault(active, dump), active, "active"));
+      rows.add(CephDaemon.of(known.getOrDefault(active, dump), active, "active"));
     }
     for (JsonNode standby : dump.path("standbys")) {
       String name = standby.path("name").asString("");
-      rows.add(described(known.getOrDefault(name, standby), name, "standby"));
+      rows.add(CephDaemon.of(known.getOrDefault(name, standby), name, "standby"));
     }
     return rows;
   }
 
-  public List<Object> metadataServers() throws IOException {
+  public List<CephDaemon> metadataServers() throws IOException {
     JsonNode dump = place.json("fs", "dump");
     Map<String, JsonNode> known = metadata(DaemonType.METADATA);
-    List<Object> rows = new ArrayList<>();
+    List<CephDaemon> rows = new ArrayList<>();
     for (JsonNode standby : dump.path("standbys")) {
       String name = standby.path("name").asString("");
-      rows.add(described(known.getOrDefault(name, standby), name, "up:standby"));
+      rows.add(CephDaemon.of(known.getOrDefault(name, standby), name, "up:standby"));
     }
     for (JsonNode system : dump.path("filesystems")) {
       JsonNode map = system.path("mdsmap");
       for (JsonNode server : map.path("info")) {
         String name = server.path("name").asString("");
-        Map<String, Object> row =
-            described(
-                known.getOrDefault(name, server), name, server.path("state").asString("unknown"));
-        row.put("fs_name", map.path("fs_name").asString(""));
-        row.putAll(row(server, "rank"));
-        rows.add(row);
+        String state = server.path("state").asString("unknown");
+        rows.add(
+            CephDaemon.of(known.getOrDefault(name, server), name, state)
+                .serving(map.path("fs_name").asString(""), server));
       }
     }
     return rows;
@@ -84,15 +80,6 @@ public final class DaemonStatus {
       all.put(one.path("name").asString(""), one);
     }
     return all;
-  }
-
-  private static Map<String, Object> described(JsonNode known, String name, String state) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("name", name);
-    row.put("state", state);
-    row.put("host", known.path("hostname").asString(""));
-    row.putAll(row(known, "addr", "ceph_version", "ceph_version_short"));
-    return row;
   }
 
   /**

@@ -2,15 +2,30 @@ package org.quorate.cli.pveceph;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.ceph.CephProblem;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.output.DataText;
 import org.quorate.cli.output.Units;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
+import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import tools.jackson.databind.annotation.JsonNaming;
 
 /** Ceph's status as text, in the order of {@code ceph -s}. */
 final class CephText {
+  private static final String POOL_ROW = "%-24s %4s %8s %6s %-9s %s%n";
+
+  /** The columns of the table of pools. */
+  @JsonNaming(SnakeCaseStrategy.class)
+  record PoolColumns(
+      String poolName,
+      int size,
+      int minSize,
+      int pgNum,
+      String pgAutoscaleMode,
+      @Nullable Long bytesUsed) {}
+
   private CephText() {}
 
   static int data(CommandSession session, @Nullable Object answer, ParseResult parsed) {
@@ -19,100 +34,84 @@ final class CephText {
   }
 
   static int health(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    List<?> checks = list(answer);
+    List<CephProblem> checks = JsonData.readList(answer, CephProblem.class);
     if (checks.isEmpty()) {
       session.out().println("Ceph is healthy.");
     }
-    for (Object check : checks) {
-      Map<?, ?> one = map(check);
-      session.out().println(one.get("severity") + ": " + one.get("summary"));
-      session.out().println("  " + one.get("remedy"));
+    for (CephProblem one : checks) {
+      session.out().println(one.severity() + ": " + one.summary());
+      session.out().println("  " + one.remedy());
     }
     return 0;
   }
 
   static int pools(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    session
-        .out()
-        .printf(
-            "%-24s %4s %8s %6s %-9s %s%n",
-            "Name", "Size", "Min Size", "PG Num", "Autoscale", "Used");
-    if (answer instanceof List<?> rows) {
-      for (Object row : rows) {
-        Map<?, ?> pool = (Map<?, ?>) row;
-        session
-            .out()
-            .printf(
-                "%-24s %4s %8s %6s %-9s %s%n",
-                pool.get("pool_name"),
-                pool.get("size"),
-                pool.get("min_size"),
-                pool.get("pg_num"),
-                pool.get("pg_autoscale_mode"),
-                bytes(pool.get("bytes_used")));
-      }
+    session.out().printf(POOL_ROW, "Name", "Size", "Min Size", "PG Num", "Autoscale", "Used");
+    for (PoolColumns pool : JsonData.readList(answer, PoolColumns.class)) {
+      session
+          .out()
+          .printf(
+              POOL_ROW,
+              pool.poolName(),
+              pool.size(),
+              pool.minSize(),
+              pool.pgNum(),
+              pool.pgAutoscaleMode(),
+              bytes(pool.bytesUsed()));
     }
     return 0;
   }
 
-  private static String bytes(@Nullable Object count) {
-    return count instanceof Number number ? Units.bytes(number.doubleValue()) : "-";
+  private static String bytes(@Nullable Long count) {
+    return count == null ? "-" : Units.bytes(count.doubleValue());
   }
 
   static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    Map<?, ?> status = map(answer);
-    Map<?, ?> health = map(status.get("health"));
+    CephSummary status = JsonData.read(answer, CephSummary.class);
+    CephSummary.Checks health = status.health();
     List<String> lines = new ArrayList<>(List.of("  cluster:"));
-    lines.add("    id:     " + status.get("fsid"));
-    lines.add("    health: " + health.get("status"));
-    for (Object check : map(health.get("checks")).values()) {
-      lines.add("            " + map(map(check).get("summary")).get("message"));
+    lines.add("    id:     " + status.fsid());
+    lines.add("    health: " + health.status());
+    for (CephSummary.Check check : health.checks().values()) {
+      lines.add("            " + check.summary().message());
     }
     lines.addAll(List.of("", "  services:"));
-    List<?> quorum = list(status.get("quorum_names"));
+
     lines.add(
         "    mon: "
-            + map(status.get("monmap")).get("num_mons")
+            + status.monmap().numMons()
             + " daemons, quorum "
-            + String.join(",", quorum.stream().map(String::valueOf).toList()));
-    Map<?, ?> managers = map(status.get("mgrmap"));
+            + String.join(",", status.quorumNames()));
+    CephSummary.MgrMap managers = status.mgrmap();
     lines.add(
         "    mgr: "
-            + (Boolean.TRUE.equals(managers.get("available")) ? "active" : "none active")
+            + (managers.available() ? "active" : "none active")
             + ", standbys: "
-            + managers.get("num_standbys"));
-    Map<?, ?> osds = map(status.get("osdmap"));
+            + managers.numStandbys());
+    CephSummary.OsdMap osds = status.osdmap();
     lines.add(
         "    osd: "
-            + osds.get("num_osds")
+            + osds.numOsds()
             + " osds: "
-            + osds.get("num_up_osds")
+            + osds.numUpOsds()
             + " up, "
-            + osds.get("num_in_osds")
+            + osds.numInOsds()
             + " in");
-    Map<?, ?> data = map(status.get("pgmap"));
+    CephSummary.PgMap data = status.pgmap();
     lines.addAll(List.of("", "  data:"));
-    lines.add("    pools:   " + data.get("num_pools") + " pools, " + data.get("num_pgs") + " pgs");
+    lines.add("    pools:   " + data.numPools() + " pools, " + data.numPgs() + " pgs");
     lines.add(
         "    usage:   "
-            + bytes(data.get("bytes_used"))
+            + bytes(data.bytesUsed())
             + " used, "
-            + bytes(data.get("bytes_avail"))
+            + bytes(data.bytesAvail())
             + " / "
-            + bytes(data.get("bytes_total"))
+            + bytes(data.bytesTotal())
             + " avail");
-    for (Object state : list(data.get("pgs_by_state"))) {
-      lines.add("    pgs:     " + map(state).get("count") + " " + map(state).get("state_name"));
+    for (CephSummary.PgState state : data.pgsByState()) {
+      lines.add("    pgs:     " + state.count() + " " + state.stateName());
     }
     lines.forEach(session.out()::println);
     return 0;
-  }
-
-  private static Map<?, ?> map(@Nullable Object value) {
-    return value instanceof Map<?, ?> map ? map : Map.of();
-  }
-
-  private static List<?> list(@Nullable Object value) {
-    return value instanceof List<?> list ? list : List.of();
   }
 }

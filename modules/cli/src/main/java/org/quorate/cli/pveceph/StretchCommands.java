@@ -1,13 +1,15 @@
 package org.quorate.cli.pveceph;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.ceph.StretchStatus;
+import org.quorate.api.ceph.TiebreakerSetup.TiebreakerCommand;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.TaskFollower;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -42,34 +44,30 @@ final class StretchCommands {
   }
 
   private static int status(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (!(answer instanceof Map<?, ?> told)) {
-      return 0;
-    }
-    if (Integer.valueOf(1).equals(told.get("enabled"))) {
+    StretchStatus status = JsonData.read(answer, StretchStatus.class);
+    if (status.enabled()) {
       session
           .out()
           .println(
-              "Stretch mode is enabled; monitor '"
-                  + told.get("tiebreaker")
-                  + "' is the tiebreaker.");
+              "Stretch mode is enabled; monitor '" + status.tiebreaker() + "' is the tiebreaker.");
       return 0;
     }
     session.out().println("Stretch mode is disabled.");
-    lines(session, "Before it can be enabled:", told.get("missing"));
-    lines(session, "'pveceph stretch enable' would", told.get("steps"));
+    lines(session, "Before it can be enabled:", status.missing());
+    lines(session, "'pveceph stretch enable' would", status.steps());
     return 0;
   }
 
-  private static void lines(CommandSession session, String title, @Nullable Object lines) {
-    if (lines instanceof List<?> all && !all.isEmpty()) {
+  private static void lines(CommandSession session, String title, List<?> lines) {
+    if (!lines.isEmpty()) {
       session.out().println("\n" + title);
-      all.forEach(line -> session.out().println("  * " + line));
+      lines.forEach(line -> session.out().println("  * " + line));
     }
   }
 
   private static int tiebreaker(CommandSession session, @Nullable Object answer, ParseResult parsed)
       throws Exception {
-    if (!(answer instanceof Map<?, ?> step)) {
+    if (answer instanceof String) {
       return TaskFollower.show(session, answer);
     }
     session
@@ -77,7 +75,7 @@ final class StretchCommands {
         .println(
             "Run this as root on the tiebreaker host (it needs the package ceph-mon). The"
                 + " command contains the monitors' key: do not store it.\n");
-    session.out().println("    " + step.get("paste") + "\n");
+    session.out().println("    " + JsonData.read(answer, TiebreakerCommand.class).paste() + "\n");
     session.out().println("Then run 'pveceph stretch status' on this node.");
     return 0;
   }

@@ -93,7 +93,7 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
                 critical ? HealthStatus.CRITICAL : HealthStatus.WARNING,
                 "ceph/" + code,
                 Message.of("finding.ceph.reported", "Ceph: {summary}", check.summary()),
-                Message.verbatim(check.remedy()))
+                check.remedy())
             // Ceph recovers for minutes after a reboot, and flags are set for the length of an
             // update.
             .notifiedAfter(

@@ -680,7 +680,7 @@ class ChecksTest {
         () ->
             Optional.of(
                 Stream.of(codes)
-                    .map(code -> new Health(code, false, code, "See 'ceph -s'."))
+                    .map(code -> new Health(code, false, code, Message.verbatim("See 'ceph -s'.")))
                     .toList());
   }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.quorate.host.command.HostCommands;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileText;
@@ -42,8 +43,8 @@ public final class DirectoryMounts {
     return units.resolve("mnt-pve-" + name.replace("-", "\\x2d") + ".mount");
   }
 
-  public List<Map<String, Object>> list() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<DirectoryMount> list() throws IOException {
+    List<DirectoryMount> rows = new ArrayList<>();
     if (Files.isDirectory(units)) {
       try (Stream<Path> all = Files.list(units)) {
         for (Path unit : all.sorted().toList()) {
@@ -56,7 +57,7 @@ public final class DirectoryMounts {
     return rows;
   }
 
-  private static Map<String, Object> row(Path unit) throws IOException {
+  private static DirectoryMount row(Path unit) throws IOException {
     Map<String, String> keys = new LinkedHashMap<>();
     FileText.of(ReadLimit.DEFAULT.readBytes(unit))
         .text()
@@ -64,13 +65,12 @@ public final class DirectoryMounts {
         .map(line -> line.split("=", 2))
         .filter(pair -> pair.length == 2)
         .forEach(pair -> keys.put(pair[0].strip(), pair[1].strip()));
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("unitfile", unit.toString());
-    row.put("path", keys.getOrDefault("Where", ""));
-    row.put("device", keys.getOrDefault("What", ""));
-    row.put("type", keys.getOrDefault("Type", ""));
-    row.put("options", keys.getOrDefault("Options", ""));
-    return row;
+    return new DirectoryMount(
+        unit.toString(),
+        keys.getOrDefault("Where", ""),
+        keys.getOrDefault("What", ""),
+        keys.getOrDefault("Type", ""),
+        keys.getOrDefault("Options", ""));
   }
 
   /** Formats an empty disk with ext4 or xfs and mounts it. */
@@ -79,7 +79,11 @@ public final class DirectoryMounts {
 
     Map<String, String> where = Map.of("path", MOUNTS + name);
     if (Files.exists(unit(name))) {
-      throw new Refused("mount point '" + MOUNTS + name + "' is already used by another disk");
+      throw new Refused(
+          Message.of(
+              "host.mount.exists",
+              "mount point '{path}' is already used by another disk",
+              MOUNTS + name));
     }
     if (addStorage) {
       storages.requireFree("dir", name, where);
@@ -125,9 +129,13 @@ public final class DirectoryMounts {
     Path unit = unit(name);
     if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*") || !Files.isRegularFile(unit)) {
       throw new Refused(
-          "no disk is mounted at '" + MOUNTS + name + "' by '" + unit.getFileName() + "'");
+          Message.of(
+              "host.mount.missing",
+              "no disk is mounted at '{path}' by '{unit}'",
+              MOUNTS + name,
+              unit.getFileName()));
     }
-    String device = String.valueOf(row(unit).get("device"));
+    String device = row(unit).device();
     return new DiskOperation(
         "dirremove",
         name,

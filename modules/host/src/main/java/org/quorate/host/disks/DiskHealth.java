@@ -2,9 +2,7 @@ package org.quorate.host.disks;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,30 +52,21 @@ public final class DiskHealth {
    * The verdict and, unless only that is requested, the attributes or, for other disks, the raw
    * text.
    */
-  Map<String, Object> details(String device, boolean verdictOnly)
-      throws IOException, InterruptedException {
+  SmartData details(String device, boolean verdictOnly) throws IOException, InterruptedException {
     JsonNode said = json("--health", "--attributes", device);
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("health", verdict(said));
+    String health = verdict(said);
     if (verdictOnly) {
-      return row;
+      return new SmartData(health, null, null, null);
     }
     JsonNode table = said.path("ata_smart_attributes").path("table");
     if (table.isArray()) {
-      row.put("type", "ata");
-      List<Map<String, Object>> attributes = new ArrayList<>();
-      table.forEach(one -> attributes.add(attribute(one)));
-      row.put("attributes", attributes);
-    } else {
-      row.put("type", "text");
-      String text = host.output(List.of("smartctl", "--health", "--attributes", device));
-      Matcher scsi = SCSI.matcher(text);
-      if (row.containsValue(UNKNOWN) && scsi.find()) {
-        row.put("health", scsi.group(1).strip());
-      }
-      row.put("text", text);
+      return new SmartData(
+          health, "ata", table.valueStream().map(DiskHealth::attribute).toList(), null);
     }
-    return row;
+    String text = host.output(List.of("smartctl", "--health", "--attributes", device));
+    Matcher scsi = SCSI.matcher(text);
+    return new SmartData(
+        health.equals(UNKNOWN) && scsi.find() ? scsi.group(1).strip() : health, "text", null, text);
   }
 
   private JsonNode json(String... options) throws IOException, InterruptedException {
@@ -108,17 +97,16 @@ public final class DiskHealth {
     return OptionalInt.empty();
   }
 
-  private static Map<String, Object> attribute(JsonNode one) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", one.path("id").asString(""));
-    row.put("name", one.path("name").asString(""));
-    row.put("value", one.path("value").asLong(0));
-    row.put("worst", one.path("worst").asLong(0));
-    row.put("threshold", one.path("thresh").asLong(0));
-    row.put("flags", one.path("flags").path("string").asString("").strip());
+  private static SmartData.SmartAttribute attribute(JsonNode one) {
     String failed = one.path("when_failed").asString("");
-    row.put("fail", failed.isEmpty() ? "-" : failed);
-    row.put("raw", one.path("raw").path("string").asString(""));
-    return row;
+    return new SmartData.SmartAttribute(
+        one.path("id").asString(""),
+        one.path("name").asString(""),
+        one.path("value").asLong(0),
+        one.path("worst").asLong(0),
+        one.path("thresh").asLong(0),
+        one.path("flags").path("string").asString("").strip(),
+        failed.isEmpty() ? "-" : failed,
+        one.path("raw").path("string").asString(""));
   }
 }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -38,7 +39,8 @@ public final class DiskStorages {
             && where.entrySet().stream()
                 .allMatch(one -> there.get(one.getKey()).equals(Optional.of(one.getValue())));
     if (!same || there.get(NODES).isEmpty()) {
-      throw new Refused("storage ID '" + there.id() + "' already defined");
+      throw new Refused(
+          Message.of("host.disk.storage-exists", "storage ID '{id}' already defined", there.id()));
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.host.command.HostCommands;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -43,9 +44,10 @@ public final class LocalDisks {
       }
     }
     throw new InvalidInput(
-        "'"
-            + Quoted.of(name)
-            + "' is not a disk of this node: use a path such as /dev/sdb, see 'lsblk'");
+        Message.of(
+            "host.disk.missing",
+            "'{disk}' is not a disk of this node: use a path such as /dev/sdb, see 'lsblk'",
+            Quoted.of(name)));
   }
 
   /** The disk, its partitions and the devices built on them, in their current state. */
@@ -71,18 +73,28 @@ public final class LocalDisks {
             .map(line -> line.strip().split("\\s+", 2)[0])
             .toList();
     for (BlockDevice one : family(disk)) {
-      String use = "";
+      Message use = Message.EMPTY;
       if (one.isMounted()) {
-        use = one.mountpoint().startsWith("/") ? "mounted at '" + one.mountpoint() + "'" : "swap";
+        use =
+            one.mountpoint().startsWith("/")
+                ? Message.of("host.disk.mounted", "mounted at '{path}'", one.mountpoint())
+                : Message.of("host.disk.swap", "swap");
       } else if (!TAKEN.contains(one.type())) {
-        use = "it is a virtual device on top of '" + one.parent() + "'";
+        use =
+            Message.of(
+                "host.disk.virtual", "it is a virtual device on top of '{parent}'", one.parent());
       } else if (groups.containsKey(one.name())) {
-        use = "it belongs to volume group '" + groups.get(one.name()) + "'";
+        use =
+            Message.of(
+                "host.disk.lvm-member",
+                "it belongs to volume group '{group}'",
+                groups.get(one.name()));
       } else if (pools.contains(one.name())) {
-        use = "it belongs to a ZFS pool";
+        use = Message.of("host.disk.zfs-member", "it belongs to a ZFS pool");
       }
       if (!use.isEmpty()) {
-        throw new InvalidInput("'" + one.name() + "' is in use: " + use);
+        throw new InvalidInput(
+            Message.of("host.disk.in-use", "'{disk}' is in use: {use}", one.name(), use));
       }
     }
   }
@@ -109,22 +121,20 @@ public final class LocalDisks {
     BlockDevice disk = find(name);
     requireIdle(disk);
     // lsblk gets signatures from udev, which may be outdated; wipefs reads the disk itself.
-    String held =
+    Message held =
         family(disk).size() > 1
-            ? "partitions"
-            : host.run(List.of("wipefs", "--noheadings", "--output", "TYPE", disk.name()))
-                .strip()
-                .replaceAll("\\s+", ", ");
+            ? Message.of("host.disk.partitions", "partitions")
+            : Message.verbatim(
+                host.run(List.of("wipefs", "--noheadings", "--output", "TYPE", disk.name()))
+                    .strip()
+                    .replaceAll("\\s+", ", "));
     if (!held.isEmpty()) {
       throw new InvalidInput(
-          "'"
-              + disk.name()
-              + "' is not empty, it contains "
-              + held
-              + ": if that data is not needed, wipe it with 'pvesh set"
-              + " /nodes/localhost/disks/wipedisk --disk "
-              + disk.name()
-              + "'");
+          Message.of(
+              "host.disk.not-empty",
+              "'{disk}' is not empty, it contains {content}: if that data is not needed, wipe it with 'pvesh set /nodes/localhost/disks/wipedisk --disk {disk}'",
+              disk.name(),
+              held));
     }
     return disk;
   }

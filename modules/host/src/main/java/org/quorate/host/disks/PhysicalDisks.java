@@ -6,10 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.host.command.HostCommands;
 
 /** Lists the node's disks with their use and health, and initializes or wipes them. */
@@ -38,7 +40,7 @@ public final class PhysicalDisks {
   }
 
   /** The disk's SMART verdict, and unless {@code verdictOnly} its attributes. */
-  public Map<String, Object> smart(String name, boolean verdictOnly)
+  public SmartData smart(String name, boolean verdictOnly)
       throws IOException, InterruptedException {
     return health.details(disks.find(name).name(), verdictOnly);
   }
@@ -75,40 +77,30 @@ public final class PhysicalDisks {
    *
    * @param type {@code unused}, {@code journal_disks}, or empty for all
    */
-  public List<Map<String, Object>> list(String type, boolean withPartitions, boolean withHealth)
+  public List<PhysicalDisk> list(String type, boolean withPartitions, boolean withHealth)
       throws IOException, InterruptedException {
     List<BlockDevice> devices = BlockDevice.all(host);
     Set<String> divided = devices.stream().map(BlockDevice::parent).collect(Collectors.toSet());
     Map<String, List<Integer>> osds = osds(devices);
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<PhysicalDisk> rows = new ArrayList<>();
     for (BlockDevice device : devices) {
       boolean wanted = device.type().equals("disk") || (device.isPartition() && withPartitions);
       if (wanted && device.bytes() > 0 && !NOT_LOCAL.contains(device.bus())) {
-        Map<String, Object> row =
-            row(
-                device,
-                divided.contains(device.name()),
-                osds.getOrDefault(device.name(), List.of()));
-        if (matchesType(row, type)) {
-          if (!device.isPartition() && withHealth) {
-            DiskHealth.Summary state = health.summary(device.name());
-            row.put("health", state.verdict());
-            state.left().ifPresent(left -> row.put("wearout", left));
-          }
-          rows.add(row);
+        Optional<String> use = use(device, divided.contains(device.name()));
+        if (type.isEmpty()
+            || use.isEmpty()
+            || (type.equals("journal_disks") && takesJournals(device, use.get()))) {
+          DiskHealth.Summary state =
+              withHealth && !device.isPartition() ? health.summary(device.name()) : null;
+          rows.add(row(device, use, osds.getOrDefault(device.name(), List.of()), state));
         }
       }
     }
     return rows;
   }
 
-  private static boolean matchesType(Map<String, Object> row, String type) {
-    Object used = row.get("used");
-    return type.isEmpty()
-        || used == null
-        || (type.equals("journal_disks")
-            && (used.equals("LVM")
-                || (used.equals("partitions") && Integer.valueOf(1).equals(row.get("gpt")))));
+  private static boolean takesJournals(BlockDevice device, String use) {
+    return use.equals("LVM") || (use.equals("partitions") && device.table().equals("gpt"));
   }
 
   /** The OSDs on each disk. */
@@ -135,29 +127,27 @@ public final class PhysicalDisks {
     return osds;
   }
 
-  private static Map<String, Object> row(BlockDevice device, boolean divided, List<Integer> osds) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("devpath", device.name());
-    row.put("size", device.bytes());
-    row.put("type", device.isPartition() ? "partition" : kind(device));
-    row.put("gpt", device.table().equals("gpt") ? 1 : 0);
-    row.put("mounted", device.isMounted() ? 1 : 0);
-    use(device, divided).ifPresent(use -> row.put("used", use));
-    Map<String, String> labels = new LinkedHashMap<>();
-    labels.put("model", device.model());
-    labels.put("serial", device.serial());
-    labels.put("vendor", device.vendor());
-    labels.put("wwn", device.wwn());
-    labels.values().removeIf(String::isEmpty);
-    row.putAll(labels);
-    if (device.isPartition()) {
-      row.put("parent", device.parent());
-    }
-    row.put("osdid", osds.isEmpty() ? NO_OSD : osds.getFirst());
-    if (!osds.isEmpty()) {
-      row.put("osdid-list", osds);
-    }
-    return row;
+  private static PhysicalDisk row(
+      BlockDevice device,
+      Optional<String> use,
+      List<Integer> osds,
+      DiskHealth.@Nullable Summary state) {
+    return new PhysicalDisk(
+        device.name(),
+        device.bytes(),
+        device.isPartition() ? "partition" : kind(device),
+        device.table().equals("gpt"),
+        device.isMounted(),
+        use,
+        device.model(),
+        device.serial(),
+        device.vendor(),
+        device.wwn(),
+        device.isPartition() ? device.parent() : null,
+        osds.isEmpty() ? NO_OSD : osds.getFirst(),
+        osds,
+        state == null ? null : state.verdict(),
+        state == null ? OptionalInt.empty() : state.left());
   }
 
   private static String kind(BlockDevice device) {

@@ -2,11 +2,14 @@ package org.quorate.host.disks;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.quorate.host.command.HostCommands;
+import org.quorate.host.disks.LvmTree.LvmGroup;
+import org.quorate.host.disks.LvmTree.LvmPhysicalVolume;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.storage.config.StorageFile;
@@ -39,52 +42,45 @@ public final class VolumeGroups {
   }
 
   /** The volume groups with their physical volumes, as a tree. */
-  public Map<String, Object> list() throws IOException, InterruptedException {
-    Map<String, Map<String, Object>> groups = new LinkedHashMap<>();
-    for (String[] words : report("vgs", "vg_name,vg_size,vg_free,lv_count")) {
-      Map<String, Object> row = node(words[0], words[1], words[2]);
-      row.put("lvcount", Long.valueOf(words[3]));
-      row.put("children", new ArrayList<>());
-      row.put("leaf", 0);
-      groups.put(words[0], row);
-    }
+  public LvmTree list() throws IOException, InterruptedException {
+    Map<String, List<LvmPhysicalVolume>> members = new HashMap<>();
     for (String[] words : report("pvs", "vg_name,pv_name,pv_size,pv_free")) {
-      Map<String, Object> group = groups.get(words[0]);
-      if (group != null) {
-        Map<String, Object> disk = node(words[1], words[2], words[3]);
-        disk.put("leaf", 1);
-        List<Object> children =
-            new ArrayList<>((List<?>) group.getOrDefault("children", List.of()));
-        children.add(disk);
-        group.put("children", children);
-      }
+      members
+          .computeIfAbsent(words[0], _ -> new ArrayList<>())
+          .add(
+              new LvmPhysicalVolume(
+                  words[1], Long.parseLong(words[2]), Long.parseLong(words[3]), true));
     }
-    return Map.of("leaf", 0, "children", List.copyOf(groups.values()));
+    Map<String, LvmGroup> groups = new LinkedHashMap<>();
+    for (String[] words : report("vgs", "vg_name,vg_size,vg_free,lv_count")) {
+      groups.put(
+          words[0],
+          new LvmGroup(
+              words[0],
+              Long.parseLong(words[1]),
+              Long.parseLong(words[2]),
+              Long.parseLong(words[3]),
+              members.getOrDefault(words[0], List.of()),
+              false));
+    }
+    return new LvmTree(false, List.copyOf(groups.values()));
   }
 
-  private static Map<String, Object> node(String name, String size, String free) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("name", name);
-    row.put("size", Long.valueOf(size));
-    row.put("free", Long.valueOf(free));
-    return row;
-  }
-
-  public List<Map<String, Object>> thinPools() throws IOException, InterruptedException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<ThinPoolUsage> thinPools() throws IOException, InterruptedException {
+    List<ThinPoolUsage> rows = new ArrayList<>();
     for (String[] words :
         report(
             "lvs",
             "vg_name,lv_name,lv_layout,lv_size,data_percent,lv_metadata_size,metadata_percent")) {
       if (words[2].equals("thin,pool")) {
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("vg", words[0]);
-        row.put("lv", words[1]);
-        row.put("lv_size", Long.valueOf(words[3]));
-        row.put("used", part(words[3], words[4]));
-        row.put("metadata_size", Long.valueOf(words[5]));
-        row.put("metadata_used", part(words[5], words[6]));
-        rows.add(row);
+        rows.add(
+            new ThinPoolUsage(
+                words[0],
+                words[1],
+                Long.parseLong(words[3]),
+                part(words[3], words[4]),
+                Long.parseLong(words[5]),
+                part(words[5], words[6])));
       }
     }
     return rows;
@@ -103,7 +99,8 @@ public final class VolumeGroups {
     Map<String, String> where =
         thin ? Map.of("vgname", name, "thinpool", name) : Map.of("vgname", name);
     if (report("vgs", "vg_name").stream().anyMatch(words -> words[0].equals(name))) {
-      throw new Refused("volume group '" + name + "' already exists on this node");
+      throw new Refused(
+          Message.of("host.lvm.exists", "volume group '{name}' already exists on this node", name));
     }
     if (addStorage) {
       storages.requireFree(type, name, where);
@@ -138,28 +135,18 @@ public final class VolumeGroups {
         });
   }
 
-  /** Refuses to remove a group or pool that still has volumes, and names them. */
-  private static void requireNone(String what, List<String[]> volumes) {
-    if (!volumes.isEmpty()) {
-      throw new Refused(
-          what
-              + " still contains "
-              + volumes.stream()
-                  .limit(3)
-                  .map(words -> words[1])
-                  .collect(Collectors.joining(", ", "", volumes.size() > 3 ? ", …" : ""))
-              + ": move or remove those volumes first");
-    }
-  }
-
   public DiskOperation remove(String name, DiskCleanup cleanup)
       throws IOException, InterruptedException {
-    requireNone(
-        "volume group '" + name + "'",
-        report("lvs", "vg_name,lv_name").stream().filter(words -> words[0].equals(name)).toList());
+    RemainingVolumes.requireNone(
+        Message.of("host.lvm.group", "volume group '{name}'", name),
+        report("lvs", "vg_name,lv_name").stream()
+            .filter(words -> words[0].equals(name))
+            .map(words -> words[1])
+            .toList());
     List<String> members = members(name);
     if (members.isEmpty()) {
-      throw new Refused("this node has no volume group '" + name + "'");
+      throw new Refused(
+          Message.of("host.lvm.missing", "this node has no volume group '{name}'", name));
     }
     return new DiskOperation(
         "lvmremove",
@@ -200,17 +187,24 @@ public final class VolumeGroups {
             .filter(words -> words[0].equals(group))
             .toList();
     if (all.stream().noneMatch(one -> one[1].equals(name) && one[2].equals("thin,pool"))) {
-      throw new Refused("volume group '" + group + "' has no thin pool '" + name + "'");
+      throw new Refused(
+          Message.of(
+              "host.lvm.no-thin-pool",
+              "volume group '{group}' has no thin pool '{name}'",
+              group,
+              name));
     }
-    requireNone(
-        "thin pool '" + name + "'", all.stream().filter(one -> one[3].equals(name)).toList());
+    RemainingVolumes.requireNone(
+        Message.of("host.lvm.thin-pool", "thin pool '{name}'", name),
+        all.stream().filter(one -> one[3].equals(name)).map(one -> one[1]).toList());
     List<String> members = members(group);
     if (cleanup.disks() && all.size() > 1) {
       throw Refused.parameter(
           "cleanup-disks",
-          "Cannot wipe the disks of volume group '"
-              + group
-              + "': they also contain other volumes.");
+          Message.of(
+              "host.lvm.other-volumes",
+              "Cannot wipe the disks of volume group '{group}': they also contain other volumes.",
+              group));
     }
     return new DiskOperation(
         "lvmthinremove",

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 
 /** The vdev layout of a ZFS pool, as arguments of zpool-create(8). */
@@ -28,20 +29,31 @@ public final class ZfsLayout {
   public static List<String> of(String level, String draid, List<String> devices) {
     int fewest = FEWEST.getOrDefault(level, 1);
     if (devices.size() < fewest) {
-      throw Refused.parameter("devices", "'" + level + "' requires at least " + fewest + " disks.");
+      throw Refused.parameter(
+          "devices",
+          Message.of(
+              "host.zfs.too-few-disks",
+              "'{level}' requires at least {count} disks.",
+              level,
+              fewest));
     }
     if (new HashSet<>(devices).size() < devices.size()) {
-      throw Refused.parameter("devices", "A disk is listed twice.");
+      throw Refused.parameter(
+          "devices", Message.of("host.zfs.repeated-disk", "A disk is listed twice."));
     }
     if (!draid.isEmpty() && !level.startsWith("draid")) {
-      throw Refused.parameter("draid-config", "This option requires a draid 'raidlevel'.");
+      throw Refused.parameter(
+          "draid-config",
+          Message.of("host.zfs.needs-draid", "This option requires a draid 'raidlevel'."));
     }
     List<String> words = new ArrayList<>();
     switch (level) {
       case "single" -> words.addAll(devices);
       case "raid10" -> {
         if (devices.size() % 2 == 1) {
-          throw Refused.parameter("devices", "'raid10' requires an even number of disks.");
+          throw Refused.parameter(
+              "devices",
+              Message.of("host.zfs.odd-disks", "'raid10' requires an even number of disks."));
         }
         for (int i = 0; i < devices.size(); i += 2) {
           words.add("mirror");

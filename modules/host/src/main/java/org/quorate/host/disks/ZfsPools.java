@@ -2,10 +2,10 @@ package org.quorate.host.disks;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.host.command.HostCommands;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.storage.config.StorageFile;
@@ -16,8 +16,6 @@ public final class ZfsPools {
   public static final List<String> RAID_LEVELS = ZfsLayout.LEVELS;
 
   private static final String NAME = "[A-Za-z][A-Za-z0-9_.:-]*";
-
-  private static final int SHOWN = 3;
 
   /**
    * The layout and properties of a new pool.
@@ -42,23 +40,23 @@ public final class ZfsPools {
     disks = new LocalDisks(host);
   }
 
-  public List<Map<String, Object>> list() throws IOException, InterruptedException {
+  public List<ZfsPoolUsage> list() throws IOException, InterruptedException {
     String fields = "name,size,alloc,free,frag,dedup,health";
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<ZfsPoolUsage> rows = new ArrayList<>();
     for (String line :
         OptionalProgram.output(host, List.of("zpool", "list", "-H", "-p", "-o", fields))
             .split("\n")) {
       String[] words = line.split("\t", -1);
       if (words.length == fields.split(",").length) {
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("name", words[0]);
-        row.put("size", number(words[1]));
-        row.put("alloc", number(words[2]));
-        row.put("free", number(words[3]));
-        row.put("frag", number(words[4]));
-        row.put("dedup", words[5]);
-        row.put("health", words[6]);
-        rows.add(row);
+        rows.add(
+            new ZfsPoolUsage(
+                words[0],
+                number(words[1]),
+                number(words[2]),
+                number(words[3]),
+                number(words[4]),
+                words[5],
+                words[6]));
       }
     }
     return rows;
@@ -71,8 +69,10 @@ public final class ZfsPools {
   }
 
   private void requireExisting(String name) throws IOException, InterruptedException {
-    if (!name.matches(NAME) || list().stream().noneMatch(pool -> name.equals(pool.get("name")))) {
-      throw new Refused("this node has no ZFS pool of that name: see 'zpool list'");
+    if (!name.matches(NAME) || list().stream().noneMatch(pool -> name.equals(pool.name()))) {
+      throw new Refused(
+          Message.of(
+              "host.zfs.missing", "this node has no ZFS pool of that name: see 'zpool list'"));
     }
   }
 
@@ -82,19 +82,24 @@ public final class ZfsPools {
     List<String> given = wanted.devices();
     List<String> layout = ZfsLayout.of(wanted.raidLevel(), wanted.draid(), given);
     Map<String, String> where = Map.of("pool", name);
-    if (list().stream().anyMatch(pool -> name.equals(pool.get("name")))) {
-      throw new Refused("ZFS pool '" + name + "' already exists on this node");
+    if (list().stream().anyMatch(pool -> name.equals(pool.name()))) {
+      throw new Refused(
+          Message.of("host.zfs.exists", "ZFS pool '{name}' already exists on this node", name));
     }
     if (addStorage) {
       storages.requireFree("zfspool", name, where);
     }
     for (String device : given) {
       if (!device.startsWith("/dev/")) {
-        throw Refused.parameter("devices", "Specify disks of the node, such as /dev/sdb,/dev/sdc");
+        throw Refused.parameter(
+            "devices",
+            Message.of(
+                "host.zfs.invalid-disks", "Specify disks of the node, such as /dev/sdb,/dev/sdc"));
       }
       String same = disks.requireEmpty(device).name();
       if (!same.equals(device) && given.contains(same)) {
-        throw Refused.parameter("devices", "'" + same + "' is listed twice.");
+        throw Refused.parameter(
+            "devices", Message.of("host.zfs.aliased-disk", "'{disk}' is listed twice.", same));
       }
     }
     List<String> argv = new ArrayList<>(List.of("zpool", "create"));
@@ -124,15 +129,7 @@ public final class ZfsPools {
             .lines()
             .filter(one -> !one.equals(name))
             .toList();
-    if (!held.isEmpty()) {
-      throw new Refused(
-          "ZFS pool '"
-              + name
-              + "' still contains "
-              + String.join(", ", held.subList(0, Math.min(SHOWN, held.size())))
-              + (held.size() > SHOWN ? ", …" : "")
-              + ": move or remove those volumes first");
-    }
+    RemainingVolumes.requireNone(Message.of("host.zfs.pool", "ZFS pool '{name}'", name), held);
     List<String> members =
         cleanup.disks()
             ? ZfsStatus.devices(host.run(List.of("zpool", "status", "-L", "-P", name)))

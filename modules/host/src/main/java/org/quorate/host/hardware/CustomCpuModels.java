@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
@@ -93,7 +94,9 @@ public final class CustomCpuModels {
         Optional.empty(),
         config -> {
           if (config.section(model.id()).isPresent()) {
-            throw new Refused("custom CPU model '" + model.id() + "' already exists");
+            throw new Refused(
+                Message.of(
+                    "host.cpu-model-exists", "custom CPU model '{id}' already exists", model.id()));
           }
           return checked(config.with(model), model.id());
         });

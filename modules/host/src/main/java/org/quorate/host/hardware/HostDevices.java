@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,66 +37,60 @@ public record HostDevices(Path sys, Path names) {
   private static final String DEVICE = "device";
 
   /** All PCI devices, by address. */
-  public List<Map<String, Object>> pci() throws IOException {
-    List<Map<String, Object>> devices = new ArrayList<>();
+  public List<HostPciDevice> pci() throws IOException {
+    List<HostPciDevice> devices = new ArrayList<>();
     PciNames known = PciNames.read(names);
     for (String address : entries("bus/pci/devices")) {
-      pci(address)
-          .ifPresent(
-              device -> {
-                known.add(device);
-                devices.add(device);
-              });
+      pci(address, known).ifPresent(devices::add);
     }
     return devices;
   }
 
   /** The device at an address, {@code 0000:01:00.0}, without its names; empty when none is. */
-  public Optional<Map<String, Object>> pci(String address) throws IOException {
+  public Optional<HostPciDevice> pci(String address) throws IOException {
+    return pci(address, new PciNames(Map.of()));
+  }
+
+  private Optional<HostPciDevice> pci(String address, PciNames known) throws IOException {
     Path device = sys.resolve("bus/pci/devices").resolve(address);
     String vendor = word(device, VENDOR);
     if (vendor.isEmpty()) {
       return Optional.empty();
     }
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", address);
-    row.put("class", word(device, "class"));
-    row.put(VENDOR, vendor);
-    row.put(DEVICE, word(device, DEVICE));
+    String model = word(device, DEVICE);
+    String subsystemVendor = word(device, "subsystem_vendor");
+    String subsystemDevice = word(device, "subsystem_device");
     Path group = device.resolve("iommu_group");
-    row.put(
-        "iommugroup",
-        Files.exists(group)
-            ? Integer.parseInt(String.valueOf(group.toRealPath().getFileName()))
-            : -1);
-    for (String part : List.of("subsystem_vendor", "subsystem_device")) {
-      String value = word(device, part);
-      if (!value.isEmpty()) {
-        row.put(part, value);
-      }
-    }
-    if (Files.isDirectory(device.resolve("mdev_supported_types"))
-        || Files.exists(device.resolve(NVIDIA_TYPES))) {
-      row.put("mdev", 1);
-    }
-    return Optional.of(row);
+    return Optional.of(
+        new HostPciDevice(
+            address,
+            word(device, "class"),
+            vendor,
+            model,
+            Files.exists(group)
+                ? Integer.parseInt(String.valueOf(group.toRealPath().getFileName()))
+                : -1,
+            subsystemVendor,
+            subsystemDevice,
+            Files.isDirectory(device.resolve("mdev_supported_types"))
+                || Files.exists(device.resolve(NVIDIA_TYPES)),
+            known.of(vendor),
+            known.of(vendor, model),
+            known.of(subsystemVendor),
+            known.of(subsystemVendor, subsystemDevice)));
   }
 
   /** The mediated device types of a device; none for most. */
-  public List<Map<String, Object>> parts(String address) throws IOException {
-    List<Map<String, Object>> types = new ArrayList<>();
+  public List<MediatedType> parts(String address) throws IOException {
+    List<MediatedType> types = new ArrayList<>();
     String all = "bus/pci/devices/" + address + "/mdev_supported_types";
     for (String type : entries(all)) {
       Path directory = sys.resolve(all).resolve(type);
       types.add(
-          Map.of(
-              "type",
+          new MediatedType(
               type,
-              "available",
               number(directory, "available_instances", 10),
-              "name",
               word(directory, "name"),
-              "description",
               word(directory, "description")));
     }
     Path nvidia = sys.resolve("bus/pci/devices").resolve(address).resolve(NVIDIA_TYPES);
@@ -105,16 +98,7 @@ public record HostDevices(Path sys, Path names) {
       for (String line : ReadLimit.DEFAULT.readLines(nvidia)) {
         Matcher type = NVIDIA_TYPE.matcher(line);
         if (type.matches()) {
-          types.add(
-              Map.of(
-                  "type",
-                  "nvidia-" + type.group(1),
-                  "available",
-                  1,
-                  "name",
-                  type.group(2),
-                  "description",
-                  ""));
+          types.add(new MediatedType("nvidia-" + type.group(1), 1, type.group(2), ""));
         }
       }
     }
@@ -122,8 +106,8 @@ public record HostDevices(Path sys, Path names) {
   }
 
   /** All USB devices, hubs included. */
-  public List<Map<String, Object>> usb() throws IOException {
-    List<Map<String, Object>> devices = new ArrayList<>();
+  public List<HostUsbDevice> usb() throws IOException {
+    List<HostUsbDevice> devices = new ArrayList<>();
     for (String name : entries("bus/usb/devices")) {
       Path device = sys.resolve("bus/usb/devices").resolve(name);
       String vendor = word(device, "idVendor");
@@ -131,25 +115,20 @@ public record HostDevices(Path sys, Path names) {
         continue;
       }
       boolean root = name.startsWith("usb");
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("busnum", number(device, "busnum", 10));
-      row.put("devnum", number(device, "devnum", 10));
-      row.put("class", number(device, "bDeviceClass", 16));
-      row.put("level", root ? 0 : name.split("\\.", -1).length);
-      row.put("port", root ? 0 : Integer.parseInt(name.replaceFirst(".*[-.]", "")));
-      row.put("vendid", vendor);
-      row.put("prodid", word(device, "idProduct"));
-      row.put("speed", word(device, "speed"));
-      if (!root) {
-        row.put("usbpath", name);
-      }
-      for (String text : List.of("manufacturer", "product", "serial")) {
-        String value = word(device, text);
-        if (!value.isEmpty()) {
-          row.put(text, value);
-        }
-      }
-      devices.add(row);
+      devices.add(
+          new HostUsbDevice(
+              number(device, "busnum", 10),
+              number(device, "devnum", 10),
+              number(device, "bDeviceClass", 16),
+              root ? 0 : name.split("\\.", -1).length,
+              root ? 0 : Integer.parseInt(name.replaceFirst(".*[-.]", "")),
+              vendor,
+              word(device, "idProduct"),
+              word(device, "speed"),
+              root ? "" : name,
+              word(device, "manufacturer"),
+              word(device, "product"),
+              word(device, "serial")));
     }
     return devices;
   }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -20,7 +21,6 @@ import org.quorate.model.config.PropertyString;
 public enum MappingKind {
   PCI(
       "PCI devices",
-      "One entry per node, such as node=node1,path=0000:01:00.0,id=10de:2204",
       Map.of(
           "path",
           "(?:[0-9a-f]{4}:)?[0-9a-f]{2}:[0-9a-f]{2}(?:\\.[0-7])?(?:;[0-9a-f:.]+)*",
@@ -29,24 +29,18 @@ public enum MappingKind {
       Map.of("subsystem-id", "[0-9a-f]{4}:[0-9a-f]{4}", "iommugroup", "-?[0-9]{1,5}")),
   USB(
       "USB devices",
-      "One entry per node, such as node=node1,id=046d:c542; add path=1-2 to select a port",
       Map.of("id", "[0-9a-f]{4}:[0-9a-f]{4}"),
       Map.of("path", "[0-9]{1,3}-[0-9]{1,3}(?:\\.[0-9]{1,3})*")),
-  DIR(
-      "directories",
-      "One entry per node, such as node=node1,path=/srv/media",
-      Map.of("path", "/[^\\p{Cntrl}]*"),
-      Map.of());
+  DIR("directories", Map.of("path", "/[^\\p{Cntrl}]*"), Map.of());
 
   private final String things;
-  private final String form;
+
   private final Map<String, String> needed;
   private final Map<String, String> possible;
 
-  MappingKind(
-      String things, String form, Map<String, String> needed, Map<String, String> possible) {
+  MappingKind(String things, Map<String, String> needed, Map<String, String> possible) {
     this.things = things;
-    this.form = form;
+
     this.needed = needed;
     this.possible = possible;
   }
@@ -61,13 +55,20 @@ public enum MappingKind {
   }
 
   /** An example of one node's entry. */
-  public String form() {
-    return form;
-  }
-
-  /** The key under which lists report what a node lacks. */
-  public String faults() {
-    return this == USB ? "error" : "checks";
+  public Message form() {
+    return switch (this) {
+      case PCI ->
+          Message.of(
+              "host.mapping.pci-form",
+              "One entry per node, such as node=node1,path=0000:01:00.0,id=10de:2204");
+      case USB ->
+          Message.of(
+              "host.mapping.usb-form",
+              "One entry per node, such as node=node1,id=046d:c542; add path=1-2 to select a port");
+      case DIR ->
+          Message.of(
+              "host.mapping.dir-form", "One entry per node, such as node=node1,path=/srv/media");
+    };
   }
 
   static Object json(String key, String value) {
@@ -107,22 +108,38 @@ public enum MappingKind {
 
   private Refused refused(String map) {
     return Refused.parameter(
-        "map", "'" + Quoted.of(map) + "' is not a valid mapping entry. " + form);
+        "map",
+        Message.of(
+            "host.mapping.invalid-entry",
+            "'{entry}' is not a valid mapping entry. {form}",
+            Quoted.of(map),
+            form()));
   }
 
   /** What this node lacks of it, a sentence each. */
-  public List<String> faults(PropertyString map, HostDevices devices) throws IOException {
+  public List<Message> faults(PropertyString map, HostDevices devices) throws IOException {
     String path = map.get("path").orElse("");
     String id = map.get("id").orElse("");
     return switch (this) {
       case PCI -> pci(path, id, map.get("iommugroup"), devices);
       case USB ->
           devices.usb().stream()
-                  .filter(device -> id.equals(device.get("vendid") + ":" + device.get("prodid")))
-                  .anyMatch(device -> path.isEmpty() || path.equals(device.get("usbpath")))
+                  .filter(device -> id.equals(device.vendid() + ":" + device.prodid()))
+                  .anyMatch(device -> path.isEmpty() || path.equals(device.usbpath()))
               ? List.of()
-              : List.of("device " + id + " not found" + (path.isEmpty() ? "" : " on port " + path));
-      case DIR -> isDirectory(path) ? List.of() : List.of("directory " + path + " does not exist");
+              : List.of(
+                  path.isEmpty()
+                      ? Message.of("host.mapping.no-usb-device", "device {id} not found", id)
+                      : Message.of(
+                          "host.mapping.not-on-port",
+                          "device {id} not found on port {port}",
+                          id,
+                          path));
+      case DIR ->
+          isDirectory(path)
+              ? List.of()
+              : List.of(
+                  Message.of("host.mapping.no-directory", "directory {path} does not exist", path));
     };
   }
 
@@ -134,24 +151,36 @@ public enum MappingKind {
     }
   }
 
-  private static List<String> pci(
+  private static List<Message> pci(
       String paths, String id, Optional<String> group, HostDevices devices) throws IOException {
-    List<String> faults = new ArrayList<>();
+    List<Message> faults = new ArrayList<>();
     for (String path : paths.split(";", -1)) {
       String domain = path.matches("[0-9a-f]{4}:.*") ? path : "0000:" + path;
       String address = domain.contains(".") ? domain : domain + ".0";
-      Optional<Map<String, Object>> found = devices.pci(address);
+      Optional<HostPciDevice> found = devices.pci(address);
       if (found.isEmpty()) {
-        faults.add("no device found at " + path);
+        faults.add(Message.of("host.mapping.no-pci-device", "no device found at {path}", path));
         continue;
       }
-      String is = (found.get().get("vendor") + ":" + found.get().get("device")).replace("0x", "");
+      String is = (found.get().vendor() + ":" + found.get().device()).replace("0x", "");
       if (!id.isEmpty() && !id.equals(is)) {
-        faults.add("the device at " + path + " has ID " + is + ", not " + id);
+        faults.add(
+            Message.of(
+                "host.mapping.other-device",
+                "the device at {path} has ID {found}, not {expected}",
+                path,
+                is,
+                id));
       }
-      String now = String.valueOf(found.get().get("iommugroup"));
+      String now = String.valueOf(found.get().iommugroup());
       if (group.isPresent() && !group.get().equals(now)) {
-        faults.add(path + " is in IOMMU group " + now + ", not " + group.get());
+        faults.add(
+            Message.of(
+                "host.mapping.other-iommu-group",
+                "{path} is in IOMMU group {found}, not {expected}",
+                path,
+                now,
+                group.get()));
       }
     }
     return faults;

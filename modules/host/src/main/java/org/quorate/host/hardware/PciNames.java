@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -40,20 +41,8 @@ record PciNames(Map<String, String> names) {
     }
   }
 
-  /** Adds the names to a row that has the numbers. */
-  void add(Map<String, Object> row) {
-    for (String prefix : List.of("", "subsystem_")) {
-      String vendor = String.valueOf(row.get(prefix + "vendor")).replace("0x", "");
-      String device = String.valueOf(row.get(prefix + "device")).replace("0x", "");
-      put(row, prefix + "vendor_name", vendor);
-      put(row, prefix + "device_name", vendor + ":" + device);
-    }
-  }
-
-  private void put(Map<String, Object> row, String key, String number) {
-    String name = names.get(number);
-    if (name != null) {
-      row.put(key, name);
-    }
+  /** The name of a vendor, or of a vendor's device; null if it is not listed. */
+  @Nullable String of(String... numbers) {
+    return names.get(String.join(":", numbers).replace("0x", ""));
   }
 }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.quorate.host.hardware.ResourceMapping.MappingFault;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -33,19 +35,19 @@ public final class ResourceMappings {
   }
 
   /** All mappings of a kind. */
-  public List<Map<String, Object>> list(MappingKind kind) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
-    mappings(kind).entries().forEach((id, entry) -> rows.add(row(id, entry)));
+  public List<ResourceMapping> list(MappingKind kind) throws IOException {
+    List<ResourceMapping> rows = new ArrayList<>();
+    mappings(kind).entries().forEach((id, entry) -> rows.add(ResourceMapping.of(id, entry, null)));
     return rows;
   }
 
   /** All mappings of a kind, each with what this node lacks of it. */
-  public List<Map<String, Object>> check(MappingKind kind, NodeName self) throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<ResourceMapping> check(MappingKind kind, NodeName self) throws IOException {
+    List<ResourceMapping> rows = new ArrayList<>();
     for (Map.Entry<String, Entry> one : mappings(kind).entries().entrySet()) {
-      Map<String, Object> row = row(one.getKey(), one.getValue());
-      row.put(kind.faults(), faults(kind, one.getValue(), self));
-      rows.add(row);
+      rows.add(
+          ResourceMapping.of(one.getKey(), one.getValue(), null)
+              .checked(kind, faults(kind, one.getValue(), self)));
     }
     return rows;
   }
@@ -81,33 +83,23 @@ public final class ResourceMappings {
     return inUse.isEmpty() ? MappingFile.paths(kind.word()).getLast() : inUse.getFirst();
   }
 
-  private List<Map<String, Object>> faults(MappingKind kind, Entry entry, NodeName self)
+  private List<MappingFault> faults(MappingKind kind, Entry entry, NodeName self)
       throws IOException {
     List<PropertyString> here = entry.on(self);
     if (here.isEmpty()) {
       return List.of(
-          Map.of(
-              "severity",
+          new MappingFault(
               "warning",
-              "message",
-              "the mapping has no entry for node '" + self + "'"));
+              Message.of(
+                  "host.mapping.no-entry", "the mapping has no entry for node '{node}'", self)));
     }
-    List<Map<String, Object>> faults = new ArrayList<>();
+    List<MappingFault> faults = new ArrayList<>();
     for (PropertyString map : here) {
-      for (String fault : kind.faults(map, devices)) {
-        faults.add(Map.of("severity", "error", "message", fault));
+      for (Message fault : kind.faults(map, devices)) {
+        faults.add(new MappingFault("error", fault));
       }
     }
     return faults;
-  }
-
-  private static Map<String, Object> row(String id, Entry entry) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("id", id);
-    entry.properties().forEach((key, value) -> row.put(key, MappingKind.json(key, value)));
-    row.putIfAbsent("description", "");
-    row.put("map", entry.maps());
-    return row;
   }
 
   private static Entry known(MappingKind kind, MappingFile file, String id) {
@@ -115,18 +107,16 @@ public final class ResourceMappings {
         .orElseThrow(
             () ->
                 Refused.missing(
-                    "no such "
-                        + kind.word()
-                        + " mapping '"
-                        + Quoted.of(id)
-                        + "': it does not exist"));
+                    Message.of(
+                        "host.mapping.missing",
+                        "no such {kind} mapping '{id}': it does not exist",
+                        kind.word(),
+                        Quoted.of(id))));
   }
 
-  public Map<String, Object> get(MappingKind kind, String id) throws IOException {
+  public ResourceMapping get(MappingKind kind, String id) throws IOException {
     String text = text(kind);
-    Map<String, Object> row = row(id, known(kind, mappings(kind), id));
-    row.put("digest", TextDigest.of(text));
-    return row;
+    return ResourceMapping.of(id, known(kind, mappings(kind), id), TextDigest.of(text));
   }
 
   private void edit(
@@ -151,7 +141,12 @@ public final class ResourceMappings {
         Optional.empty(),
         file -> {
           if (file.find(id).isPresent()) {
-            throw new Refused(kind.word() + " mapping '" + id + "' already exists");
+            throw new Refused(
+                Message.of(
+                    "host.mapping.exists",
+                    "{kind} mapping '{id}' already exists",
+                    kind.word(),
+                    id));
           }
           return file.with(id, entry);
         });
@@ -184,7 +179,9 @@ public final class ResourceMappings {
             ? Arrays.stream(given.get().split("\0", -1)).filter(map -> !map.isBlank()).toList()
             : deleted.contains("map") ? List.of() : before.maps();
     if (maps.isEmpty()) {
-      throw Refused.parameter("map", "specify at least one node: " + kind.form());
+      throw Refused.parameter(
+          "map",
+          Message.of("host.mapping.empty", "specify at least one node: {form}", kind.form()));
     }
     maps.forEach(kind::require);
     return new Entry(maps, properties);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.host.network.Stanza.Option;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 
@@ -69,14 +70,24 @@ record AddressChange(String name, boolean six, Map<String, String> changes) {
       throw Refused.parameter(
           key(NETMASK),
           prefix.isEmpty()
-              ? "an address requires a netmask: specify it, or use '" + key("cidr") + "'"
-              : "'" + Quoted.of(prefix) + "' is not a valid netmask");
+              ? Message.of(
+                  "host.network.needs-netmask",
+                  "an address requires a netmask: specify it, or use '{key}'",
+                  key("cidr"))
+              : Message.of(
+                  "host.network.invalid-netmask",
+                  "'{netmask}' is not a valid netmask",
+                  Quoted.of(prefix)));
     }
     return set(
         text,
         address
             .or(() -> current.map(InterfaceAddress::address))
-            .orElseThrow(() -> Refused.parameter(key(ADDRESS), "a netmask requires an address")),
+            .orElseThrow(
+                () ->
+                    Refused.parameter(
+                        key(ADDRESS),
+                        Message.of("host.network.needs-address", "a netmask requires an address"))),
         prefix);
   }
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.host.network.Stanza.Option;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Flag;
 
@@ -134,7 +135,9 @@ record InterfaceChange(String name, Map<String, String> given) {
     if (comment.lines().anyMatch(line -> line.endsWith("\\"))) {
       throw Refused.parameter(
           six ? "comments6" : "comments",
-          "a backslash at the end of a line would continue the comment in the next line");
+          Message.of(
+              "host.network.comment-backslash",
+              "a backslash at the end of a line would continue the comment in the next line"));
     }
     // Each of the two comments needs a stanza of its family.
     InterfacesText out = stanza.isPresent() ? text : text.withStanza(name, six ? "inet6" : "inet");
@@ -153,14 +156,18 @@ record InterfaceChange(String name, Map<String, String> given) {
       }
       case "bond" -> {
         if (value("slaves").isEmpty()) {
-          throw Refused.parameter("slaves", "a bond requires member interfaces");
+          throw Refused.parameter(
+              "slaves", Message.of("host.network.empty-bond", "a bond requires member interfaces"));
         }
         yield new TreeMap<>(Map.of("bond-miimon", "100", "bond-mode", "balance-rr"));
       }
       case "vlan" -> {
         if (!name.matches(".+\\.[0-9]{1,4}") && value("vlan-raw-device").isEmpty()) {
           throw Refused.parameter(
-              "vlan-raw-device", "a VLAN requires a parent interface, or a name such as eno1.5");
+              "vlan-raw-device",
+              Message.of(
+                  "host.network.vlan-without-parent",
+                  "a VLAN requires a parent interface, or a name such as eno1.5"));
         }
         yield Map.of();
       }
@@ -173,7 +180,11 @@ record InterfaceChange(String name, Map<String, String> given) {
         (other, settings) -> {
           if (settings.containsKey(key)) {
             throw Refused.parameter(
-                key, "Default gateway already exists on interface '" + other + "'.");
+                key,
+                Message.of(
+                    "host.network.second-gateway",
+                    "Default gateway already exists on interface '{iface}'.",
+                    other));
           }
         });
   }
@@ -183,7 +194,10 @@ record InterfaceChange(String name, Map<String, String> given) {
     for (String key : List.of("bridge_ports", "slaves")) {
       Set<String> wanted = new HashSet<>(ports(changes.get(key)));
       if (wanted.contains(name)) {
-        throw Refused.parameter("type", "'" + name + "' cannot be its own port or member");
+        throw Refused.parameter(
+            "type",
+            Message.of(
+                "host.network.own-port", "'{iface}' cannot be its own port or member", name));
       }
       others.forEach(
           (other, settings) -> {
@@ -192,7 +206,13 @@ record InterfaceChange(String name, Map<String, String> given) {
                   new HashSet<>(ports(settings.get(kind) instanceof String text ? text : null));
               both.retainAll(wanted);
               if (!both.isEmpty()) {
-                throw Refused.parameter(key, both + " already used by '" + other + "'");
+                throw Refused.parameter(
+                    key,
+                    Message.of(
+                        "host.network.ports-used",
+                        "[{ports}] already used by '{iface}'",
+                        both,
+                        other));
               }
             }
           });

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -21,7 +22,8 @@ public final class NetworkEditor {
   public synchronized void create(String name, Map<String, String> settings) throws IOException {
     String text = files.text();
     if (InterfacesText.parse(files.withIncluded(text)).has(name)) {
-      throw Refused.parameter("iface", "interface already exists");
+      throw Refused.parameter(
+          "iface", Message.of("host.network.exists", "interface already exists"));
     }
     update(name, settings, List.of());
   }
@@ -57,8 +59,11 @@ public final class NetworkEditor {
         (file, content) -> {
           if (InterfacesText.parse(content).has(name)) {
             throw new Refused(
-                "cannot change interface '%s': it is configured in %s. Edit that file, and run 'ifreload -a'"
-                    .formatted(Quoted.of(name), Quoted.of(file.toString())));
+                Message.of(
+                    "host.network.included",
+                    "cannot change interface '{iface}': it is configured in {file}. Edit that file, and run 'ifreload -a'",
+                    Quoted.of(name),
+                    Quoted.of(file.toString())));
           }
         });
     return String.join("\n\n", included.values());

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.quorate.host.command.HostCommands;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -82,11 +83,15 @@ public final class NetworkReload {
     if (!Files.exists(root.resolve("usr/sbin/ifreload"))
         && !Files.exists(root.resolve("sbin/ifreload"))) {
       throw new Refused(
-          "cannot apply the changes without a reboot: install ifupdown2, or move"
-              + " /etc/network/interfaces.new over /etc/network/interfaces and reboot the host");
+          Message.of(
+              "host.network.needs-reboot",
+              "cannot apply the changes without a reboot: install ifupdown2, or move /etc/network/interfaces.new over /etc/network/interfaces and reboot the host"));
     }
     if (files.isApplying()) {
-      throw new Refused("network changes are being applied: wait for that task to finish");
+      throw new Refused(
+          Message.of(
+              "host.network.applying",
+              "network changes are being applied: wait for that task to finish"));
     }
   }
 

@@ -6,9 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.config.FileText;
@@ -31,48 +32,47 @@ public final class NetworkStatus {
   }
 
   /** The interfaces of a type; {@code include_sdn} selects all, {@code any_bridge} the bridges. */
-  public List<Map<String, Object>> list(String type) throws IOException {
+  public List<HostInterface> list(String type) throws IOException {
     return all().values().stream()
         .filter(
             one ->
                 type.equals("include_sdn")
-                    || type.equals(one.get("type"))
-                    || type.startsWith("any_") && "bridge".equals(one.get("type")))
+                    || type.equals(one.type())
+                    || type.startsWith("any_") && "bridge".equals(one.type()))
         .toList();
   }
 
-  public Map<String, Object> get(String name) throws IOException {
+  public HostInterface get(String name) throws IOException {
 
-    Map<String, Object> one = all().get(name);
+    HostInterface one = all().get(name);
     if (one == null) {
       throw ObjectKind.INTERFACE.missing(name);
     }
     return one;
   }
 
-  private Map<String, Map<String, Object>> all() throws IOException {
+  private Map<String, HostInterface> all() throws IOException {
     Map<String, Map<String, Object>> all =
         NetworkInterfaces.read(changes.withIncluded(changes.text()));
     Path devices = root.resolve("sys/class/net");
+    Set<String> existing = new HashSet<>();
     for (String name : names(devices)) {
       // The interfaces of guests and containers are transient.
       if (!name.matches("(tap|veth|fwbr|fwpr|fwln).*|bonding_masters")) {
-        all.computeIfAbsent(name, n -> new LinkedHashMap<>(Map.of("method", "manual")))
-            .put("exists", 1);
+        all.putIfAbsent(name, Map.of("method", "manual"));
+        existing.add(name);
       }
     }
     all.remove("lo");
-    Map<String, Map<String, Object>> out = new TreeMap<>();
+    Map<String, HostInterface> out = new TreeMap<>();
     all.forEach(
         (name, one) -> {
-          Map<String, Object> row = new LinkedHashMap<>();
-          row.put("iface", name);
-          row.put("type", type(name, one, devices.resolve(name)));
-          row.putAll(one);
-          if (text(devices.resolve(name).resolve("operstate")).matches("up|unknown")) {
-            row.put("active", 1);
-          }
-          out.put(name, row);
+          Path device = devices.resolve(name);
+          boolean active = text(device.resolve("operstate")).matches("up|unknown");
+          out.put(
+              name,
+              HostInterface.of(
+                  name, type(name, one, device), one, existing.contains(name), active));
         });
     return out;
   }
@@ -118,18 +118,18 @@ public final class NetworkStatus {
   }
 
   /** A guest's NIC is the host's {@code tap100i0}, which receives what the guest sends. */
-  public List<Map<String, Object>> guestCounters() throws IOException {
-    List<Map<String, Object>> rows = new ArrayList<>();
+  public List<GuestNicCounters> guestCounters() throws IOException {
+    List<GuestNicCounters> rows = new ArrayList<>();
     Path devices = root.resolve("sys/class/net");
     for (String name : names(devices)) {
       if (name.matches("tap[0-9]{3,9}i[0-9]+")) {
         Path counters = devices.resolve(name).resolve("statistics");
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("vmid", name.substring(3, name.indexOf('i')));
-        row.put("dev", "net" + name.substring(name.indexOf('i') + 1));
-        row.put("in", text(counters.resolve("tx_bytes")));
-        row.put("out", text(counters.resolve("rx_bytes")));
-        rows.add(row);
+        rows.add(
+            new GuestNicCounters(
+                name.substring(3, name.indexOf('i')),
+                "net" + name.substring(name.indexOf('i') + 1),
+                text(counters.resolve("tx_bytes")),
+                text(counters.resolve("rx_bytes"))));
       }
     }
     return rows;

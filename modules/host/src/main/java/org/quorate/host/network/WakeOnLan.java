@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -37,11 +38,10 @@ public final class WakeOnLan {
     String mac = how.get("mac").orElse("");
     if (!mac.matches("([0-9A-Fa-f]{2}:){5}[0-9A-Fa-f]{2}")) {
       throw new Refused(
-          "No wake on LAN MAC address defined for '"
-              + node
-              + "': pvesh set /nodes/"
-              + node
-              + "/config --wakeonlan MAC");
+          Message.of(
+              "host.wake.no-mac",
+              "No wake on LAN MAC address defined for '{node}': pvesh set /nodes/{node}/config --wakeonlan MAC",
+              node));
     }
     byte[] address = HexFormat.ofDelimiter(":").parseHex(mac);
     byte[] packet = new byte[address.length * (REPEATS + 1)];
@@ -61,7 +61,11 @@ public final class WakeOnLan {
     try {
       return InetAddress.ofLiteral(address);
     } catch (IllegalArgumentException malformed) {
-      throw new Refused("broadcast-address '" + Quoted.of(address) + "' is not a valid address");
+      throw new Refused(
+          Message.of(
+              "host.wake.invalid-broadcast",
+              "broadcast-address '{address}' is not a valid address",
+              Quoted.of(address)));
     }
   }
 
@@ -72,13 +76,19 @@ public final class WakeOnLan {
     }
     NetworkInterface device = NetworkInterface.getByName(name);
     if (device == null) {
-      throw new Refused("this node has no interface '" + Quoted.of(name) + "'");
+      throw new Refused(
+          Message.of(
+              "host.wake.no-interface", "this node has no interface '{iface}'", Quoted.of(name)));
     }
     return device
         .inetAddresses()
         .filter(Inet4Address.class::isInstance)
         .findFirst()
         .map(address -> new InetSocketAddress(address, 0))
-        .orElseThrow(() -> new Refused("interface '" + name + "' has no IPv4 address"));
+        .orElseThrow(
+            () ->
+                new Refused(
+                    Message.of(
+                        "host.wake.no-address", "interface '{iface}' has no IPv4 address", name)));
   }
 }

@@ -7,6 +7,13 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.quorate.host.status.HostDetails.BootInfo;
+import org.quorate.host.status.HostDetails.HostCpuInfo;
+import org.quorate.host.status.HostDetails.HostMemoryUsage;
+import org.quorate.host.status.HostDetails.KernelInfo;
+import org.quorate.host.status.HostDetails.KsmUsage;
+import org.quorate.host.status.HostDetails.RootUsage;
+import org.quorate.host.status.HostDetails.SwapUsage;
 import org.quorate.host.status.ProcFiles.CpuTicks;
 import org.quorate.host.status.ProcFiles.Traffic;
 import org.quorate.model.io.ReadLimit;
@@ -22,7 +29,7 @@ public final class HostStatus {
   /** What the last {@link #sample} saw. */
   private volatile Map<String, Long> memory = Map.of();
 
-  private volatile Map<String, Long> disk = Map.of();
+  private volatile RootUsage disk = RootUsage.UNKNOWN;
 
   /**
    * Takes the first sample.
@@ -53,8 +60,8 @@ public final class HostStatus {
     out.put("maxcpu", Runtime.getRuntime().availableProcessors());
     out.put("mem", used(memory));
     out.put("maxmem", memory.getOrDefault("MemTotal", 0L));
-    out.put("disk", disk.getOrDefault("used", 0L));
-    out.put("maxdisk", disk.getOrDefault("total", 0L));
+    out.put("disk", disk.used());
+    out.put("maxdisk", disk.total());
     out.put("uptime", ProcFiles.uptime(text("uptime")));
     return out;
   }
@@ -68,11 +75,11 @@ public final class HostStatus {
     out.put("loadavg", ProcFiles.latestLoad(text("loadavg")));
     out.put("memtotal", memory.getOrDefault("MemTotal", 0L));
     out.put("memused", used(memory));
-    Map<String, Object> swap = swap(memory);
-    out.put("swaptotal", swap.get("total"));
-    out.put("swapused", swap.get("used"));
-    out.put("roottotal", disk.getOrDefault("total", 0L));
-    out.put("rootused", disk.getOrDefault("used", 0L));
+    SwapUsage swap = swap(memory);
+    out.put("swaptotal", swap.total());
+    out.put("swapused", swap.used());
+    out.put("roottotal", disk.total());
+    out.put("rootused", disk.used());
     Traffic traffic = traffic();
     out.put("netin", traffic.in());
     out.put("netout", traffic.out());
@@ -93,92 +100,79 @@ public final class HostStatus {
     return (cards.isEmpty() ? all.values() : cards).stream().reduce(Traffic.NONE, Traffic::and);
   }
 
-  /** Load, memory, CPU and kernel in detail. */
-  public Map<String, Object> status() {
+  /** Load, memory, CPU and kernel in detail, with the product's version. */
+  public HostDetails status(String version) {
     Map<String, Long> current = ProcFiles.memory(text("meminfo"));
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("uptime", ProcFiles.uptime(text("uptime")));
-    out.put("cpu", CpuTicks.busy(before, latest));
-    out.put("wait", CpuTicks.waiting(before, latest));
-    out.put("idle", 0);
-    out.put("loadavg", ProcFiles.load(text("loadavg")));
-    out.put("cpuinfo", cpuInfo());
-    out.put("memory", memory(current));
-    out.put("swap", swap(current));
-    out.put("rootfs", disk());
-    out.put("ksm", Map.of("shared", 0));
-    out.put("boot-info", Map.of("mode", bootMode()));
-    out.put("current-kernel", kernel());
-    out.put("kversion", text("version").strip());
-    out.putAll(Pressure.ofHost(proc).percentages());
-    return out;
+    return new HostDetails(
+        ProcFiles.uptime(text("uptime")),
+        CpuTicks.busy(before, latest),
+        CpuTicks.waiting(before, latest),
+        0,
+        ProcFiles.load(text("loadavg")),
+        cpuInfo(),
+        memory(current),
+        swap(current),
+        disk(),
+        new KsmUsage(0),
+        new BootInfo(bootMode()),
+        kernel(),
+        text("version").strip(),
+        Pressure.ofHost(proc).percentages(),
+        version);
   }
 
-  private Map<String, Object> cpuInfo() {
+  private HostCpuInfo cpuInfo() {
     String text = text("cpuinfo");
     long sockets = ProcFiles.different(text, "physical id");
     String cores = ProcFiles.cpuInfo(text, "cpu cores");
     String flags = ProcFiles.cpuInfo(text, "flags");
     int cpus = Runtime.getRuntime().availableProcessors();
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("model", ProcFiles.cpuInfo(text, "model name"));
-    out.put("cpus", cpus);
-    out.put("sockets", sockets);
-    out.put("cores", cores.matches("[0-9]{1,4}") ? Long.parseLong(cores) * sockets : (long) cpus);
-    out.put("mhz", ProcFiles.cpuInfo(text, "cpu MHz"));
-    out.put("flags", flags);
-    out.put("user_hz", 100);
-    out.put("hvm", flags.matches("(.* )?(vmx|svm)( .*)?") ? "1" : "0");
-    return out;
+    return new HostCpuInfo(
+        ProcFiles.cpuInfo(text, "model name"),
+        cpus,
+        sockets,
+        cores.matches("[0-9]{1,4}") ? Long.parseLong(cores) * sockets : (long) cpus,
+        ProcFiles.cpuInfo(text, "cpu MHz"),
+        flags,
+        100,
+        flags.matches("(.* )?(vmx|svm)( .*)?") ? "1" : "0");
   }
 
-  private static Map<String, Object> memory(Map<String, Long> memory) {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("total", memory.getOrDefault("MemTotal", 0L));
-    out.put("used", used(memory));
-    out.put("free", memory.getOrDefault("MemFree", 0L));
-    out.put("available", memory.getOrDefault("MemAvailable", 0L));
-    return out;
+  private static HostMemoryUsage memory(Map<String, Long> memory) {
+    return new HostMemoryUsage(
+        memory.getOrDefault("MemTotal", 0L),
+        used(memory),
+        memory.getOrDefault("MemFree", 0L),
+        memory.getOrDefault("MemAvailable", 0L));
   }
 
-  private static Map<String, Object> swap(Map<String, Long> memory) {
+  private static SwapUsage swap(Map<String, Long> memory) {
     long total = memory.getOrDefault("SwapTotal", 0L);
     long free = memory.getOrDefault("SwapFree", 0L);
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("total", total);
-    out.put("used", total - free);
-    out.put("free", free);
-    return out;
+    return new SwapUsage(total, total - free, free);
   }
 
   private static long used(Map<String, Long> memory) {
     return memory.getOrDefault("MemTotal", 0L) - memory.getOrDefault("MemAvailable", 0L);
   }
 
-  private Map<String, Long> disk() {
-    Map<String, Long> out = new LinkedHashMap<>();
+  private RootUsage disk() {
     try {
       FileStore store = Files.getFileStore(root);
-      out.put("total", store.getTotalSpace());
-      out.put("used", store.getTotalSpace() - store.getUnallocatedSpace());
-      out.put("free", store.getUnallocatedSpace());
-      out.put("avail", store.getUsableSpace());
+      long total = store.getTotalSpace();
+      long free = store.getUnallocatedSpace();
+      return new RootUsage(total, total - free, free, store.getUsableSpace());
     } catch (IOException unknown) {
-      out.put("total", 0L);
-      out.put("used", 0L);
-      out.put("free", 0L);
-      out.put("avail", 0L);
+      return RootUsage.UNKNOWN;
     }
-    return out;
   }
 
-  private Map<String, Object> kernel() {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("sysname", "Linux");
-    out.put("release", text("sys/kernel/osrelease").strip());
-    out.put("version", text("sys/kernel/version").strip());
-    out.put("machine", System.getProperty("os.arch").equals("amd64") ? "x86_64" : "aarch64");
-    return out;
+  private KernelInfo kernel() {
+    return new KernelInfo(
+        "Linux",
+        text("sys/kernel/osrelease").strip(),
+        text("sys/kernel/version").strip(),
+        System.getProperty("os.arch").equals("amd64") ? "x86_64" : "aarch64");
   }
 
   private static String bootMode() {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.quorate.host.command.HostCommands;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.operations.tasks.TaskBody;
@@ -59,16 +60,18 @@ public final class ServiceUnits {
     String name = service.replaceFirst("\\.service$", "");
     String unit = UNITS.get(name);
     if (unit == null) {
-      throw Refused.parameter("service", "unknown service '" + Quoted.of(name) + "'");
+      throw Refused.parameter(
+          "service",
+          Message.of("host.service.unknown", "unknown service '{name}'", Quoted.of(name)));
     }
     return unit;
   }
 
   /** The installed units; none on a host without systemd. */
-  public List<Map<String, Object>> list() throws IOException, InterruptedException {
+  public List<UnitStatus> list() throws IOException, InterruptedException {
     try {
       return show(UNITS.values().stream().distinct().toList()).stream()
-          .filter(row -> !"not-found".equals(row.get("unit-state")))
+          .filter(row -> !"not-found".equals(row.unitState()))
           .toList();
     } catch (IOException failed) {
       if (Files.isDirectory(systemd)) {
@@ -78,15 +81,12 @@ public final class ServiceUnits {
     }
   }
 
-  public Map<String, Object> state(String service) throws IOException, InterruptedException {
-    Map<String, Object> row = show(List.of(unit(service))).getFirst();
-    row.put("service", service);
-    return row;
+  public UnitStatus state(String service) throws IOException, InterruptedException {
+    return show(List.of(unit(service))).getFirst().requestedAs(service);
   }
 
   /** systemctl(1): a block of {@code Key=value} for each unit, with an empty line between. */
-  private List<Map<String, Object>> show(List<String> units)
-      throws IOException, InterruptedException {
+  private List<UnitStatus> show(List<String> units) throws IOException, InterruptedException {
     List<String> argv =
         new ArrayList<>(
             List.of(
@@ -95,7 +95,7 @@ public final class ServiceUnits {
                 "--property=Description,LoadState,ActiveState,SubState,UnitFileState"));
     units.forEach(unit -> argv.add(unit + ".service"));
     String[] blocks = host.run(argv).strip().split("\n\n");
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<UnitStatus> rows = new ArrayList<>();
     for (int i = 0; i < Math.min(units.size(), blocks.length); i++) {
       Map<String, String> said = new LinkedHashMap<>();
       blocks[i]
@@ -104,14 +104,14 @@ public final class ServiceUnits {
           .filter(pair -> pair.length == 2)
           .forEach(pair -> said.put(pair[0], pair[1]));
       boolean there = "loaded".equals(said.get("LoadState"));
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("service", units.get(i));
-      row.put("name", units.get(i));
-      row.put("desc", said.getOrDefault("Description", ""));
-      row.put("state", said.getOrDefault("SubState", "unknown"));
-      row.put("active-state", said.getOrDefault("ActiveState", "unknown"));
-      row.put("unit-state", there ? said.getOrDefault("UnitFileState", "unknown") : "not-found");
-      rows.add(row);
+      rows.add(
+          new UnitStatus(
+              units.get(i),
+              units.get(i),
+              said.getOrDefault("Description", ""),
+              said.getOrDefault("SubState", "unknown"),
+              said.getOrDefault("ActiveState", "unknown"),
+              there ? said.getOrDefault("UnitFileState", "unknown") : "not-found"));
     }
     if (rows.size() < units.size()) {
       throw new IOException(
@@ -128,9 +128,10 @@ public final class ServiceUnits {
     String unit = unit(service);
     if (unit.equals(API) && !verb.equals("restart") && !verb.equals("reload")) {
       throw new Refused(
-          "quorate-api cannot be started or stopped through the API: use 'systemctl "
-              + verb
-              + "' on the host");
+          Message.of(
+              "host.service.own-daemon",
+              "quorate-api cannot be started or stopped through the API: use 'systemctl {verb}' on the host",
+              verb));
     }
     String how = unit.equals(API) ? "--no-block" : "--job-mode=replace";
     return new Action(

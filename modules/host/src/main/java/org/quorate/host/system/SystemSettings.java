@@ -1,15 +1,16 @@
 package org.quorate.host.system;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.host.command.HostCommands;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.DurableFile;
@@ -19,7 +20,15 @@ import org.quorate.model.tree.TextDigest;
 /** The host's DNS resolver, hosts file, time zone and power state. */
 public final class SystemSettings {
 
-  private static final int SERVERS = 3;
+  /** The search domains and the first three servers of resolv.conf(5). */
+  public record DnsSettings(
+      @JsonInclude(Include.NON_EMPTY) String search,
+      @JsonInclude(Include.NON_EMPTY) String dns1,
+      @JsonInclude(Include.NON_EMPTY) String dns2,
+      @JsonInclude(Include.NON_EMPTY) String dns3) {}
+
+  /** The text of {@code /etc/hosts}. */
+  public record HostsContent(String data, String digest) {}
 
   private final Path root;
   private final HostCommands host;
@@ -44,21 +53,25 @@ public final class SystemSettings {
     }
   }
 
-  public Map<String, Object> dns() throws IOException {
-    Map<String, Object> out = new LinkedHashMap<>();
-    int servers = 0;
+  public DnsSettings dns() throws IOException {
+    String search = "";
+    List<String> servers = new ArrayList<>();
     for (String line : text("resolv.conf").lines().toList()) {
       String[] words = line.strip().split("\\s+", 2);
       if (words.length < 2) {
         continue;
       }
-      if (words[0].equals("nameserver") && servers < SERVERS) {
-        out.put("dns" + ++servers, words[1]);
+      if (words[0].equals("nameserver")) {
+        servers.add(words[1]);
       } else if (words[0].equals("search") || words[0].equals("domain")) {
-        out.put("search", words[1]);
+        search = words[1];
       }
     }
-    return out;
+    return new DnsSettings(search, server(servers, 0), server(servers, 1), server(servers, 2));
+  }
+
+  private static String server(List<String> servers, int index) {
+    return index < servers.size() ? servers.get(index) : "";
   }
 
   /** Other lines of the file, such as options, are preserved. */
@@ -67,7 +80,8 @@ public final class SystemSettings {
     lines.add("search " + search);
     servers.forEach(server -> lines.add("nameserver " + server));
     if (lines.size() == 1) {
-      throw Refused.parameter("dns1", "at least one DNS server is required");
+      throw Refused.parameter(
+          "dns1", Message.of("host.no-dns-server", "at least one DNS server is required"));
     }
     text("resolv.conf")
         .lines()
@@ -76,9 +90,9 @@ public final class SystemSettings {
     replace("resolv.conf", String.join("\n", lines) + "\n");
   }
 
-  public Map<String, Object> hosts() throws IOException {
+  public HostsContent hosts() throws IOException {
     String text = text("hosts");
-    return Map.of("data", text, "digest", TextDigest.of(text));
+    return new HostsContent(text, TextDigest.of(text));
   }
 
   public void setHosts(String text, Optional<String> seen) throws IOException {
@@ -99,7 +113,8 @@ public final class SystemSettings {
   public void setTimeZone(String zone) throws IOException, InterruptedException {
 
     if (!Files.isRegularFile(root.resolve("usr/share/zoneinfo").resolve(zone))) {
-      throw Refused.parameter("timezone", "unknown time zone '" + zone + "'");
+      throw Refused.parameter(
+          "timezone", Message.of("host.unknown-time-zone", "unknown time zone '{zone}'", zone));
     }
     var unused = host.run(List.of("timedatectl", "set-timezone", zone));
   }

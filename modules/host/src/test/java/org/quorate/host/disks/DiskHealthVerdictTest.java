@@ -36,7 +36,7 @@ class DiskHealthVerdictTest {
   @Test
   void noStatusIsUnknown() throws Exception {
     String disk = Files.createFile(dir.resolve("disk")).toString();
-    assertThat(new DiskHealth(new HostPrograms()).details(disk, true))
-        .containsEntry("health", DiskHealth.UNKNOWN);
+    assertThat(new DiskHealth(new HostPrograms()).details(disk, true).health())
+        .isEqualTo(DiskHealth.UNKNOWN);
   }
 }

@@ -49,12 +49,12 @@ class DirectoryMappingsTest {
     tree.write("mapping/dir.cfg", "ours\n\tmap node=n1,path=/a\n");
     tree.write("mapping/directory.cfg", "theirs\n\tmap node=n1,path=/b\n");
     assertThat(mappings.list(DIR))
-        .extracting(row -> row.get("id"))
+        .extracting(ResourceMapping::id)
         .containsExactly("ours", "theirs");
     assertThatThrownBy(() -> mappings.create(DIR, "theirs", MAP))
         .hasMessageContaining("already exists");
 
-    String digest = String.valueOf(mappings.get(DIR, "theirs").get("digest"));
+    String digest = mappings.get(DIR, "theirs").digest();
     mappings.update(DIR, "theirs", MAP, List.of(), Optional.of(digest));
     mappings.create(DIR, "more", MAP);
     mappings.delete(DIR, "ours");

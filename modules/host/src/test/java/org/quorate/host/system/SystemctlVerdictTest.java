@@ -28,10 +28,10 @@ class SystemctlVerdictTest {
     ServiceUnits units = new ServiceUnits(Path.of("/"), new HostPrograms());
     assertThatThrownBy(() -> new Systemctl().start("cron"))
         .hasMessageContaining("exited with error");
-    assertThat(units.state("cron")).containsEntry("active-state", "failed");
+    assertThat(units.state("cron").activeState()).isEqualTo("failed");
     sh(dir, "touch ready");
     new Systemctl().start("cron");
-    assertThat(units.state("cron")).containsEntry("active-state", "active");
+    assertThat(units.state("cron").activeState()).isEqualTo("active");
     new Systemctl().stop("cron");
   }
 

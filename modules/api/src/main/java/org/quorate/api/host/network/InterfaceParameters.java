@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /** The parameters that describe a network interface. */
 final class InterfaceParameters {
@@ -86,7 +87,7 @@ final class InterfaceParameters {
           if (parts.length != 2
               || !parts[1].matches("[0-9]{1,3}")
               || Integer.parseInt(parts[1]) > (six ? 128 : 32)) {
-            throw new InvalidInput("invalid CIDR");
+            throw new InvalidInput(Message.of("host.network.invalid-cidr", "invalid CIDR"));
           }
           return checked(parts[0], six);
         });
@@ -100,6 +101,6 @@ final class InterfaceParameters {
     } catch (IllegalArgumentException malformed) {
       // Refused below.
     }
-    throw new InvalidInput("invalid address");
+    throw new InvalidInput(Message.of("host.network.invalid-address", "invalid address"));
   }
 }

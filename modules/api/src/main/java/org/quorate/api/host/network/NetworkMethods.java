@@ -3,6 +3,7 @@ package org.quorate.api.host.network;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -12,6 +13,8 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.InterfacesView;
+import org.quorate.host.network.GuestNicCounters;
+import org.quorate.host.network.HostInterface;
 import org.quorate.host.network.NetworkFiles;
 import org.quorate.host.network.NetworkStatus;
 
@@ -58,19 +61,19 @@ public final class NetworkMethods implements MethodSet {
                 .build(),
             Permission.partial(
                 "pending changes only if the caller has Sys.Audit or Sys.Modify on /nodes/{node}"),
-            this::list),
+            Answering.withRowsOf(HostInterface.class, this::list)),
         get(
             ALL + "/{iface}",
             "Get a network interface's configuration.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            call -> status.get(call.path("iface"))),
+            Answering.with(HostInterface.class, call -> status.get(call.path("iface")))),
         get(
             "/nodes/{node}/netstat",
             "Get the traffic counters of the guests' network devices, in bytes.",
             Parameters.none(),
             Permission.on("/nodes/{node}", "Sys.Audit"),
-            call -> status.guestCounters()));
+            Answering.withList(GuestNicCounters.class, call -> status.guestCounters())));
   }
 
   private static Method get(
@@ -83,7 +86,7 @@ public final class NetworkMethods implements MethodSet {
   }
 
   private Object list(Call call) throws IOException {
-    List<Map<String, Object>> rows = status.list(call.optional("type").orElse("include_sdn"));
+    List<HostInterface> rows = status.list(call.optional("type").orElse("include_sdn"));
     String waiting =
         call.may("/nodes/" + call.node(), "Sys.Audit", "Sys.Modify")
             ? files.changes(text -> InterfacesView.text(call, text))
