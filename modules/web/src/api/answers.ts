@@ -39,6 +39,10 @@ export type BackupResultsAnswer = {
   guests: BackupGuestResult[];
 };
 
+export type BootInfo = {
+  mode: string;
+};
+
 export type CapacityReport = {
   absorbs: number;
   exact: 0 | 1;
@@ -50,11 +54,104 @@ export type CapacityReport = {
   beyond?: ForecastData;
 };
 
+export type CephDaemon = {
+  name: string;
+  state: string;
+  host: string;
+  addr?: string;
+  ceph_version?: string;
+  ceph_version_short?: string;
+  quorum?: 0 | 1;
+  fs_name?: string;
+  rank?: number;
+};
+
+export type CephFileSystem = {
+  name: string;
+  metadata_pool: string;
+  metadata_pool_id?: number;
+  data_pools?: string[];
+  data_pool: string;
+};
+
 export type CephFlag = {
   name: string;
   description: string;
   'description-coded'?: CodedMessage;
   value: 0 | 1;
+};
+
+export type CephOsd = {
+  id: number;
+  name: string;
+  type: string;
+  leaf: 0 | 1;
+  host: string;
+  device_class?: string;
+  crush_weight?: number;
+  reweight?: number;
+  status: string;
+  in: 0 | 1;
+  total_space: number;
+  bytes_used: number;
+  percent_used: number;
+  pgs: number;
+};
+
+export type CephPool = {
+  pool: number;
+  pool_name: string;
+  size: number;
+  min_size: number;
+  pg_num: number;
+  pg_autoscale_mode?: string;
+  crush_rule: number;
+  crush_rule_name: string;
+  type: string;
+  application_metadata: { [key: string]: unknown };
+  bytes_used: number;
+  percent_used: number;
+};
+
+export type CephPoolSettings = {
+  application?: string;
+  application_list?: string[];
+  autoscale_status?: { [key: string]: unknown };
+  crush_rule?: string;
+  fast_read: 0 | 1;
+  hashpspool: 0 | 1;
+  id: number;
+  min_size: number;
+  name: string;
+  'nodeep-scrub': 0 | 1;
+  nodelete: 0 | 1;
+  nopgchange: 0 | 1;
+  noscrub: 0 | 1;
+  nosizechange: 0 | 1;
+  pg_autoscale_mode?: string;
+  pg_num: number;
+  pg_num_min?: number;
+  pgp_num?: number;
+  size: number;
+  statistics?: { [key: string]: unknown };
+  target_size?: number;
+  target_size_ratio?: number;
+  use_gmt_hitset: 0 | 1;
+  write_fadvise_dontneed: 0 | 1;
+};
+
+export type CephProblem = {
+  check: string;
+  severity: string;
+  summary: string;
+  remedy: string;
+  'remedy-coded'?: CodedMessage;
+};
+
+export type CephSafety = {
+  safe: 0 | 1;
+  status?: string;
+  'status-coded'?: CodedMessage;
 };
 
 export type CertificateRow = {
@@ -172,6 +269,23 @@ export type CreatedToken = {
   value: string;
 };
 
+export type CrushBucket = {
+  id: number;
+  name: string;
+  type: string;
+  leaf: 0 | 1;
+  children: (CrushBucket | CephOsd)[];
+};
+
+export type CrushRoots = {
+  leaf: 0 | 1;
+  children: (CrushBucket | CephOsd)[];
+};
+
+export type CrushRule = {
+  name: string;
+};
+
 export type DatabaseSpaceRow = {
   level: string;
   'free-bytes': number;
@@ -182,11 +296,26 @@ export type DatabaseSpaceRow = {
   warning: string;
 };
 
+export type DirectoryMount = {
+  unitfile: string;
+  path: string;
+  device: string;
+  type: string;
+  options: string;
+};
+
 export type DiscardedMergeRow = {
   time: number;
   changes: number;
   directory: string;
   notice: string;
+};
+
+export type DnsSettings = {
+  search?: string;
+  dns1?: string;
+  dns2?: string;
+  dns3?: string;
 };
 
 export type Fault = {
@@ -384,6 +513,13 @@ export type GuestEntry = {
   remedy: string;
 };
 
+export type GuestNicCounters = {
+  vmid: string;
+  dev: string;
+  in: string;
+  out: string;
+};
+
 export type HaArmingRow = {
   type: string;
   id: string;
@@ -571,6 +707,118 @@ export type HealthFinding = {
   explains: HealthFinding[];
 };
 
+export type HostCpuInfo = {
+  model: string;
+  cpus: number;
+  sockets: number;
+  cores: number;
+  mhz: string;
+  flags: string;
+  user_hz: number;
+  hvm: string;
+};
+
+export type HostDetails = {
+  uptime: number;
+  cpu: number;
+  wait: number;
+  idle: number;
+  loadavg: string[];
+  cpuinfo: HostCpuInfo;
+  memory: HostMemoryUsage;
+  swap: SwapUsage;
+  rootfs: RootUsage;
+  ksm: KsmUsage;
+  'boot-info': BootInfo;
+  'current-kernel': KernelInfo;
+  kversion: string;
+  pveversion: string;
+} & { [key: string]: number };
+
+export type HostInterface = {
+  iface: string;
+  type: string;
+  method?: string;
+  address?: string;
+  netmask?: string;
+  cidr?: string;
+  gateway?: string;
+  comments?: string;
+  method6?: string;
+  address6?: string;
+  netmask6?: string;
+  cidr6?: string;
+  gateway6?: string;
+  comments6?: string;
+  mtu?: string;
+  bridge_ports?: string;
+  bridge_vids?: string;
+  bridge_stp?: string;
+  bridge_fd?: string;
+  slaves?: string;
+  bond_mode?: string;
+  bond_xmit_hash_policy?: string;
+  'bond-primary'?: string;
+  'vlan-id'?: string;
+  'vlan-raw-device'?: string;
+  bridge_vlan_aware?: 0 | 1;
+  autostart?: 0 | 1;
+  exists?: 0 | 1;
+  active?: 0 | 1;
+};
+
+export type HostMemoryUsage = {
+  total: number;
+  used: number;
+  free: number;
+  available: number;
+};
+
+export type HostPciAddress = {
+  id: string;
+};
+
+export type HostPciDevice = {
+  id: string;
+  class: string;
+  vendor: string;
+  device: string;
+  iommugroup: number;
+  subsystem_vendor?: string;
+  subsystem_device?: string;
+  mdev?: 0 | 1;
+  vendor_name?: string;
+  device_name?: string;
+  subsystem_vendor_name?: string;
+  subsystem_device_name?: string;
+};
+
+export type HostTime = {
+  time: number;
+  localtime: number;
+  timezone: string;
+};
+
+export type HostUsbDevice = {
+  busnum: number;
+  devnum: number;
+  class: number;
+  level: number;
+  port: number;
+  vendid: string;
+  prodid: string;
+  speed: string;
+  usbpath?: string;
+  manufacturer?: string;
+  product?: string;
+  serial?: string;
+};
+
+export type HostsContent = {
+  data: string;
+  digest: string;
+};
+
 export type ImpactOnFencing = {
   node: string;
   remaining: string[];
@@ -734,6 +982,17 @@ export type IssuedJoinToken = {
   seconds: number;
 };
 
+export type KernelInfo = {
+  sysname: string;
+  release: string;
+  version: string;
+  machine: string;
+};
+
+export type KsmUsage = {
+  shared: number;
+};
+
 export type LinkEnd = {
   link: number;
   node: string;
@@ -752,9 +1011,44 @@ export type LossImpact = {
   'unknown-coded'?: CodedMessage[];
 };
 
+export type LvmGroup = {
+  name: string;
+  size: number;
+  free: number;
+  lvcount: number;
+  children: LvmPhysicalVolume[];
+  leaf: 0 | 1;
+};
+
+export type LvmPhysicalVolume = {
+  name: string;
+  size: number;
+  free: number;
+  leaf: 0 | 1;
+};
+
+export type LvmTree = {
+  leaf: 0 | 1;
+  children: LvmGroup[];
+};
+
 export type MaintenancePreview = {
   guests: RemainingGuest[];
   'ceph-obstacle': string;
+  'ceph-obstacle-coded'?: CodedMessage;
+};
+
+export type MappingFault = {
+  severity: string;
+  message: string;
+  'message-coded'?: CodedMessage;
+};
+
+export type MediatedType = {
+  type: string;
+  available: number;
+  name: string;
+  description: string;
 };
 
 export type NodeEntry = {
@@ -773,10 +1067,55 @@ export type NodeOperations = {
 
 export type OptionValue = string | number | OptionValue[] | { [key: string]: OptionValue };
 
+export type OsdDetails = {
+  osd: OsdMetadata;
+  devices: OsdDevice[];
+};
+
+export type OsdDevice = {
+  device: string;
+  size: number;
+  type: string;
+  dev_node: string;
+};
+
+export type OsdMetadata = {
+  id?: number;
+  hostname?: string;
+  osd_objectstore?: string;
+  osd_data?: string;
+  front_addr?: string;
+  back_addr?: string;
+  version: string;
+};
+
+export type OsdTree = {
+  flags: string;
+  root: CrushRoots;
+};
+
 export type PeerClock = {
   node: string;
   'ahead-ms': number;
   'error-ms': number;
+};
+
+export type PhysicalDisk = {
+  devpath: string;
+  size: number;
+  type: string;
+  gpt: 0 | 1;
+  mounted: 0 | 1;
+  used?: string;
+  model?: string;
+  serial?: string;
+  vendor?: string;
+  wwn?: string;
+  parent?: string;
+  osdid: number;
+  'osdid-list'?: number[];
+  health?: string;
+  wearout?: number;
 };
 
 export type PlacementCandidate = {
@@ -899,6 +1238,15 @@ export type ReportedStorage = {
   'reason-coded'?: CodedMessage;
 };
 
+export type ResourceMapping = {
+  id: string;
+  description: string;
+  map: string[];
+  checks?: MappingFault[];
+  error?: MappingFault[];
+  digest?: string;
+} & { [key: string]: OptionValue };
+
 export type ResourcePool = {
   poolid: string;
   comment?: string;
@@ -916,6 +1264,13 @@ export type RoleRow = {
   roleid: string;
   privs: string;
   special: 0 | 1;
+};
+
+export type RootUsage = {
+  total: number;
+  used: number;
+  free: number;
+  avail: number;
 };
 
 export type SavedConfiguration = {
@@ -939,6 +1294,24 @@ export type SkippedReplica = {
   'why-coded'?: CodedMessage;
 };
 
+export type SmartAttribute = {
+  id: string;
+  name: string;
+  value: number;
+  worst: number;
+  threshold: number;
+  flags: string;
+  fail: string;
+  raw: string;
+};
+
+export type SmartData = {
+  health: string;
+  type?: string;
+  attributes?: SmartAttribute[];
+  text?: string;
+};
+
 export type StartOrderRow = {
   rule: string;
   resources: string;
@@ -947,6 +1320,20 @@ export type StartOrderRow = {
   timeout: number;
   comment?: string;
   problem?: string;
+};
+
+export type StretchStatus = {
+  enabled: 0 | 1;
+  tiebreaker: string;
+  missing: string[];
+  'missing-coded'?: CodedMessage[];
+  steps: string[];
+};
+
+export type SwapUsage = {
+  total: number;
+  used: number;
+  free: number;
 };
 
 export type TaskLogLine = {
@@ -983,6 +1370,19 @@ export type TaskSummary = {
   'status-coded'?: CodedMessage;
 };
 
+export type ThinPoolUsage = {
+  vg: string;
+  lv: string;
+  lv_size: number;
+  used: number;
+  metadata_size: number;
+  metadata_used: number;
+};
+
+export type TiebreakerCommand = {
+  paste: string;
+};
+
 export type TokenRow = {
   expire: number;
   privsep: 0 | 1;
@@ -1005,6 +1405,15 @@ export type UnfinishedOperation = {
   allocated: string[];
   upid?: string;
   error?: string;
+};
+
+export type UnitStatus = {
+  service: string;
+  name: string;
+  desc: string;
+  state: string;
+  'active-state': string;
+  'unit-state': string;
 };
 
 export type UserDetails = {
@@ -1037,6 +1446,16 @@ export type WakeOnLanState = {
   configured: 0 | 1;
 };
 
+export type ZfsPoolUsage = {
+  name: string;
+  size: number;
+  alloc: number;
+  free: number;
+  frag: number;
+  dedup: string;
+  health: string;
+};
+
 /** The `data` of each method that declares its type. */
 export type Answers = {
   'GET /access/acl': AclRow[];
@@ -1052,6 +1471,10 @@ export type Answers = {
   'POST /access/users/{userid}/token/{tokenid}': CreatedToken;
   'PUT /access/users/{userid}/token/{tokenid}': ChangedToken;
   'GET /cluster/ceph/flags': CephFlag[];
+  'GET /cluster/ceph/health': CephProblem[];
+  'GET /cluster/ceph/status': { [key: string]: unknown };
+  'GET /cluster/ceph/stretch': StretchStatus;
+  'POST /cluster/ceph/stretch/tiebreaker': TiebreakerCommand | string;
   'GET /cluster/config/nodes': CorosyncNodeRow[];
   'GET /cluster/config/qdevice': { [key: string]: string };
   'POST /cluster/config/qdevice': string | QDeviceStep;
@@ -1078,6 +1501,12 @@ export type Answers = {
   'GET /cluster/ha/rules/{rule}': HaRuleRow;
   'GET /cluster/ha/status/current': (HaLine | HaQuorumRow | HaDaemonRow | HaArmingRow | HaServiceRow | HaDownRow | HaOrderRow | HaProbeRow | HaFenceDeviceRow | HaNoticeRow)[];
   'GET /cluster/log': ClusterLogRow[];
+  'GET /cluster/mapping/dir': ResourceMapping[];
+  'GET /cluster/mapping/dir/{id}': ResourceMapping;
+  'GET /cluster/mapping/pci': ResourceMapping[];
+  'GET /cluster/mapping/pci/{id}': ResourceMapping;
+  'GET /cluster/mapping/usb': ResourceMapping[];
+  'GET /cluster/mapping/usb/{id}': ResourceMapping;
   'GET /cluster/nextid': string;
   'GET /cluster/options': { [key: string]: OptionValue };
   'GET /cluster/quorate/backups': BackupResultsAnswer;
@@ -1092,9 +1521,36 @@ export type Answers = {
   'GET /cluster/status': ClusterStatusRow[];
   'GET /cluster/tasks': TaskSummary[];
   'GET /nodes': ReportedNode[];
+  'GET /nodes/{node}/ceph/cfg/raw': string;
+  'GET /nodes/{node}/ceph/cmd-safety': CephSafety;
+  'GET /nodes/{node}/ceph/fs': CephFileSystem[];
+  'GET /nodes/{node}/ceph/mds': CephDaemon[];
+  'GET /nodes/{node}/ceph/mgr': CephDaemon[];
+  'GET /nodes/{node}/ceph/mon': CephDaemon[];
+  'GET /nodes/{node}/ceph/osd': OsdTree;
+  'GET /nodes/{node}/ceph/osd/{osdid}/metadata': OsdDetails;
+  'GET /nodes/{node}/ceph/pool': CephPool[];
+  'GET /nodes/{node}/ceph/pool/{name}/status': CephPoolSettings;
+  'GET /nodes/{node}/ceph/rules': CrushRule[];
+  'GET /nodes/{node}/ceph/status': { [key: string]: unknown };
   'POST /nodes/{node}/certificates/custom': CertificateRow;
   'GET /nodes/{node}/certificates/info': CertificateRow[];
   'GET /nodes/{node}/config': { [key: string]: OptionValue };
+  'GET /nodes/{node}/disks/directory': DirectoryMount[];
+  'GET /nodes/{node}/disks/list': PhysicalDisk[];
+  'GET /nodes/{node}/disks/lvm': LvmTree;
+  'GET /nodes/{node}/disks/lvmthin': ThinPoolUsage[];
+  'GET /nodes/{node}/disks/smart': SmartData;
+  'GET /nodes/{node}/disks/zfs': ZfsPoolUsage[];
+  'GET /nodes/{node}/dns': DnsSettings;
+  'GET /nodes/{node}/hardware/pci': (HostPciDevice | HostPciAddress)[];
+  'GET /nodes/{node}/hardware/pci/{pci-id-or-mapping}/mdev': MediatedType[];
+  'GET /nodes/{node}/hardware/usb': HostUsbDevice[];
+  'GET /nodes/{node}/hosts': HostsContent;
+  'GET /nodes/{node}/journal': string[];
+  'GET /nodes/{node}/netstat': GuestNicCounters[];
+  'GET /nodes/{node}/network': HostInterface[];
+  'GET /nodes/{node}/network/{iface}': HostInterface;
   'POST /nodes/{node}/quorate/certificate': string[];
   'GET /nodes/{node}/quorate/clock': ClockReport;
   'GET /nodes/{node}/quorate/clusterfs': ClusterFsReport;
@@ -1102,9 +1558,13 @@ export type Answers = {
   'POST /nodes/{node}/quorate/config-save': SavedConfiguration;
   'GET /nodes/{node}/quorate/history': FileChangeRow[];
   'GET /nodes/{node}/quorate/operations': NodeOperations;
+  'GET /nodes/{node}/services': UnitStatus[];
+  'GET /nodes/{node}/services/{service}/state': UnitStatus;
+  'GET /nodes/{node}/status': HostDetails;
   'GET /nodes/{node}/tasks': TaskSummary[];
   'GET /nodes/{node}/tasks/{upid}/log': TaskLogLine[];
   'GET /nodes/{node}/tasks/{upid}/status': TaskState;
+  'GET /nodes/{node}/time': HostTime;
   'GET /nodes/{node}/wakeonlan': WakeOnLanState;
   'GET /pools': ResourcePool[];
   'GET /pools/{poolid}': ResourcePool;

@@ -33,6 +33,7 @@ import org.quorate.ceph.status.DaemonStatus;
 import org.quorate.model.Message;
 import org.quorate.storage.config.StorageFile;
 import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
 
 /** The hyper-converged Ceph cluster as a whole: initialization, status, services and removal. */
 public final class CephMethods implements MethodSet {
@@ -127,7 +128,8 @@ public final class CephMethods implements MethodSet {
   /** Ceph's own JSON, whose keys depend on its release. */
   private Handler status() {
     return Answering.with(
-        new TypeReference<Map<String, Object>>() {}, call -> CephJson.fields(place.json("status")));
+        new TypeReference<Map<String, JsonNode>>() {},
+        call -> CephJson.fields(place.json("status")));
   }
 
   private List<CephProblem> health() throws IOException {

@@ -18,6 +18,7 @@ import org.quorate.api.Verb;
 import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.status.Disarm;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.json.JsonData;
@@ -35,7 +36,7 @@ public final class CrmCommandMethods implements MethodSet {
   /** Reports why guests' disks depend on a node. */
   @FunctionalInterface
   public interface DisksOfNode {
-    Optional<String> obstacle(NodeName node);
+    Optional<Message> obstacle(NodeName node);
   }
 
   private final CrmCommands commands;
@@ -132,13 +133,13 @@ public final class CrmCommandMethods implements MethodSet {
   }
 
   /** {@code cephObstacle} is empty if Ceph can do without the node. */
-  record MaintenancePreview(List<Evacuation.RemainingGuest> guests, String cephObstacle) {}
+  record MaintenancePreview(List<Evacuation.RemainingGuest> guests, Message cephObstacle) {}
 
   private MaintenancePreview preview(Call call) throws IOException {
     NodeName node = new NodeName(call.path("node"));
     return new MaintenancePreview(
         commands.runningOn(node).stream().map(Evacuation.Guest::data).toList(),
-        disks.obstacle(node).orElse(""));
+        disks.obstacle(node).orElse(Message.EMPTY));
   }
 
   private @Nullable Object maintenance(Call call) throws IOException {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 import org.quorate.ha.manage.commands.HaGuestRules;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -81,7 +82,7 @@ class CrmCommandMethodsTest extends HaStory {
 
   @Test
   void aNodeThatDisksNeedIsEmptiedByForceOnly() throws IOException {
-    disksNeed = Optional.of("3 PGs would become offline");
+    disksNeed = Optional.of(Message.verbatim("3 PGs would become offline"));
     String node2 = OWN + "/node-maintenance/node2";
     refused(Verb.POST, node2, Map.of("action", "enable"), "3 PGs would become offline. See");
     call(Verb.POST, node2, Map.of("action", "disable"));

@@ -43,6 +43,7 @@ import org.quorate.ha.manage.commands.CrmCommands;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.fence.PowerCommands;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.tree.Tree;
@@ -66,7 +67,7 @@ abstract class HaStory {
   int nodes = 2;
 
   /** The reason why the guests' disks depend on a node. */
-  Optional<String> disksNeed = Optional.empty();
+  Optional<Message> disksNeed = Optional.empty();
 
   final Set<String> offline = new HashSet<>();
   final Map<String, String> published = new HashMap<>();

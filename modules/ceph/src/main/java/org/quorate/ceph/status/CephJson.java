@@ -49,8 +49,10 @@ public final class CephJson {
     return value.isNumber() ? value.asLong(0) : null;
   }
 
-  /** An object that is passed on as Ceph writes it. */
-  public static Map<String, Object> fields(JsonNode object) {
-    return row(object, object.propertyNames().toArray(String[]::new));
+  /** An object that is passed on. As nodes, its booleans do not become 1 and 0. */
+  public static Map<String, JsonNode> fields(JsonNode object) {
+    Map<String, JsonNode> fields = new LinkedHashMap<>();
+    object.forEachEntry(fields::put);
+    return fields;
   }
 }

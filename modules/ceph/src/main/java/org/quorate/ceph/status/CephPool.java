@@ -2,6 +2,7 @@ package org.quorate.ceph.status;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
 
@@ -22,6 +23,6 @@ public record CephPool(
     int crushRule,
     String crushRuleName,
     String type,
-    Map<String, Object> applicationMetadata,
+    Map<String, JsonNode> applicationMetadata,
     long bytesUsed,
     double percentUsed) {}

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
 
@@ -17,7 +18,7 @@ import tools.jackson.databind.annotation.JsonNaming;
 public record CephPoolSettings(
     @Nullable String application,
     @Nullable List<String> applicationList,
-    @Nullable Map<String, Object> autoscaleStatus,
+    @Nullable Map<String, JsonNode> autoscaleStatus,
     @Nullable String crushRule,
     boolean fastRead,
     boolean hashpspool,
@@ -34,7 +35,7 @@ public record CephPoolSettings(
     @Nullable Long pgNumMin,
     @Nullable Long pgpNum,
     int size,
-    @Nullable Map<String, Object> statistics,
+    @Nullable Map<String, JsonNode> statistics,
     @Nullable Long targetSize,
     @Nullable Number targetSizeRatio,
     boolean useGmtHitset,

@@ -61,7 +61,7 @@ public final class PoolStatus {
         flags.contains("write_fadvise_dontneed"));
   }
 
-  private @Nullable Map<String, Object> autoscaling(String pool) throws IOException {
+  private @Nullable Map<String, JsonNode> autoscaling(String pool) throws IOException {
     return place
         .json("osd", "pool", "autoscale-status")
         .valueStream()
@@ -71,7 +71,7 @@ public final class PoolStatus {
         .orElse(null);
   }
 
-  private @Nullable Map<String, Object> statistics(String pool) throws IOException {
+  private @Nullable Map<String, JsonNode> statistics(String pool) throws IOException {
     JsonNode usage = usage().get(pool);
     return usage == null ? null : CephJson.fields(usage.path("stats"));
   }
