@@ -265,6 +265,11 @@ suite_console_lab() {
   stage "the console on real nodes" bin/test-console
 }
 
+suite_console_kernel() {
+  prepare_package
+  stage "disks and Ceph in the console" bin/test-console-disks
+}
+
 suite_clients() {
   prepare_package lab containers
   stage "clients of the REST API" bin/test-clients

@@ -1,7 +1,16 @@
 // The steps of filling in dialogs, and the requests that they send.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Locator } from 'playwright-core';
 import { visit, type Visit } from './visitor';
+
+/** Text for inputs, the value for lists, a boolean for checkboxes. */
+export const fillerOf = (dialog: Locator) => async (values: Record<string, string | boolean>) => {
+  for (const [label, value] of Object.entries(values)) {
+    const input = dialog.getByLabel(label, { exact: true });
+    await (typeof value === 'boolean' ? input.setChecked(value) : (await input.evaluate(element => element.tagName)) === 'SELECT' ? input.selectOption(value) : input.fill(value));
+  }
+};
 
 export function stepsOf({ page, cluster }: Visit) {
   const main = page.locator('main');
@@ -29,13 +38,7 @@ export function stepsOf({ page, cluster }: Visit) {
       await main.getByRole('button', { name: menu, exact: true }).click();
       await page.getByRole('menuitem', { name: item }).click();
     },
-    /** Text for inputs, the value for lists, a boolean for checkboxes. */
-    async fill(values: Record<string, string | boolean>) {
-      for (const [label, value] of Object.entries(values)) {
-        const input = field(label);
-        await (typeof value === 'boolean' ? input.setChecked(value) : (await input.evaluate(element => element.tagName)) === 'SELECT' ? input.selectOption(value) : input.fill(value));
-      }
-    },
+    fill: fillerOf(dialog),
     /** Submits the dialog, which must close and have sent these requests. */
     async submit(button: string, ...expected: [string, Record<string, string>?][]) {
       await press(button);

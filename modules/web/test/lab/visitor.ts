@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright-core';
+import { fillerOf } from '../browser/steps';
 import { openBrowser } from '../browser/visitor';
 import { consoleOf, rootPassword, type NodeName } from './nodes';
 
 /** Under load a node takes its time to start. */
-const PATIENCE_MS = 120_000;
+const PATIENCE_MS = 1000 * Number(process.env.QUORATE_PATIENCE_SECONDS ?? 120);
 
 const AGAIN_MS = 250;
 
@@ -42,6 +43,11 @@ function greenSigns(): string[] {
   return [...document.querySelectorAll('.shell *')].filter(element => element.checkVisibility() && getComputedStyle(element).color === green).map(element => element.parentElement?.textContent ?? '');
 }
 
+interface Login {
+  user: string;
+  password: string;
+}
+
 export function partsOf(page: Page) {
   const main = page.locator('main');
   const dialog = page.getByRole('dialog');
@@ -58,6 +64,7 @@ export function partsOf(page: Page) {
     section: (name: string) => main.locator('.section', { has: page.getByRole('heading', { name, exact: true }) }),
     row: (table: string, text: string) => main.getByRole('table', { name: table, exact: true }).getByRole('row').filter({ hasText: text }),
     field: (label: string) => dialog.getByLabel(label, { exact: true }),
+    fill: fillerOf(dialog),
     click: (name: string) => main.getByRole('button', { name, exact: true }).click(),
     greenSigns: () => page.evaluate(greenSigns),
     /** Ends when the page has replaced the one before, and has its code. */
@@ -74,9 +81,9 @@ export function partsOf(page: Page) {
       await dialog.getByRole('button', { name, exact: true }).last().click();
       await eventually(async () => assert.equal(await textOf(dialog), ''));
     },
-    async signIn() {
-      await page.getByLabel('User', { exact: true }).fill('root');
-      await page.getByLabel('Password', { exact: true }).fill(rootPassword());
+    async signIn({ user, password }: Login = { user: 'root', password: rootPassword() }) {
+      await page.getByLabel('User', { exact: true }).fill(user);
+      await page.getByLabel('Password', { exact: true }).fill(password);
       await page.keyboard.press('Enter');
       await page.locator('.shell').waitFor();
     },
@@ -90,15 +97,17 @@ export type Visit = ReturnType<typeof partsOf> & {
 };
 
 /** The console as that node serves it, with root signed in. */
-export async function visit(node: NodeName): Promise<Visit> {
+export const visit = (node: NodeName) => visitAt(consoleOf(node));
+
+export async function visitAt(address: string, login?: Login): Promise<Visit> {
   const context = await (await openBrowser()).newContext({ ignoreHTTPSErrors: true, locale: 'en-GB', reducedMotion: 'reduce', viewport: { width: 1440, height: 900 } });
   const page = await context.newPage();
   const troubles: string[] = [];
   page.setDefaultTimeout(PATIENCE_MS);
   page.on('pageerror', error => troubles.push(error.message));
-  await page.goto(consoleOf(node));
+  await page.goto(address);
   const parts = partsOf(page);
-  await parts.signIn();
+  await parts.signIn(login);
   return { ...parts, troubles, end: () => context.close() };
 }
 
