@@ -62,3 +62,16 @@ for (const count of [3, 6]) {
     assert.deepEqual(inTime, ['a', 'b']);
   });
 }
+
+test('a Ceph that hangs does not delay the other reads of its node', async context => {
+  const sent: string[] = [];
+  context.mock.method(globalThis, 'fetch', (url: string, { signal }: RequestInit) => {
+    sent.push(url.replace('/api2/json/nodes/node1/', ''));
+    return new Promise((_, fail) => signal?.addEventListener('abort', fail));
+  });
+  const wanted = new AbortController();
+  ['ceph/osd', 'ceph/pool', 'ceph/rules', 'disks/list'].forEach(path => request('GET', `/nodes/node1/${path}`, {}, '', wanted.signal).catch(() => {}));
+  await settled();
+  wanted.abort();
+  assert.deepEqual(sent, ['ceph/osd', 'ceph/pool', 'disks/list']);
+});

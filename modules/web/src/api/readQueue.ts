@@ -66,7 +66,8 @@ const turnOf = (read: Read, signal: AbortSignal) =>
  * @param deadline starts a time limit. The first wait has its own, so that it does not count against the node.
  */
 export async function queuedRead<T>(path: string, deadline: () => AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const node = /^\/nodes\/([^/?]+)\//.exec(path)?.[1];
+  // Ceph counts as a node of its own: it can hang while the node answers.
+  const node = /^\/nodes\/([^/?]+(?:\/ceph)?)\//.exec(path)?.[1];
   if (!node) {
     return send(deadline());
   }
