@@ -2,7 +2,7 @@
   // Ceph's health with its remedies, and tabs for its parts.
   import { live, type Answer } from '../api/live.svelte';
   import { isRoot } from '../api/session.svelte';
-  import { open } from '../frame/dialogs.svelte';
+  import { isOpen, open } from '../frame/dialogs.svelte';
   import { onlineIn, type Resource } from '../guests/guests';
   import Findings from '../overview/Findings.svelte';
   import Awaited from '../ui/Awaited.svelte';
@@ -24,7 +24,8 @@
 
   /** Empty in a cluster without Ceph, where every other request would fail. */
   const config = live<string>(() => (node ? `/nodes/${node}/ceph/cfg/raw` : ''), 30);
-  const isSetUp = $derived(hasMonitor(config.data ?? ''));
+  /** During the setup, requests hang until a manager runs, and would delay the dialog's own. */
+  const isSetUp = $derived(!isOpen(SetUpCeph) && hasMonitor(config.data ?? ''));
   const health = live<Trouble[]>(() => (isSetUp ? '/cluster/ceph/health' : ''), 10);
   const troubles = $derived(health.error || health.stale ? undefined : health.data);
 

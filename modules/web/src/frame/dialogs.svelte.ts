@@ -14,6 +14,8 @@ let shown = $state.raw<Shown | null>(null);
 
 export const dialog = () => shown;
 
+export const isOpen = (component: unknown) => shown?.component === component;
+
 /** @param properties all that the component needs besides `close` */
 export function open<P extends { close: () => void }>(component: Component<P>, properties: Omit<P, 'close'>) {
   shown = { component: component as unknown as Shown['component'], properties };
