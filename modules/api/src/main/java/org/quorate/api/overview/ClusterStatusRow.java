@@ -64,6 +64,6 @@ public record ClusterStatusRow(
         node.name().equals(info.node()),
         "",
         scarce.map(space -> space.level().word()).orElse(null),
-        scarce.map(space -> Message.verbatim(space.warning())).orElse(null));
+        scarce.map(DatabaseSpace::warning).orElse(null));
   }
 }

@@ -20,6 +20,7 @@ import org.quorate.corosync.validation.ConfValidator;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -117,7 +118,7 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database, ConfVal
 
   /** For a new cluster. Changes of a running one go through {@link QuorumGuard}. */
   public void writeShared(CorosyncConf conf) throws IOException {
-    Optional<String> error = validator.error(CorosyncText.of(conf.bytes()));
+    Optional<Message> error = validator.error(CorosyncText.of(conf.bytes()));
     if (error.isPresent()) {
       throw new Refused(
           Message.of(
@@ -138,10 +139,13 @@ public record ClusterFiles(Path etcPve, Path etcCorosync, Path database, ConfVal
   }
 
   private void requireValid(byte[] conf) throws IOException {
-    Optional<String> error = validator.error(conf);
+    Optional<Message> error = validator.error(conf);
     if (error.isPresent()) {
-      throw new IOException(
-          "Corosync cannot start with the new corosync.conf on this node: " + error.get());
+      throw new ExplainedIOException(
+          Message.of(
+              "corosync.would-not-start-here",
+              "Corosync cannot start with the new corosync.conf on this node: {error}",
+              error.get()));
     }
   }
 

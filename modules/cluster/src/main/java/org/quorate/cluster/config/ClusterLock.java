@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.tree.LockRelease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +44,11 @@ public final class ClusterLock implements AutoCloseable {
         return new ClusterLock(Files.createDirectory(directory));
       } catch (FileAlreadyExistsException held) {
         if (System.nanoTime() > end) {
-          throw new IOException(
-              "lock "
-                  + name
-                  + " is held by another operation: try again in a minute, the lock is released automatically",
+          throw new ExplainedIOException(
+              Message.of(
+                  "cluster.lock-held",
+                  "lock {name} is held by another operation: try again in a minute, the lock is released automatically",
+                  name),
               held);
         }
         askToExpire(directory);

@@ -22,6 +22,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.CorosyncText;
 import org.quorate.corosync.quorum.VoteFlag;
 import org.quorate.corosync.quorum.VoteQuorum;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -71,7 +72,7 @@ record CorosyncDrift(ClusterFiles files, Running running) {
     Optional<byte[]> shared = shared();
     List<Drift> drifts = new ArrayList<>();
     try {
-      Optional<String> error = localError(local, node);
+      Optional<Message> error = localError(local, node);
       error.ifPresent(reason -> drifts.add(new Drift(Drift.Kind.LOCAL_INVALID, reason)));
       if (shared.isEmpty()) {
         drifts.add(new Drift(Drift.Kind.SHARED_MISSING, ""));
@@ -88,7 +89,7 @@ record CorosyncDrift(ClusterFiles files, Running running) {
         notLoaded(local).ifPresent(drifts::add);
       }
     } catch (IOException noVerdict) {
-      drifts.add(new Drift(Drift.Kind.UNTESTED, ErrorText.describe(noVerdict)));
+      drifts.add(new Drift(Drift.Kind.UNTESTED, ErrorText.message(noVerdict)));
     }
     return new Comparison(
         Objects.hash(Arrays.hashCode(local), shared.map(Arrays::hashCode)), drifts);
@@ -102,14 +103,14 @@ record CorosyncDrift(ClusterFiles files, Running running) {
     }
   }
 
-  private Optional<String> localError(byte[] local, NodeName node) throws IOException {
+  private Optional<Message> localError(byte[] local, NodeName node) throws IOException {
     if (local.length == 0) {
-      return Optional.of("the file is missing or empty");
+      return Optional.of(Message.of("corosync.copy-missing", "the file is missing or empty"));
     }
-    Optional<String> error = files.validator().error(local);
+    Optional<Message> error = files.validator().error(local);
     // Corosync also finds its host by an address, but quorate-clusterfs needs the name.
     return error.isEmpty() && CorosyncConf.parse(local).local(node, _ -> true).isEmpty()
-        ? Optional.of("it does not list this node")
+        ? Optional.of(Message.of("corosync.copy-lacks-node", "it does not list this node"))
         : error;
   }
 

@@ -1,12 +1,19 @@
 package org.quorate.cluster.drift;
 
+import org.quorate.model.Message;
+
 /**
  * One difference between what a node is configured to run and what it runs. It is published, so it
  * holds the names of settings, not their values.
  *
  * @param detail see the kinds
  */
-public record Drift(Kind kind, String detail) {
+public record Drift(Kind kind, Message detail) {
+  /** With a detail that consists of names or a number. */
+  public Drift(Kind kind, String detail) {
+    this(kind, Message.verbatim(detail));
+  }
+
   /** What differs. */
   public enum Kind {
     /** Corosync rejects the file in /etc/pve; the detail is the reason. */

@@ -73,7 +73,7 @@ public final class ClusterFsStatus {
         space.reserveBytes(),
         space.growthBytes(),
         space.noReserve(),
-        space.warning());
+        space.warning().text());
   }
 
   private static DiscardedMergeRow row(DiscardedMerge merge) {

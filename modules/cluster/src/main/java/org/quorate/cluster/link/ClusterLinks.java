@@ -120,7 +120,7 @@ public final class ClusterLinks {
                 .toList());
       }
     }
-    new LinkAdvice(nodes).proposals(nodes.keySet()).forEach(log::line);
+    new LinkAdvice(nodes).proposals(nodes.keySet()).forEach(proposal -> log.line(proposal.text()));
   }
 
   private LinkReport report(NodeName node) throws IOException {

@@ -65,7 +65,7 @@ public record LinkAdvice(SortedMap<NodeName, List<LinkInterface>> nodes) {
    *
    * @param all the cluster's nodes; nothing is proposed while one's interfaces are unknown
    */
-  public List<String> proposals(Set<NodeName> all) {
+  public List<Message> proposals(Set<NodeName> all) {
     if (!nodes.keySet().equals(all)) {
       return List.of();
     }
@@ -78,7 +78,7 @@ public record LinkAdvice(SortedMap<NodeName, List<LinkInterface>> nodes) {
               new ArrayList<>(interfaces.stream().filter(one -> !one.links().isEmpty()).toList()));
           interfaces.forEach(one -> free.removeAll(one.links()));
         });
-    List<String> proposals = new ArrayList<>();
+    List<Message> proposals = new ArrayList<>();
     for (InterfaceAddress network : networks()) {
       Map<NodeName, LinkInterface> link = new HashMap<>();
       used.forEach(
@@ -88,8 +88,11 @@ public record LinkAdvice(SortedMap<NodeName, List<LinkInterface>> nodes) {
       if (addresses == nodes.size() && !free.isEmpty()) {
         link.forEach((node, one) -> used.computeIfAbsent(node, _ -> new ArrayList<>()).add(one));
         proposals.add(
-            "to add a redundant link, run 'pvecm link add %d --network %s'"
-                .formatted(free.removeFirst(), network));
+            Message.of(
+                "link.proposal",
+                "to add a redundant link, run 'pvecm link add {link} --network {network}'",
+                free.removeFirst(),
+                network));
       }
     }
     return proposals;

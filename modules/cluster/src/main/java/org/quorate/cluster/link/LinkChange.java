@@ -18,6 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 
 /**
  * Adds, changes and removes links of a running cluster. All nodes must be online. A link is changed
@@ -148,9 +149,11 @@ public final class LinkChange {
       await("all nodes are connected on link " + link, report -> report.isConnected(link));
     } catch (IOException silent) {
       take(link, log);
-      throw new IOException(
-          ErrorText.describe(silent)
-              + ". The change was rolled back: check cables and firewalls (UDP ports 5405 to 5412)",
+      throw new ExplainedIOException(
+          Message.of(
+              "link.rolled-back",
+              "{cause}. The change was rolled back: check cables and firewalls (UDP ports 5405 to 5412)",
+              ErrorText.message(silent)),
           silent);
     }
     log.line("all nodes are connected on link " + link);
@@ -289,7 +292,7 @@ public final class LinkChange {
         throw new Refused(
             Message.of(
                 "link.missing",
-                "link {link} does not exist: the cluster's links are {links}",
+                "link {link} does not exist: the cluster's links are [{links}]",
                 link,
                 links()));
       }

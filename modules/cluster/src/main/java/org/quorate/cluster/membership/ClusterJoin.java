@@ -24,6 +24,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -99,9 +100,10 @@ public final class ClusterJoin {
       return true;
     }
     if (!membership.undo(before, log)) {
-      throw new IOException(
-          "the interrupted 'pvecm create' or 'pvecm add' must be rolled back first; see the"
-              + " instructions above");
+      throw new ExplainedIOException(
+          Message.of(
+              "join.rollback-pending",
+              "the interrupted 'pvecm create' or 'pvecm add' must be rolled back first; see the instructions above"));
     }
     return false;
   }
@@ -139,28 +141,30 @@ public final class ClusterJoin {
       log.line("Join request OK, finishing setup locally");
       membership.enter(work, conf, authKey, log);
     } catch (IOException | RuntimeException failed) {
-      throw new IOException(
-          ErrorText.describe(failed) + ". " + undone(request, client, log), failed);
+      throw new ExplainedIOException(
+          ErrorText.message(failed).then(". ", undone(request, client, log)), failed);
     }
   }
 
-  private String undone(JoinRequest request, JoinClient client, Progress log)
+  private Message undone(JoinRequest request, JoinClient client, Progress log)
       throws IOException, InterruptedException {
     Optional<FormationState.Work> begun = formation.work(FormationState.Kind.JOIN);
     if (begun.isPresent() && !membership.undo(begun.get(), log)) {
-      return "This node is only partially joined; see the instructions above";
+      return Message.of(
+          "join.partial", "This node is only partially joined; see the instructions above");
     }
     try {
       client.leave();
       formation.done();
-      return "The join was rolled back on this node and in the cluster";
+      return Message.of(
+          "join.rolled-back", "The join was rolled back on this node and in the cluster");
     } catch (IOException | RuntimeException away) {
-      return "The join was rolled back on this node, but the cluster may still list it ("
-          + ErrorText.describe(away)
-          + "); run the same command again, or run 'pvecm delnode "
-          + self
-          + "' on "
-          + request.host();
+      return Message.of(
+          "join.rolled-back-here",
+          "The join was rolled back on this node, but the cluster may still list it ({cause}); run the same command again, or run 'pvecm delnode {node}' on {host}",
+          ErrorText.message(away),
+          self,
+          request.host());
     }
   }
 

@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.locks.ReentrantLock;
 import org.quorate.cluster.config.ClusterFiles;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.io.DurableFile;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 
 /**
@@ -108,10 +110,13 @@ public final class FormationState {
     Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
     long free = Files.getFileStore(directory).getUnallocatedSpace();
     if (free < requiredSpace && !Files.exists(file)) {
-      throw new IOException(
-          ("nothing was changed: the file system of %s has %d MB free, and %d MB are needed:"
-                  + " free up space there")
-              .formatted(directory, free >> 20, requiredSpace >> 20));
+      throw new ExplainedIOException(
+          Message.of(
+              "join.no-space",
+              "nothing was changed: the file system of {directory} has {free} MB free, and {needed} MB are needed: free up space there",
+              directory,
+              free >> 20,
+              requiredSpace >> 20));
     }
     Properties fields = new Properties();
     fields.setProperty("kind", work.kind().name());

@@ -26,13 +26,16 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.clock.ClockOffset;
 import org.quorate.cluster.pki.Fingerprint;
+import org.quorate.model.Explained;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.json.CodedText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -43,14 +46,22 @@ final class PeerClient {
   static final int PORT = 8006;
 
   /** The peer answered with an error status. */
-  private static final class ErrorReply extends IOException {
+  private static final class ErrorReply extends IOException implements Explained {
     private static final long serialVersionUID = 1L;
 
     private final int status;
 
-    ErrorReply(int status, String message) {
-      super(message);
+    private final transient Message message;
+
+    ErrorReply(int status, Message message) {
+      super(message.text());
       this.status = status;
+      this.message = message;
+    }
+
+    @Override
+    public Message message() {
+      return message;
     }
   }
 
@@ -105,7 +116,8 @@ final class PeerClient {
       }
       throw refused;
     }
-    throw new IOException(host + " presented no certificate");
+    throw new ExplainedIOException(
+        Message.of("join.no-certificate", "{host} presented no certificate", host));
   }
 
   void logIn(Secret password) throws IOException, InterruptedException {
@@ -168,8 +180,11 @@ final class PeerClient {
     try {
       answer = JSON.readTree(response.body());
     } catch (JacksonException foreign) {
-      throw new IOException(
-          "unexpected response from " + host + ": it does not appear to be a cluster node",
+      throw new ExplainedIOException(
+          Message.of(
+              "join.not-a-node",
+              "unexpected response from {host}: it does not appear to be a cluster node",
+              host),
           foreign);
     }
     if (response.statusCode() != 200) {
@@ -205,23 +220,26 @@ final class PeerClient {
       return response;
     } catch (SSLHandshakeException untrusted) {
       Fingerprint shown = pin.shown();
-      throw new IOException(
+      throw new ExplainedIOException(
           shown == null
-              ? host + " refused the TLS handshake: " + ErrorText.describe(untrusted)
-              : "the certificate of "
-                  + host
-                  + " has the fingerprint "
-                  + shown
-                  + ", not the one given; compare it on that node with"
-                  + " 'openssl x509 -noout -fingerprint -sha256 -in /etc/pve/local/pve-ssl.pem'."
-                  + " Nothing was changed",
+              ? Message.of(
+                  "join.handshake-refused",
+                  "{host} refused the TLS handshake: {cause}",
+                  host,
+                  ErrorText.message(untrusted))
+              : Message.of(
+                  "join.wrong-fingerprint",
+                  "the certificate of {host} has the fingerprint {fingerprint}, not the one given; compare it on that node with 'openssl x509 -noout -fingerprint -sha256 -in /etc/pve/local/pve-ssl.pem'. Nothing was changed",
+                  host,
+                  shown),
           untrusted);
     } catch (ConnectException | SocketTimeoutException | HttpTimeoutException unreachable) {
-      throw new IOException(
-          host
-              + " is unreachable on port "
-              + port
-              + ": check the address, and that quorate-api is running there. Nothing was changed",
+      throw new ExplainedIOException(
+          Message.of(
+              "join.unreachable",
+              "{host} is unreachable on port {port}: check the address, and that quorate-api is running there. Nothing was changed",
+              host,
+              port),
           unreachable);
     }
   }
@@ -245,7 +263,16 @@ final class PeerClient {
   }
 
   private static ErrorReply refusal(int status, JsonNode answer) {
-    return new ErrorReply(status, answer.path("message").asString("status " + status).strip());
+    String text = answer.path("message").asString("status " + status).strip();
+    Object coded =
+        CodedText.read(
+            JsonMapper.shared()
+                .convertValue(answer.get("message" + CodedText.SUFFIX), Object.class));
+    return new ErrorReply(
+        status,
+        coded instanceof Message message && message.text().equals(text)
+            ? message
+            : Message.verbatim(text));
   }
 
   private URI uri(String path) {

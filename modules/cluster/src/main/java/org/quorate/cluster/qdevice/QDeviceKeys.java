@@ -10,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
@@ -107,16 +109,21 @@ public final class QDeviceKeys {
     } catch (Program.TimedOut slow) {
       throw slow;
     } catch (IOException missing) {
-      throw new IOException(
-          "cannot run '" + TOOL + "': install the package corosync-qdevice on every node", missing);
+      throw new ExplainedIOException(
+          Message.of(
+              "qdevice.not-installed",
+              "cannot run '{tool}': install the package corosync-qdevice on every node",
+              TOOL),
+          missing);
     }
     if (result.exitCode() != 0 || FAILURE.matcher(result.errors()).find()) {
       String said = (result.errors().isBlank() ? result.output() : result.errors()).strip();
-      throw new IOException(
-          TOOL
-              + " failed: "
-              + said.replaceAll("\\s*\\R\\s*", "; ")
-              + ". Run 'pvecm qdevice setup' again; with --manual, paste each output completely");
+      throw new ExplainedIOException(
+          Message.of(
+              "qdevice.tool-failed",
+              "{tool} failed: {output}. Run 'pvecm qdevice setup' again; with --manual, paste each output completely",
+              TOOL,
+              said.replaceAll("\\s*\\R\\s*", "; ")));
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 
 /**
@@ -64,16 +65,12 @@ public record QnetdHost(String address, Optional<String> from) {
     ssh.addAll(List.of("root@" + address, "sh"));
     Program.Result result = Program.run(ssh, command + "\n", LIMIT);
     if (result.exitCode() != 0 || result.output().isBlank()) {
-      throw new IOException(
-          "the command on QDevice host "
-              + address
-              + " failed ("
-              + result.errors().replaceAll("\\s*\\R\\s*", "; ")
-              + "): install corosync-qnetd there and allow SSH access from this node ('ssh-copy-id root@"
-              + address
-              + "'), or set it up without SSH: 'pvecm qdevice setup "
-              + address
-              + " --manual'");
+      throw new ExplainedIOException(
+          Message.of(
+              "qdevice.ssh-failed",
+              "the command on QDevice host {address} failed ({output}): install corosync-qnetd there and allow SSH access from this node ('ssh-copy-id root@{address}'), or set it up without SSH: 'pvecm qdevice setup {address} --manual'",
+              address,
+              result.errors().replaceAll("\\s*\\R\\s*", "; ")));
     }
     return decoded(result.output());
   }

@@ -19,6 +19,7 @@ import org.quorate.corosync.status.IsolationReason;
 import org.quorate.corosync.validation.ConfValidator;
 import org.quorate.host.system.Services;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
 import org.quorate.operations.schedule.Scheduler;
@@ -144,7 +145,7 @@ public final class ConfigurationResync {
   /** A test without a verdict must not keep the node from asking for a newer file. */
   private Optional<String> knownError(byte[] conf) {
     try {
-      return validator.error(conf);
+      return validator.error(conf).map(Message::text);
     } catch (IOException unknown) {
       LOG.warn("{}", ErrorText.describe(unknown));
       return Optional.empty();

@@ -19,6 +19,7 @@ import org.quorate.corosync.conf.ConfKeys;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 class NodeDriftTest {
@@ -41,7 +42,9 @@ class NodeDriftTest {
     link("proc/self/ns/pid", "host");
     running.put("nodelist.local_node_pos", "0");
     running.put("totem.interface.0.bindnetaddr", "10.0.0.1");
-    drift = new NodeDrift(root, NodeDriftTest::verdict, () -> running, () -> nowNs);
+    drift =
+        new NodeDrift(
+            root, conf -> verdict(conf).map(Message::verbatim), () -> running, () -> nowNs);
     assertThat(settled()).isEmpty();
   }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.cluster.FakeHost;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.InterfaceAddress;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 class LinkAdviceTest {
@@ -39,7 +40,7 @@ class LinkAdviceTest {
   }
 
   private List<String> proposals() {
-    return new LinkAdvice(nodes).proposals(nodes.keySet());
+    return new LinkAdvice(nodes).proposals(nodes.keySet()).stream().map(Message::text).toList();
   }
 
   @Test

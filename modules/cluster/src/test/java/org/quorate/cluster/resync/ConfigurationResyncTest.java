@@ -27,6 +27,7 @@ import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.LinkAddress;
 import org.quorate.corosync.conf.NewCluster;
 import org.quorate.corosync.status.IsolationReason;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /** node3 was off while the cluster changed its corosync.conf; the others' answers are faked. */
@@ -58,7 +59,9 @@ class ConfigurationResyncTest {
             root.resolve("pve"),
             root.resolve("corosync"),
             root.resolve("db"),
-            conf -> Optional.of("a typo").filter(_ -> new String(conf, UTF_8).contains("typo")));
+            conf ->
+                Optional.of(Message.verbatim("a typo"))
+                    .filter(_ -> new String(conf, UTF_8).contains("typo")));
     files.writeLocal(THREE.bytes(), new byte[] {1});
     isolation = new IsolationReason(root);
     ClusterState state = new ClusterState(this::info, () -> quorate);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import tools.jackson.databind.node.ObjectNode;
 
 /** One line-based connection to the daemon; every wait is bounded. */
@@ -41,12 +42,12 @@ final class Connection implements AutoCloseable {
       return new Connection(channel, selector);
     } catch (IOException failed) {
       channel.close();
-      throw new IOException(
-          "cannot connect to quorate-clusterfs at "
-              + socket
-              + " ("
-              + ErrorText.describe(failed)
-              + "): check that it is running with 'systemctl status quorate-clusterfs'",
+      throw new ExplainedIOException(
+          Message.of(
+              "clusterfs.unreachable",
+              "cannot connect to quorate-clusterfs at {socket} ({cause}): check that it is running with 'systemctl status quorate-clusterfs'",
+              socket,
+              ErrorText.message(failed)),
           failed);
     }
   }
@@ -139,7 +140,8 @@ final class Connection implements AutoCloseable {
   private void await(int operation, long deadline) throws IOException {
     SelectionKey key = channel.keyFor(selector);
     if (key == null) {
-      throw new IOException("the connection to quorate-clusterfs was closed");
+      throw new ExplainedIOException(
+          Message.of("clusterfs.disconnected", "the connection to quorate-clusterfs was closed"));
     }
     key.interestOps(operation);
     if (deadline == Long.MAX_VALUE) {
@@ -147,12 +149,14 @@ final class Connection implements AutoCloseable {
     } else {
       long millisLeft = (deadline - System.nanoTime()) / 1_000_000;
       if (millisLeft <= 0 || selector.select(millisLeft) == 0) {
-        throw new IOException("quorate-clusterfs did not respond in time");
+        throw new ExplainedIOException(
+            Message.of("clusterfs.timeout", "quorate-clusterfs did not respond in time"));
       }
     }
     selector.selectedKeys().clear();
     if (!channel.isOpen() || !selector.isOpen()) {
-      throw new IOException("the connection to quorate-clusterfs was closed");
+      throw new ExplainedIOException(
+          Message.of("clusterfs.disconnected", "the connection to quorate-clusterfs was closed"));
     }
   }
 

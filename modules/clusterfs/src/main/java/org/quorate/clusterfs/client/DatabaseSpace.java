@@ -3,7 +3,10 @@ package org.quorate.clusterfs.client;
 import java.util.Locale;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.json.CodedText;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -23,9 +26,11 @@ public record DatabaseSpace(
     long reserveBytes,
     long growthBytes,
     String noReserve,
-    String warning) {
+    Message warning) {
   /** The status key under which each node publishes it, when the level changes. */
   public static final String STATUS_KEY = "quorate-db-space";
+
+  private static final String CODED = "warning" + CodedText.SUFFIX;
 
   /** In ascending order of severity. */
   public enum Level {
@@ -50,7 +55,8 @@ public record DatabaseSpace(
         .put("reserveBytes", reserveBytes)
         .put("growthBytes", growthBytes)
         .put("noReserve", noReserve)
-        .put("warning", warning);
+        .put("warning", warning.text())
+        .set(CODED, JsonMapper.shared().valueToTree(CodedText.write(warning)));
   }
 
   /** Reads a published value; empty when it is in another format. */
@@ -73,7 +79,10 @@ public record DatabaseSpace(
                 Lines.number(json, "reserveBytes"),
                 Lines.number(json, "growthBytes"),
                 Lines.text(json, "noReserve"),
-                Lines.text(json, "warning")));
+                CodedText.read(JsonMapper.shared().convertValue(json.get(CODED), Object.class))
+                        instanceof Message coded
+                    ? coded
+                    : Message.verbatim(Lines.text(json, "warning"))));
       }
     }
     return Optional.empty();

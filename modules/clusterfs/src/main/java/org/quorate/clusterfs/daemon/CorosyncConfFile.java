@@ -18,6 +18,7 @@ import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.CorosyncConfRule;
 import org.quorate.corosync.conf.CorosyncText;
 import org.quorate.corosync.conf.InvalidConf;
+import org.quorate.model.Message;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
@@ -144,7 +145,7 @@ final class CorosyncConfFile implements AutoCloseable {
   private void carryOut(Command.WriteCorosyncConf command, long number)
       throws IOException, InterruptedException {
     byte[] text = CorosyncText.of(command.text());
-    Optional<String> error = corosync.validator().error(text);
+    Optional<String> error = corosync.validator().error(text).map(Message::text);
     Optional<byte[]> local = local();
     if (error.isPresent()) {
       LOG.error(

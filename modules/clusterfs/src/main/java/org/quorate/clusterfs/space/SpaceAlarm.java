@@ -1,11 +1,11 @@
 package org.quorate.clusterfs.space;
 
-import java.util.Locale;
 import java.util.Optional;
 import org.quorate.clusterfs.client.DatabaseSpace;
 import org.quorate.clusterfs.client.DatabaseSpace.Level;
 import org.quorate.clusterfs.sqlite.Reserve;
 import org.quorate.clusterfs.tree.TreeRules;
+import org.quorate.model.Message;
 
 /**
  * Rates free space, and decides what is logged: each level once when it is first reached, and the
@@ -63,7 +63,7 @@ final class SpaceAlarm {
   Optional<String> logEntry(DatabaseSpace space) {
     if (space.level().compareTo(logged) > 0) {
       logged = space.level();
-      return Optional.of(space.warning());
+      return Optional.of(space.warning().text());
     }
     if (space.level() == Level.OK && logged != Level.OK) {
       logged = Level.OK;
@@ -74,31 +74,38 @@ final class SpaceAlarm {
     return Optional.empty();
   }
 
-  private String warning(Level level, long freeBytes, Reserve held) {
-    String subject = "the file system of " + directory;
-    String remedy = " Free up space on it.";
+  private Message warning(Level level, long freeBytes, Reserve held) {
     return switch (level) {
-      case OK -> "";
+      case OK -> Message.EMPTY;
       case LOW ->
-          "%s is low on space: %s free. When it is full, /etc/pve becomes read-only on this node %s.%s"
-              .formatted(
-                  subject,
-                  mebibytes(freeBytes),
-                  noReserve.isEmpty() ? "once the database's reserve is used up" : "at once",
-                  remedy);
+          Message.of(
+              "clusterfs.space.low",
+              "the file system of {directory} is low on space: {free} free. When it is full, /etc/pve becomes read-only on this node {when}. Free up space on it.",
+              directory,
+              mebibytes(freeBytes),
+              noReserve.isEmpty()
+                  ? Message.of(
+                      "clusterfs.space.after-reserve", "once the database's reserve is used up")
+                  : Message.of("clusterfs.space.at-once", "at once"));
       case RESERVE ->
-          "%s is full: the database is using its reserve and can grow by %s before /etc/pve becomes read-only on this node.%s"
-              .formatted(subject, mebibytes(held.pageBytes()), remedy);
+          Message.of(
+              "clusterfs.space.reserve",
+              "the file system of {directory} is full: the database is using its reserve and can grow by {size} before /etc/pve becomes read-only on this node. Free up space on it.",
+              directory,
+              mebibytes(held.pageBytes()));
       case CRITICAL ->
-          "%s is full and the database has %s: /etc/pve is read-only on this node as soon as a write fails.%s"
-              .formatted(
-                  subject,
-                  noReserve.isEmpty() ? "little or no reserve left" : "no reserve",
-                  remedy);
+          Message.of(
+              "clusterfs.space.critical",
+              "the file system of {directory} is full and the database has {reserve}: /etc/pve is read-only on this node as soon as a write fails. Free up space on it.",
+              directory,
+              noReserve.isEmpty()
+                  ? Message.of("clusterfs.space.little-reserve", "little or no reserve left")
+                  : Message.of("clusterfs.space.no-reserve", "no reserve"));
     };
   }
 
-  private static String mebibytes(long bytes) {
-    return String.format(Locale.ROOT, "%.1f MiB", bytes / (double) (1 << 20));
+  private static Message mebibytes(long bytes) {
+    return Message.of(
+        "clusterfs.space.mebibytes", "{n} MiB", Message.decimal(bytes / (double) (1 << 20), 1));
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.clusterfs.Command;
 import org.quorate.clusterfs.CorosyncConfRule;
 import org.quorate.corosync.validation.ConfValidator;
+import org.quorate.model.Message;
 
 class CorosyncConfFileTest {
   @TempDir Path dir;
@@ -226,7 +227,7 @@ class CorosyncConfFileTest {
     String named = text(4).replace("127.0.0.2", "b.example");
     ConfValidator withoutDns =
         conf ->
-            Optional.of("failed to parse node address 'b.example'")
+            Optional.of(Message.verbatim("failed to parse node address 'b.example'"))
                 .filter(_ -> new String(conf, UTF_8).contains("b.example"));
     history.addAll(List.of(named, text(3)));
     assertThat(offer(named, named, withoutDns)).isEqualTo(named);
@@ -238,7 +239,8 @@ class CorosyncConfFileTest {
   void corosyncIsStartedOnceWhenItsRejectedFileBecomesValid() throws IOException {
     Path conf = Files.writeString(dir.resolve("corosync.conf"), text(4));
     AtomicInteger tests = new AtomicInteger();
-    ConfValidator lateDns = _ -> Optional.of("no DNS").filter(_ -> tests.incrementAndGet() <= 2);
+    ConfValidator lateDns =
+        _ -> Optional.of(Message.verbatim("no DNS")).filter(_ -> tests.incrementAndGet() <= 2);
     CorosyncProgram corosync =
         new CorosyncProgram(lateDns, List.of("true"), List.of("true"), () -> 0);
     try (CorosyncConfFile file = new CorosyncConfFile(conf, corosync, repair, () -> {})) {
@@ -256,7 +258,9 @@ class CorosyncConfFileTest {
             offer(
                 text(4),
                 text(4),
-                _ -> Optional.of("no key").filter(_ -> tests.incrementAndGet() <= 2)))
+                _ ->
+                    Optional.of(Message.verbatim("no key"))
+                        .filter(_ -> tests.incrementAndGet() <= 2)))
         .isEqualTo(text(4));
   }
 }

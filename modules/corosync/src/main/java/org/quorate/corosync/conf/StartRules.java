@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 
@@ -33,69 +34,84 @@ public final class StartRules {
   }
 
   /** The first rule that the file violates. */
-  public static Optional<String> violation(CorosyncConf conf) {
+  public static Optional<Message> violation(CorosyncConf conf) {
     try {
       var unused = conf.configVersion(); // Corosync would abort, and leave a dump each time
     } catch (InvalidInput invalid) {
-      return Optional.of(ErrorText.describe(invalid));
+      return Optional.of(ErrorText.message(invalid));
     }
     StartRules rules = new StartRules(conf);
     return rules.quorum().or(rules::device).or(rules::network).or(rules::logging);
   }
 
-  private Optional<String> quorum() {
+  private Optional<Message> quorum() {
     if (!"corosync_votequorum".equals(keys.get("quorum.provider"))) {
-      return Optional.of("quorum.provider must be corosync_votequorum");
+      return Optional.of(
+          Message.of("corosync.rule.provider", "quorum.provider must be corosync_votequorum"));
     }
     return isOn("auto_tie_breaker")
             && isOn("last_man_standing")
             && !isOn("wait_for_all")
             && votes() % 2 == 1
         ? Optional.of(
-            "auto_tie_breaker with last_man_standing needs an even number of votes, or wait_for_all")
+            Message.of(
+                "corosync.rule.tie-breaker",
+                "auto_tie_breaker with last_man_standing needs an even number of votes, or wait_for_all"))
         : Optional.empty();
   }
 
-  private Optional<String> device() {
+  private Optional<Message> device() {
     if (keys.getOrDefault("quorum.device.model", "").isEmpty()) {
       return Optional.empty();
     }
     long expected = number("quorum.expected_votes", 0);
     if (!keys.containsKey("quorum.device.votes") && (expected > 0 || votes() != nodes)) {
       return Optional.of(
-          "quorum.device.votes is required if expected_votes is set or a node does not have exactly 1 vote");
+          Message.of(
+              "corosync.rule.device-votes-required",
+              "quorum.device.votes is required if expected_votes is set or a node does not have exactly 1 vote"));
     }
     if (expected > 0 && expected - number("quorum.device.votes", 0) < 2) {
-      return Optional.of("quorum.device.votes is too high or expected_votes is too low");
+      return Optional.of(
+          Message.of(
+              "corosync.rule.device-votes-too-high",
+              "quorum.device.votes is too high or expected_votes is too low"));
     }
     return WITHOUT_DEVICE.stream()
         .filter(this::isOn)
         .findFirst()
-        .map(option -> "quorum.device is not compatible with " + option);
+        .map(
+            option ->
+                Message.of(
+                    "corosync.rule.device-incompatible",
+                    "quorum.device is not compatible with {option}",
+                    option));
   }
 
-  private Optional<String> network() {
+  private Optional<Message> network() {
     long mtu = number("totem.netmtu", 0);
     if (mtu > 0 && mtu < MTU_MIN) {
-      return Optional.of("totem.netmtu must be at least " + MTU_MIN);
+      return Optional.of(
+          Message.of("corosync.rule.mtu", "totem.netmtu must be at least {min}", MTU_MIN));
     }
     Set<String> seen = new HashSet<>();
     for (Map.Entry<String, String> key : keys.entrySet()) {
       String setting = key.getKey().replaceFirst("^nodelist\\.node\\.\\d+\\.", "");
       String line = setting + ": " + key.getValue();
       if (setting.matches("name|ring\\d_addr") && !seen.add(line)) {
-        return Optional.of("two nodes have '" + Quoted.of(line) + "'");
+        return Optional.of(
+            Message.of("corosync.rule.duplicate", "two nodes have '{line}'", Quoted.of(line)));
       }
     }
     return Optional.empty();
   }
 
   /** The test overrides these two options to read Corosync's reason. */
-  private Optional<String> logging() {
+  private Optional<Message> logging() {
     return Stream.of("logging.to_stderr", "logging.to_syslog")
         .filter(key -> !keys.getOrDefault(key, "no").matches("yes|no"))
         .findFirst()
-        .map(key -> key + " must be yes or no");
+        .map(key -> Message.of("corosync.rule.yes-or-no", "{key} must be yes or no", key));
   }
 
   private long votes() {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.quorate.model.Message;
 
 /** The recent verdicts of a validator. */
 final class CachedVerdicts implements ConfValidator {
@@ -16,7 +17,7 @@ final class CachedVerdicts implements ConfValidator {
   /** A missing key or name may be provided at any time. */
   private static final Duration INVALID = Duration.ofSeconds(30);
 
-  private record Cached(Optional<String> error, long untilNs) {}
+  private record Cached(Optional<Message> error, long untilNs) {}
 
   private final ConfValidator validator;
   private final LongSupplier nanos;
@@ -30,7 +31,7 @@ final class CachedVerdicts implements ConfValidator {
   }
 
   @Override
-  public synchronized Optional<String> error(byte[] conf) throws IOException {
+  public synchronized Optional<Message> error(byte[] conf) throws IOException {
     long now = nanos.getAsLong();
     verdicts.values().removeIf(verdict -> now - verdict.untilNs() >= 0);
     String content = new String(conf, StandardCharsets.ISO_8859_1);
@@ -38,7 +39,7 @@ final class CachedVerdicts implements ConfValidator {
     if (known != null) {
       return known.error();
     }
-    Optional<String> error = validator.error(conf);
+    Optional<Message> error = validator.error(conf);
     verdicts.put(content, new Cached(error, now + (error.isEmpty() ? VALID : INVALID).toNanos()));
     return error;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.quorate.model.Message;
 
 /** Decides whether Corosync can start with a corosync.conf on this host. */
 @FunctionalInterface
@@ -17,7 +18,7 @@ public interface ConfValidator {
    *
    * @throws IOException if there is no verdict
    */
-  Optional<String> error(byte[] conf) throws IOException;
+  Optional<Message> error(byte[] conf) throws IOException;
 
   /** The installed Corosync, which runs for every call. */
   static ConfValidator installed() {

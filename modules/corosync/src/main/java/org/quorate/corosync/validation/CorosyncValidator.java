@@ -12,7 +12,9 @@ import java.util.stream.Collectors;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.StartRules;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.Program;
 
@@ -38,20 +40,20 @@ record CorosyncValidator(List<String> program, Duration limit) implements ConfVa
   private static final String TO_STDERR = "\nlogging {\nto_stderr: yes\nto_syslog: no\n}\n";
 
   @Override
-  public Optional<String> error(byte[] file) throws IOException {
+  public Optional<Message> error(byte[] file) throws IOException {
     // Bytes of other encodings mean nothing to Corosync, but a line must not grow.
     String text = new String(file, StandardCharsets.UTF_8).replace('\ufffd', '?');
     CorosyncConf conf;
     try {
       conf = CorosyncConf.parse(file);
     } catch (InvalidInput syntax) {
-      return test(text).or(() -> Optional.of(ErrorText.describe(syntax)));
+      return test(text).or(() -> Optional.of(ErrorText.message(syntax)));
     }
-    Optional<String> violation = StartRules.violation(conf);
+    Optional<Message> violation = StartRules.violation(conf);
     return violation.isPresent() ? violation : test(text + TO_STDERR);
   }
 
-  private Optional<String> test(String text) throws IOException {
+  private Optional<Message> test(String text) throws IOException {
     List<String> command = new ArrayList<>(program);
     command.addAll(List.of("-f", "-t", "-c", "/dev/stdin"));
     Program.Result result;
@@ -64,7 +66,10 @@ record CorosyncValidator(List<String> program, Duration limit) implements ConfVa
               .outputLimit(ReadLimit.DEFAULT)
               .run(limit);
     } catch (IOException failed) {
-      throw new IOException("cannot test corosync.conf: " + ErrorText.describe(failed), failed);
+      throw new ExplainedIOException(
+          Message.of(
+              "corosync.untested", "cannot test corosync.conf: {cause}", ErrorText.message(failed)),
+          failed);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the test of corosync.conf was interrupted");
@@ -73,12 +78,13 @@ record CorosyncValidator(List<String> program, Duration limit) implements ConfVa
       return Optional.empty();
     }
     if (!REJECTED.contains(result.exitCode())) {
-      throw new IOException("cannot test corosync.conf: " + reason(result));
+      throw new ExplainedIOException(
+          Message.of("corosync.untested", "cannot test corosync.conf: {cause}", reason(result)));
     }
     return Optional.of(reason(result));
   }
 
-  private static String reason(Program.Result result) {
+  private static Message reason(Program.Result result) {
     String said =
         result
             .output()
@@ -91,7 +97,8 @@ record CorosyncValidator(List<String> program, Duration limit) implements ConfVa
             .map(line -> line.strip().replaceFirst("\\.$", ""))
             .collect(Collectors.joining(", "));
     return said.isEmpty()
-        ? "'corosync -t' exited with code " + result.exitCode()
-        : said.substring(0, Math.min(said.length(), REASON_MAX));
+        ? Message.of(
+            "corosync.test-failed", "'corosync -t' exited with code {exitCode}", result.exitCode())
+        : Message.verbatim(said.substring(0, Math.min(said.length(), REASON_MAX)));
   }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.corosync.conf.InvalidConf;
 import org.quorate.corosync.conf.StartRules;
+import org.quorate.model.Message;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -51,7 +52,7 @@ class CorosyncValidatorTest {
       """;
 
   private static Optional<String> error(String text) throws IOException {
-    return ConfValidator.installed().error(text.getBytes(UTF_8));
+    return ConfValidator.installed().error(text.getBytes(UTF_8)).map(Message::text);
   }
 
   @Test
@@ -119,14 +120,14 @@ class CorosyncValidatorTest {
   @Test
   void aCachedVerdictExpires() throws IOException {
     AtomicLong now = new AtomicLong();
-    ConfValidator changing = _ -> Optional.of("at " + now);
+    ConfValidator changing = _ -> Optional.of(Message.verbatim("at " + now));
     ConfValidator cached = changing.cached(now::get);
-    assertThat(cached.error(new byte[1])).contains("at 0");
+    assertThat(cached.error(new byte[1])).contains(Message.verbatim("at 0"));
     now.set(1);
-    assertThat(cached.error(new byte[1])).contains("at 0");
-    assertThat(cached.error(new byte[2])).contains("at 1");
+    assertThat(cached.error(new byte[1])).contains(Message.verbatim("at 0"));
+    assertThat(cached.error(new byte[2])).contains(Message.verbatim("at 1"));
     now.set(Duration.ofMinutes(1).toNanos());
-    assertThat(cached.error(new byte[1])).contains("at " + now);
+    assertThat(cached.error(new byte[1])).contains(Message.verbatim("at " + now));
   }
 
   @Test

@@ -37,7 +37,7 @@ public record AppliedCheck(ClusterFacts cluster) {
   }
 
   private static Finding finding(NodeName node, Drift drift) {
-    String detail = drift.detail();
+    String detail = drift.detail().text();
     Message copy =
         Message.of(
             "remedy.applied.copy",
@@ -50,7 +50,7 @@ public record AppliedCheck(ClusterFacts cluster) {
                   "finding.applied.invalid",
                   "/etc/pve/corosync.conf is not applied, because Corosync could not start with it on node {node}: {reason}",
                   node,
-                  Message.verbatim(detail)),
+                  drift.detail()),
               Message.of(
                   "remedy.applied.invalid",
                   "Correct the file, and increment its config_version. See 'quorate history corosync.conf --diff'."));
@@ -80,7 +80,7 @@ public record AppliedCheck(ClusterFacts cluster) {
                       "finding.applied.copy.invalid",
                       "node {node} cannot rejoin the cluster with its /etc/corosync/corosync.conf after a restart: {reason}",
                       node,
-                      Message.verbatim(detail)),
+                      drift.detail()),
                   copy)
               .about(Finding.NODE, node);
       case LOCAL_DIFFERS ->
@@ -100,7 +100,7 @@ public record AppliedCheck(ClusterFacts cluster) {
                       "finding.applied.not-loaded",
                       "Corosync on node {node} runs with other settings than its corosync.conf: {settings}",
                       node,
-                      Message.verbatim(detail)),
+                      drift.detail()),
                   Message.of(
                       "remedy.applied.not-loaded",
                       "Run 'corosync-cfgtool -R'. If the difference remains, undo the change or restart Corosync. See 'journalctl -u corosync' on that node."))
@@ -113,7 +113,7 @@ public record AppliedCheck(ClusterFacts cluster) {
                       "finding.applied.untested",
                       "node {node} cannot apply changes of corosync.conf: {reason}",
                       node,
-                      Message.verbatim(detail)),
+                      drift.detail()),
                   Message.of("remedy.applied.untested", "Run 'corosync -t' on that node."))
               .about(Finding.NODE, node);
       case NETWORK ->

@@ -88,7 +88,7 @@ public record LinkCheck(ClusterFacts cluster) {
             : Message.of(
                 "health.links.ok", "{count} {count|link|links} connect all nodes", links.size());
     List<Message> parts = new ArrayList<>(List.of(summary));
-    advice.proposals(cluster.nodes()).forEach(proposal -> parts.add(Message.verbatim(proposal)));
+    advice.proposals(cluster.nodes()).forEach(parts::add);
     return CheckOutcome.of(Message.joined("; ", parts), findings).without(cluster.except(checked));
   }
 

@@ -147,7 +147,8 @@ public record StorageChecks(ClusterFacts cluster) {
                 node);
     Message remedy =
         database
-            .map(space -> Message.verbatim(Words.sentence(space.warning())))
+            .map(DatabaseSpace::warning)
+            .map(why -> new Message(why.code(), why.arguments(), Words.sentence(why.text())))
             .orElse(
                 Message.of(
                     "remedy.space.system",

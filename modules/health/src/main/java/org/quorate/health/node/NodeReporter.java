@@ -139,7 +139,7 @@ public final class NodeReporter {
             value(drift, nodes),
             value(refusal, nodes),
             value(interfaces, nodes));
-    byte[] bytes = CompressedJson.bytes(report);
+    byte[] bytes = CompressedJson.codedBytes(report);
     publisher.publish(
         NodeReport.KEY,
         bytes.length <= CompressedJson.MAX_BYTES

@@ -761,7 +761,9 @@ class ChecksTest {
     cluster.publish(
         2,
         DatabaseSpace.STATUS_KEY,
-        new DatabaseSpace(level, 0, 100, 0, 0, "", "free some space").json().toString());
+        new DatabaseSpace(level, 0, 100, 0, 0, "", Message.verbatim("free some space"))
+            .json()
+            .toString());
   }
 
   @Test
