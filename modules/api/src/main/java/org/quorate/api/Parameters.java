@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 
 /** A method's schema: which parameters it takes, of what type, and which need which. */
 public final class Parameters {
@@ -131,7 +132,7 @@ public final class Parameters {
      * Declares unsupported parameters that cannot be ignored without danger to data or access. They
      * are refused with the reason unless they are empty or off.
      */
-    public Builder notHere(String reason, String... names) {
+    public Builder notHere(Message reason, String... names) {
       for (String name : names) {
         optional(name, new Type.NotHere(reason), "Not supported: " + reason);
       }

@@ -17,8 +17,8 @@ public sealed interface Type {
   Type STRING = new Text(0, 1 << 16, null, false);
   Type BOOLEAN = new Bool();
   Type NUMBER = new Real();
-  Type NODE = new Name("node name", NodeName::new);
-  Type STORAGE = new Name("storage ID", StorageId::new);
+  Type NODE = new Name(Message.of("parameter.format.node", "node name"), NodeName::new);
+  Type STORAGE = new Name(Message.of("parameter.format.storage", "storage ID"), StorageId::new);
   Type VMID = new Whole(100, 999_999_999);
 
   /** Several values: repeated keys, a JSON array, or text separated by {@code , ; } or space. */
@@ -198,7 +198,7 @@ public sealed interface Type {
   }
 
   /** An identifier that validates itself on construction. */
-  record Name(String what, Check check) implements Type {
+  record Name(Message what, Check check) implements Type {
     /** Builds the identity or throws {@link InvalidInput}. */
     @FunctionalInterface
     public interface Check {
@@ -234,7 +234,7 @@ public sealed interface Type {
    * A parameter that Quorate does not support and cannot safely ignore. It may be empty or off, and
    * is not passed to the method.
    */
-  record NotHere(String reason) implements Type {
+  record NotHere(Message reason) implements Type {
     @Override
     public String schema() {
       return "string";
@@ -242,9 +242,7 @@ public sealed interface Type {
 
     @Override
     public Optional<Message> refusal(String value) {
-      return value.isBlank() || Flag.isOff(value)
-          ? Optional.empty()
-          : Optional.of(Message.verbatim(reason));
+      return value.isBlank() || Flag.isOff(value) ? Optional.empty() : Optional.of(reason);
     }
 
     @Override

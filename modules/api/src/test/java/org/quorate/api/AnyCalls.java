@@ -243,7 +243,7 @@ public final class AnyCalls {
       case Type.Whole(long min, long max) ->
           Long.toString(any(List.of(min, max, Math.clamp(100, min, max))));
       case Type.Bool() -> any(List.of("0", "1", "yes", "off"));
-      case Type.NotHere(String reason) -> any(List.of("", "0"));
+      case Type.NotHere _ -> any(List.of("", "0"));
       case Type.Items() -> any(PLAIN) + "," + any(PLAIN);
       case Type other -> {
         List<String> fitting = PLAIN.stream().filter(v -> other.refusal(v).isEmpty()).toList();

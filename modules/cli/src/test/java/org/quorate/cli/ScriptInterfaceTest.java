@@ -19,6 +19,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -32,7 +33,7 @@ class ScriptInterfaceTest {
           .optional("password", Type.STRING, "")
           .optional("storage", Type.STRING, "")
           .optional("onboot", Type.BOOLEAN, "")
-          .optional("store", new Type.NotHere("there is none"), "")
+          .optional("store", new Type.NotHere(Message.verbatim("there is none")), "")
           .optional("agent", Type.STRING, "")
           .optional("cores", Type.integer(1, 8), "")
           .build();

@@ -68,7 +68,11 @@ public final class BackupMethods implements MethodSet {
                     Parameters.builder()
                         .optional(
                             "job-id", Type.text(100), "ID of the backup job that started this run")
-                        .notHere("back up to a storage and copy the file from there", "stdout"))
+                        .notHere(
+                            Message.of(
+                                "unsupported.backup-stdout",
+                                "back up to a storage and copy the file from there"),
+                            "stdout"))
                 .build(),
             rights.run(),
             this::save),

@@ -69,7 +69,11 @@ public record CloneMethods<C extends EditableConfig<C>>(
             "Convert the " + guest + " to a template, which can be cloned but not started.",
             isVm()
                 ? Parameters.builder()
-                    .notHere("all disks of the VM are converted together", "disk")
+                    .notHere(
+                        Message.of(
+                            "unsupported.template-disk",
+                            "all disks of the VM are converted together"),
+                        "disk")
                     .build()
                 : Parameters.none(),
             Permission.on("/vms/{vmid}", "VM.Allocate"),

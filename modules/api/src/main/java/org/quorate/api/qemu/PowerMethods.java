@@ -16,14 +16,17 @@ import org.quorate.api.guests.ObstacleAnswer;
 import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.Message;
 import org.quorate.operations.tasks.TaskBody;
 
 /** Declares a VM's power operations. */
 final class PowerMethods {
 
   private static final Type SECONDS = Type.integer(0, 86_400);
-  private static final String BETWEEN_NODES =
-      "incoming migrations use a separate API: use 'migrate'";
+  private static final Message BETWEEN_NODES =
+      Message.of(
+          "unsupported.incoming-migration",
+          "incoming migrations use a separate API: use 'migrate'");
   private static final String KEPT = "a VM's volumes always stay active";
   private static final Permission POWER = Permission.on(GuestRights.VM, "VM.PowerMgmt");
   private static final String MACHINE = "machine";
@@ -64,11 +67,11 @@ final class PowerMethods {
                     Type.text(1000),
                     "Override QEMU's -cpu argument for this start; root@pam only")
                 .noEffect(TIMEOUT, SECONDS, OWN_LIMIT)
-                .noEffect("migration_network", Type.STRING, BETWEEN_NODES)
-                .noEffect("migration_type", Type.STRING, "secure", BETWEEN_NODES)
-                .noEffect("nets-host-mtu", Type.STRING, BETWEEN_NODES)
-                .noEffect("targetstorage", Type.STRING, BETWEEN_NODES)
-                .noEffect("with-conntrack-state", Type.BOOLEAN, BETWEEN_NODES)
+                .noEffect("migration_network", Type.STRING, BETWEEN_NODES.text())
+                .noEffect("migration_type", Type.STRING, "secure", BETWEEN_NODES.text())
+                .noEffect("nets-host-mtu", Type.STRING, BETWEEN_NODES.text())
+                .noEffect("targetstorage", Type.STRING, BETWEEN_NODES.text())
+                .noEffect("with-conntrack-state", Type.BOOLEAN, BETWEEN_NODES.text())
                 .notHere(BETWEEN_NODES, "migratedfrom", "stateuri"),
             POWER.and(
                 Permission.rootParameters("skiplock", "ha", FORCE_CPU, "recovered"),

@@ -196,7 +196,7 @@ public final class OpenApi {
       }
       case Type.OneOf(List<String> values) -> out.put("enum", values);
       case Type.Items() -> out.put("items", Map.of("type", "string"));
-      case Type.Name(String what, var check) -> out.put("format", what.replace(' ', '-'));
+      case Type.Name(var what, var check) -> out.put("format", what.text().replace(' ', '-'));
       case Type.Real real -> {}
       case Type.Bool flag -> {}
       case Type.NotHere refused -> out.put("deprecated", true);

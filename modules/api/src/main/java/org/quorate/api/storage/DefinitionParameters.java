@@ -2,6 +2,7 @@ package org.quorate.api.storage;
 
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
+import org.quorate.model.Message;
 
 /** The options of a storage in storage.cfg, as parameters. */
 final class DefinitionParameters {
@@ -10,9 +11,14 @@ final class DefinitionParameters {
   private static final Type SERVER = Type.matching("[A-Za-z0-9_][A-Za-z0-9_.:-]{0,252}");
   private static final Type PATH = Type.matching("/[^\\p{Cntrl}]{0,511}");
 
-  private static final String SAN = "to use ZFS on a remote server, add a storage of type iscsi";
-  private static final String BACKUP_SERVER =
-      "store backups on a storage that the nodes mount, such as nfs or cifs";
+  private static final Message SAN =
+      Message.of(
+          "unsupported.zfs-over-iscsi",
+          "to use ZFS on a remote server, add a storage of type iscsi");
+  private static final Message BACKUP_SERVER =
+      Message.of(
+          "unsupported.backup-server-option",
+          "store backups on a storage that the nodes mount, such as nfs or cifs");
 
   private DefinitionParameters() {}
 

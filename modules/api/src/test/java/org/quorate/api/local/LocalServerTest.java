@@ -130,7 +130,8 @@ class LocalServerTest {
     assertThat(receive(Kind.ANSWER)).isEqualTo("{\"status\":200,\"data\":\"root@pam3\"}");
     send(Kind.CALL, "{\"method\":\"GET\",\"path\":\"/echo\"}");
     assertThat(receive(Kind.ANSWER))
-        .contains("\"status\":400", "\"n\":\"property is missing and it is not optional\"");
+        .contains("\"status\":400", "\"n\":\"property is missing and it is not optional\"")
+        .contains("\"errors-coded\"", "\"code\":\"parameter.required\"");
     send(Kind.CALL, "[]");
     assertThat(receive(Kind.ANSWER)).contains("\"status\":400");
   }

@@ -27,6 +27,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.readback.ConfiguredNode;
 import org.quorate.api.schema.Coverage;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /** Parameters without effect, and parameters at their default value, in every method. */
@@ -115,7 +116,7 @@ class ParameterRulesTest {
     Set<String> refused = new TreeSet<>();
     for (Method method : cluster.methods) {
       for (Parameters.Declared one : method.parameters().declared()) {
-        if (one.type() instanceof Type.NotHere(String reason)) {
+        if (one.type() instanceof Type.NotHere(Message(_, _, String reason))) {
           refused.add(one.name());
           assertThatThrownBy(() -> send(method, one.name(), "1"))
               .isInstanceOfSatisfying(

@@ -4,6 +4,7 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.local.CommandSession;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -35,7 +36,8 @@ public final class Unsupported {
 
   /** A hidden option that is refused with the reason, unless it is empty or off. */
   public static OptionSpec option(String name, String reason) {
-    return Options.option(name, new Type.NotHere(reason), "Not supported: " + reason);
+    return Options.option(
+        name, new Type.NotHere(Message.verbatim(reason)), "Not supported: " + reason);
   }
 
   /** Reports an option that was given, and is safe to ignore. */

@@ -14,15 +14,19 @@ final class InterfaceParameters {
 
   private static final Type NAMES = Type.matching("([A-Za-z][A-Za-z0-9_.-]{0,14}([ ,;]+|$))*");
 
-  private static final Type FOUR = address("IPv4 address", false);
+  private static final Type FOUR =
+      address(Message.of("parameter.format.ipv4-address", "IPv4 address"), false);
 
-  private static final Type SIX = address("IPv6 address", true);
+  private static final Type SIX =
+      address(Message.of("parameter.format.ipv6-address", "IPv6 address"), true);
 
   private InterfaceParameters() {}
 
   static Parameters.Builder declare(Parameters.Builder to) {
     return to.notHere(
-            "only Linux bridges are supported: use bridge_ports, slaves and vlan-id",
+            Message.of(
+                "unsupported.open-vswitch",
+                "only Linux bridges are supported: use bridge_ports, slaves and vlan-id"),
             "ovs_bonds",
             "ovs_bridge",
             "ovs_options",
@@ -34,14 +38,14 @@ final class InterfaceParameters {
             "Interface type")
         .optional(
             "cidr",
-            network("IPv4 network", false),
+            network(Message.of("parameter.format.ipv4-network", "IPv4 network"), false),
             "IPv4 address in CIDR notation, such as 192.0.2.10/24")
         .optional("address", FOUR, "IPv4 address; requires netmask")
         .optional("netmask", Type.matching("[0-9]{1,2}|([0-9]{1,3}\\.){3}[0-9]{1,3}"), "As 24")
         .optional("gateway", FOUR, "Default gateway")
         .optional(
             "cidr6",
-            network("IPv6 network", true),
+            network(Message.of("parameter.format.ipv6-network", "IPv6 network"), true),
             "IPv6 address in CIDR notation, such as 2001:db8::10/64")
         .optional("address6", SIX, "IPv6 address; requires netmask6")
         .optional("netmask6", Type.integer(0, 128), "As 64")
@@ -75,11 +79,11 @@ final class InterfaceParameters {
         .optional("comments6", Type.text(4096), "Comment for the IPv6 configuration");
   }
 
-  private static Type address(String what, boolean six) {
+  private static Type address(Message what, boolean six) {
     return new Type.Name(what, text -> checked(text, six));
   }
 
-  private static Type network(String what, boolean six) {
+  private static Type network(Message what, boolean six) {
     return new Type.Name(
         what,
         text -> {
