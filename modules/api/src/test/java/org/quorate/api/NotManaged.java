@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.quorate.ha.manage.commands.HaGoal;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -27,7 +28,7 @@ public final class NotManaged implements HaRequests {
   }
 
   @Override
-  public Optional<String> obstacle(ServiceId sid) {
+  public Optional<Message> obstacle(ServiceId sid) {
     return Optional.empty();
   }
 

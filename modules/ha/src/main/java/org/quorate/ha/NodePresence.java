@@ -1,26 +1,28 @@
 package org.quorate.ha;
 
+import org.quorate.model.Message;
+
 /** How far a node takes part in the cluster. */
 public enum NodePresence {
-  ONLINE("is online"),
+  ONLINE,
 
   /** It cannot be given work, but is still a member of Corosync, so nobody powers it off. */
-  WITHOUT_CLUSTERFS("is up, but its quorate-clusterfs does not respond"),
+  WITHOUT_CLUSTERFS,
 
-  OFFLINE("is offline");
-
-  private final String phrase;
-
-  NodePresence(String phrase) {
-    this.phrase = phrase;
-  }
+  OFFLINE;
 
   public static NodePresence of(boolean online) {
     return online ? ONLINE : OFFLINE;
   }
 
   /** A phrase whose subject is the node. */
-  public String phrase() {
-    return phrase;
+  public Message phrase() {
+    return switch (this) {
+      case ONLINE -> Message.of("placement.online", "is online");
+      case WITHOUT_CLUSTERFS ->
+          Message.of(
+              "placement.without-clusterfs", "is up, but its quorate-clusterfs does not respond");
+      case OFFLINE -> Message.of("placement.offline", "is offline");
+    };
   }
 }

@@ -42,7 +42,7 @@ class PriorityForecastTest {
         .contains("1 expendable guest is down until there is room")
         .doesNotContain("stabilize", "not on", "recovered", "overcommit");
     assertThat(cluster.forecast("node2")).contains("it is expendable and waits for memory");
-    assertThat(Capacity.of(cluster.situation(), 2).sentence())
+    assertThat(Capacity.of(cluster.situation(), 2).sentence().text())
         .startsWith(
             "the cluster tolerates 1 node failure; expendable guests may be shut down or stay down: vm:102; without");
 
@@ -80,7 +80,7 @@ class PriorityForecastTest {
         .contains(
             "1 HA guest may fail to start for lack of memory", "HA still tries to start vm:103")
         .doesNotContain("recovered", "no HA guest has to");
-    assertThat(Capacity.of(cluster.situation(), 1).sentence())
+    assertThat(Capacity.of(cluster.situation(), 1).sentence().text())
         .contains("cannot tolerate", "vm:103 may fail to start");
     cluster.fail("node3");
     cluster.settle();

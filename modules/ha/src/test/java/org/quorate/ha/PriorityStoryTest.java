@@ -16,6 +16,7 @@ import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /** Which guests run when node3 fails and memory is short. */
@@ -47,6 +48,7 @@ class PriorityStoryTest {
     assertThat(stage.status.masterNode()).isEqualTo(node("node2"));
     assertThat(cluster.down()).containsExactly("ct:200");
     assertThat(Displacement.whyDown(stage.status, sid("ct:200")))
+        .map(Message::text)
         .contains("was shut down to make room for vm:100");
 
     returnNode3();
@@ -112,7 +114,9 @@ class PriorityStoryTest {
         .expendable("vm:101", 3, 4, 2);
     failNode3();
     assertThat(cluster.down()).containsExactly("vm:100");
-    assertThat(Displacement.whyDown(stage.status, sid("vm:100"))).contains("waits for memory");
+    assertThat(Displacement.whyDown(stage.status, sid("vm:100")))
+        .map(Message::text)
+        .contains("waits for memory");
   }
 
   @Test

@@ -7,6 +7,7 @@ import org.quorate.guest.bulk.action.HaControl;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.host.system.HaAbsence;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -23,7 +24,7 @@ public record HaBulkControl(HaRequests ha, BooleanSupplier absent) implements Ha
 
   @Override
   public Optional<String> startObstacle(ServiceId sid) throws IOException {
-    return ha.obstacle(sid);
+    return ha.obstacle(sid).map(Message::text);
   }
 
   @Override
@@ -49,6 +50,6 @@ public record HaBulkControl(HaRequests ha, BooleanSupplier absent) implements Ha
   @Override
   public Optional<ImpairedTarget> impairment(ServiceId sid, NodeName target) throws IOException {
     return ha.objection(sid, target)
-        .map(one -> new ImpairedTarget(one.text(), one.barred(), one.avoided()));
+        .map(one -> new ImpairedTarget(one.text().text(), one.barred(), one.avoided()));
   }
 }

@@ -62,9 +62,9 @@ public record GuestMigrateMethods(
           task,
           log -> {
             if (role == HaRole.NONE) {
-              ha.warning(target).ifPresent(log::warn);
+              ha.warning(target).map(Message::text).ifPresent(log::warn);
               ha.objection(store.type().service(vmid), target)
-                  .ifPresent(objection -> log.warn(objection.warning()));
+                  .ifPresent(objection -> log.warn(objection.warning().text()));
             }
             migration.run(log);
           });

@@ -3,8 +3,6 @@ package org.quorate.api.ha;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Answering;
@@ -16,12 +14,13 @@ import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.ha.manage.commands.CrmCommands;
+import org.quorate.ha.manage.commands.HaMoveResult;
 import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.ha.status.Disarm;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
-import org.quorate.model.json.JsonData;
 
 /**
  * Commands for the master: migrations, stops, maintenance, disarming. They are queued, not awaited.
@@ -55,13 +54,13 @@ public final class CrmCommandMethods implements MethodSet {
             "/resources/{sid}/migrate",
             "Live-migrate a guest to another node.",
             motion(),
-            call -> move(call, "migrate")),
+            Answering.with(HaMoveResult.class, call -> move(call, "migrate"))),
         HaMethod.write(
             Verb.POST,
             "/resources/{sid}/relocate",
             "Stop a guest and start it on another node.",
             motion(),
-            call -> move(call, "relocate")),
+            Answering.with(HaMoveResult.class, call -> move(call, "relocate"))),
         HaMethod.write(
             Verb.POST,
             HaMethod.OWN + "/stop/{sid}",
@@ -90,7 +89,7 @@ public final class CrmCommandMethods implements MethodSet {
                     Type.BOOLEAN,
                     "Proceed even if Ceph cannot tolerate the node's downtime")
                 .build(),
-            this::maintenance),
+            Answering.with(MaintenanceResult.class, this::maintenance)),
         HaMethod.write(
             Verb.POST,
             "/status/disarm-ha",
@@ -119,12 +118,12 @@ public final class CrmCommandMethods implements MethodSet {
     return Parameters.builder().required("node", Type.NODE, "Target node").build();
   }
 
-  private Map<String, Object> move(Call call, String how) throws IOException {
+  private HaMoveResult move(Call call, String how) throws IOException {
     ServiceId sid = commands.resolve(call.path("sid"));
     NodeName target = new NodeName(call.string("node"));
-    Map<String, Object> answer = commands.order(sid, how, target).data();
-    commands.objection(sid, target).ifPresent(one -> answer.put("warning", one.warning()));
-    return answer;
+    return commands
+        .order(sid, how, target)
+        .result(commands.objection(sid, target).map(LiveImpairments.Objection::warning));
   }
 
   private @Nullable Object stop(Call call) throws IOException {
@@ -135,6 +134,9 @@ public final class CrmCommandMethods implements MethodSet {
   /** {@code cephObstacle} is empty if Ceph can do without the node. */
   record MaintenancePreview(List<Evacuation.RemainingGuest> guests, Message cephObstacle) {}
 
+  /** The guests that HA will not migrate. Without any, the answer is null. */
+  public record MaintenanceResult(NodeName node, List<Evacuation.RemainingGuest> staying) {}
+
   private MaintenancePreview preview(Call call) throws IOException {
     NodeName node = new NodeName(call.path("node"));
     return new MaintenancePreview(
@@ -142,7 +144,7 @@ public final class CrmCommandMethods implements MethodSet {
         disks.obstacle(node).orElse(Message.EMPTY));
   }
 
-  private @Nullable Object maintenance(Call call) throws IOException {
+  private @Nullable MaintenanceResult maintenance(Call call) throws IOException {
     NodeName node = new NodeName(call.path("node"));
     boolean enable = call.string("action").equals("enable");
     if (enable && !call.flag("force", false)) {
@@ -151,22 +153,17 @@ public final class CrmCommandMethods implements MethodSet {
           .ifPresent(
               why -> {
                 throw ApiException.failed(
-                    "Ceph cannot tolerate the downtime of node '"
-                        + node
-                        + "' now, and guest I/O would block: "
-                        + why
-                        + ". See 'pveceph health', or use --force 1 to enter maintenance mode anyway");
+                    Message.of(
+                        "ha.ceph-needs-node",
+                        "Ceph cannot tolerate the downtime of node '{node}' now, and guest I/O would block: {why}. See 'pveceph health', or use --force 1 to enter maintenance mode anyway",
+                        node,
+                        why));
               });
     }
     List<Evacuation.Guest> staying = commands.maintenance(node, enable);
     return staying.isEmpty()
         ? null
-        : Map.of(
-            "node",
-            node.value(),
-            "staying",
-            Objects.requireNonNull(
-                JsonData.of(staying.stream().map(Evacuation.Guest::data).toList())));
+        : new MaintenanceResult(node, staying.stream().map(Evacuation.Guest::data).toList());
   }
 
   private @Nullable Object disarm(Call call) throws IOException {

@@ -8,7 +8,6 @@ import java.util.function.BiConsumer;
 import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Call;
-import org.quorate.api.Handler;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
@@ -18,11 +17,14 @@ import org.quorate.api.Verb;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.corosync.quorum.VoteQuorum;
 import org.quorate.ha.fencing.device.FenceControl;
+import org.quorate.ha.manage.fence.FenceConfirmation;
 import org.quorate.ha.manage.fence.FenceDeviceReports;
 import org.quorate.ha.manage.fence.FenceSwitchReading;
 import org.quorate.ha.manage.fence.FenceSwitchRow;
 import org.quorate.ha.manage.fence.PowerCommands;
+import org.quorate.ha.manage.fence.PowerResult;
 import org.quorate.ha.watchdog.DrillRequests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -57,8 +59,8 @@ public final class FencingMethods implements MethodSet {
   }
 
   @FunctionalInterface
-  private interface Action {
-    Object on(NodeName node, Call call) throws IOException, InterruptedException;
+  private interface Action<T> {
+    T on(NodeName node, Call call) throws IOException, InterruptedException;
   }
 
   private final ClusterView cluster;
@@ -99,7 +101,7 @@ public final class FencingMethods implements MethodSet {
             "Query a node's power state through its fence devices.",
             Parameters.none(),
             CONSOLE,
-            Answering.withRowsOf(
+            Answering.withList(
                 FenceSwitchReading.class, handler((node, call) -> reports.status(node)))),
         new Method(
             Verb.POST,
@@ -107,20 +109,33 @@ public final class FencingMethods implements MethodSet {
             "Verify a node's fence devices and record the result, without changing the power state.",
             Parameters.none(),
             CONSOLE,
-            Answering.withRowsOf(
+            Answering.withList(
                 FenceSwitchReading.class, handler((node, call) -> reports.test(node)))),
-        audited("on", "Power on a node.", Parameters.none(), POWER, (node, call) -> power.on(node)),
         audited(
-            "off", "Power off a node immediately, without a shutdown.", FORCE, POWER, this::off),
-        audited("cycle", "Power-cycle a node.", FORCE, POWER, this::cycle),
+            "on",
+            PowerResult.class,
+            "Power on a node.",
+            Parameters.none(),
+            POWER,
+            (node, call) -> power.on(node)),
+        audited(
+            "off",
+            PowerResult.class,
+            "Power off a node immediately, without a shutdown.",
+            FORCE,
+            POWER,
+            this::off),
+        audited("cycle", PowerResult.class, "Power-cycle a node.", FORCE, POWER, this::cycle),
         audited(
             "confirm",
+            FenceConfirmation.class,
             "Confirm that a failed node is powered off, so that its guests are recovered.",
             Parameters.none(),
             POWER,
             (node, call) -> power.confirm(node, call.user())),
         audited(
             "drill",
+            PowerResult.class,
             "Trigger the fence device or the watchdog of a node without guests, and measure how"
                 + " long fencing takes.",
             Parameters.builder()
@@ -134,15 +149,15 @@ public final class FencingMethods implements MethodSet {
             this::drill));
   }
 
-  private Object off(NodeName node, Call call) throws IOException, InterruptedException {
+  private PowerResult off(NodeName node, Call call) throws IOException, InterruptedException {
     return power.off(node, call.user(), call.flag("force", false));
   }
 
-  private Object cycle(NodeName node, Call call) throws IOException, InterruptedException {
+  private PowerResult cycle(NodeName node, Call call) throws IOException, InterruptedException {
     return power.cycle(node, call.user(), call.flag("force", false));
   }
 
-  private Object drill(NodeName node, Call call) throws IOException, InterruptedException {
+  private PowerResult drill(NodeName node, Call call) throws IOException, InterruptedException {
     return power.drill(
         node,
         call.user(),
@@ -160,15 +175,20 @@ public final class FencingMethods implements MethodSet {
   }
 
   /** The request is logged before it is carried out: afterwards there may be no quorum. */
-  private Method audited(
-      String name, String description, Parameters parameters, Permission rule, Action action) {
-    Action logged =
+  private <T> Method audited(
+      String name,
+      Class<T> type,
+      String description,
+      Parameters parameters,
+      Permission rule,
+      Action<T> action) {
+    Action<T> logged =
         (node, call) -> {
           String what =
               "fence " + name + " " + node + (call.all().isEmpty() ? "" : " " + call.all());
           auditLog.accept(call.user(), what + ": requested");
           try {
-            Object answer = action.on(node, call);
+            T answer = action.on(node, call);
             auditLog.accept(call.user(), what + ": OK");
             return answer;
           } catch (IOException | ApiException | Refused failed) {
@@ -177,10 +197,15 @@ public final class FencingMethods implements MethodSet {
           }
         };
     return new Method(
-        Verb.POST, ROOT + "/{node}/" + name, description, parameters, rule, handler(logged));
+        Verb.POST,
+        ROOT + "/{node}/" + name,
+        description,
+        parameters,
+        rule,
+        Answering.with(type, handler(logged)));
   }
 
-  private Handler handler(Action action) {
+  private <T> Answering.Source<T> handler(Action<T> action) {
     return call -> {
       NodeName node = known(call.node());
       try {
@@ -190,7 +215,10 @@ public final class FencingMethods implements MethodSet {
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
         throw ApiException.failed(
-            "the fencing command was interrupted: see 'quorate fence status " + node + "'");
+            Message.of(
+                "fence.interrupted",
+                "the fencing command was interrupted: see 'quorate fence status {node}'",
+                node));
       }
     };
   }
@@ -203,7 +231,8 @@ public final class FencingMethods implements MethodSet {
 
   private NodeName known(NodeName node) {
     if (cluster.info().node(node).isEmpty()) {
-      throw ApiException.failed("node '" + node + "' is not in this cluster");
+      throw ApiException.failed(
+          Message.of("ha.unknown-node", "node '{node}' is not in this cluster", node));
     }
     return node;
   }

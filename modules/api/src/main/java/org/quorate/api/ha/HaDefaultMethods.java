@@ -35,16 +35,16 @@ public record HaDefaultMethods(HaResources resources, ClusterView cluster, Insta
   /**
    * @param enable the cluster's setting, 0 or 1
    */
-  record HaDefaultListing(
+  public record HaDefaultListing(
       int enable, List<HaDefaultPoolRow> pools, List<HaDefaultGuestRow> guests) {}
 
   /**
    * @param problem why the setting has no effect; empty if it has
    */
-  record HaDefaultPoolRow(String pool, int enable, String problem) {}
+  public record HaDefaultPoolRow(String pool, int enable, Message problem) {}
 
   /** As {@link Standing}. */
-  record HaDefaultGuestRow(String sid, String node, String state, String reason) {}
+  public record HaDefaultGuestRow(String sid, String node, String state, Message reason) {}
 
   @Override
   public List<Method> methods() {
@@ -90,7 +90,9 @@ public record HaDefaultMethods(HaResources resources, ClusterView cluster, Insta
                     new HaDefaultPoolRow(
                         pool,
                         file.covers(Optional.of(pool)) ? 1 : 0,
-                        users.pool(pool).isPresent() ? "" : "the pool does not exist"))
+                        users.pool(pool).isPresent()
+                            ? Message.EMPTY
+                            : Message.of("enrolment.pool-missing", "the pool does not exist")))
             .toList(),
         survey().of(resources.files().homes()).stream()
             .map(
@@ -121,7 +123,7 @@ public record HaDefaultMethods(HaResources resources, ClusterView cluster, Insta
                         : Message.of(
                             "why.not-enrolled",
                             "HA by default has not added it: {why}",
-                            Message.verbatim(guest.reason())));
+                            guest.reason()));
   }
 
   private EnrolmentSurvey survey() throws IOException {
@@ -141,12 +143,19 @@ public record HaDefaultMethods(HaResources resources, ClusterView cluster, Insta
     Optional<String> pool = Optional.ofNullable(call.all().get("pool"));
     boolean inherit = call.string("action").equals("inherit");
     if (inherit && pool.isEmpty()) {
-      throw Refused.parameter("pool", "only a pool can inherit: name one, or use 'disable'");
+      throw Refused.parameter(
+          "pool",
+          Message.of(
+              "enrolment.inherit-needs-pool",
+              "only a pool can inherit: name one, or use 'disable'"));
     }
     if (pool.isPresent()
         && users().pool(pool.get()).isEmpty()
         && !(inherit && DefaultsFile.read(resources.files()).pools().contains(pool.get()))) {
-      throw Refused.parameter("pool", "pool '" + Quoted.of(pool.get()) + "' does not exist");
+      throw Refused.parameter(
+          "pool",
+          Message.of(
+              "enrolment.unknown-pool", "pool '{pool}' does not exist", Quoted.of(pool.get())));
     }
     resources
         .defaults()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -12,6 +13,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.ha.manage.config.HaGroupRow;
 import org.quorate.ha.manage.config.HaGroups;
 import org.quorate.ha.manage.config.HaResources;
 
@@ -37,10 +39,13 @@ public final class HaGroupMethods implements MethodSet {
             GROUPS,
             "List the HA groups that have not been migrated to rules.",
             Parameters.none(),
-            call -> groups.list()),
+            Answering.withList(HaGroupRow.class, call -> groups.list())),
         HaMethod.write(Verb.POST, GROUPS, "Create an HA group of nodes.", creation(), this::create),
         HaMethod.read(
-            GROUP, "Get an HA group.", Parameters.none(), call -> groups.one(call.path("group"))),
+            GROUP,
+            "Get an HA group.",
+            Parameters.none(),
+            Answering.with(HaGroupRow.class, call -> groups.one(call.path("group")))),
         HaMethod.write(Verb.PUT, GROUP, "Change an HA group.", update(), this::change),
         HaMethod.write(Verb.DELETE, GROUP, "Remove an HA group.", Parameters.none(), this::remove));
   }

@@ -26,7 +26,9 @@ import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaRecords;
 import org.quorate.ha.manage.report.HaStatus;
 import org.quorate.ha.manage.report.HaStatusRow;
+import org.quorate.ha.manage.report.LedgerRow;
 import org.quorate.ha.status.Importance;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /** {@code /cluster/ha}: resources, status, and the ledger of lost nodes. */
@@ -102,7 +104,7 @@ public final class HaMethods implements MethodSet {
             "/ledger",
             "Get the fencing status of failed nodes and the evidence that they are down.",
             Parameters.none(),
-            call -> HaRecords.ledgers(files, cluster.info())));
+            Answering.withList(LedgerRow.class, call -> HaRecords.ledgers(files, cluster.info()))));
   }
 
   private static Parameters creation() {
@@ -189,7 +191,8 @@ public final class HaMethods implements MethodSet {
   private @Nullable Object add(Call call) throws IOException {
     ServiceId sid = resources.resolve(call.string("sid"));
     if (!call.optional("type").orElse(sid.type()).equals(sid.type())) {
-      throw ApiException.parameter("type", "does not match the sid '" + sid + "'");
+      throw ApiException.parameter(
+          "type", Message.of("ha.type-mismatch", "does not match the sid '{sid}'", sid));
     }
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("state", "started");

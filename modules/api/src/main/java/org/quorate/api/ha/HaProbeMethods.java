@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.quorate.api.Answering;
 import org.quorate.api.Call;
 import org.quorate.api.ChangeScope;
 import org.quorate.api.Method;
@@ -16,6 +17,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.disclosure.ProbeView;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.ha.manage.config.HaProbeConfig;
 import org.quorate.ha.manage.config.HaProbes;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.probe.HealthCheck;
@@ -43,14 +45,16 @@ public final class HaProbeMethods implements MethodSet {
             PROBES,
             "List the guests' health probes.",
             Parameters.none(),
-            call -> probes.list(mask(call))),
+            Answering.withList(HaProbeConfig.class, call -> probes.list(mask(call)))),
         HaMethod.write(
             Verb.POST, PROBES, "Add a health probe to a guest.", creation(), this::create),
         HaMethod.read(
             PROBE,
             "Get a guest's health probe.",
             Parameters.none(),
-            call -> probes.one(mask(call), resources.resolve(call.path("sid")))),
+            Answering.with(
+                HaProbeConfig.class,
+                call -> probes.one(mask(call), resources.resolve(call.path("sid"))))),
         HaMethod.write(Verb.PUT, PROBE, "Update a guest's health probe.", update(), this::change),
         HaMethod.write(
             Verb.DELETE, PROBE, "Remove a guest's health probe.", Parameters.none(), this::remove));

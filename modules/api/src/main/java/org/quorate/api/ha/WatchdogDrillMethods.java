@@ -2,7 +2,7 @@ package org.quorate.api.ha;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
+import org.quorate.api.Answering;
 import org.quorate.api.ApiException;
 import org.quorate.api.Method;
 import org.quorate.api.MethodSet;
@@ -23,13 +23,15 @@ public record WatchdogDrillMethods(DrillRequests requests) implements MethodSet 
             "Test the watchdog by letting it reset a node that has no running guests.",
             Parameters.none(),
             Permission.rootOnly(),
-            call -> drill()));
+            Answering.with(ArmedWatchdog.class, call -> drill())));
   }
 
-  private Object drill() {
+  record ArmedWatchdog(String watchdog, long resetWithinMs) {}
+
+  private ArmedWatchdog drill() {
     try {
       DrillRequests.Armed armed = requests.request();
-      return Map.of("watchdog", armed.watchdog(), "reset-within-ms", armed.resetWithinMs());
+      return new ArmedWatchdog(armed.watchdog(), armed.resetWithinMs());
     } catch (IOException refused) {
       throw ApiException.failed(ErrorText.message(refused));
     }

@@ -28,44 +28,47 @@ public record MigrationObstacles(
     PublishedMachines machines)
     implements Evacuation.Obstacles {
   @Override
-  public List<String> of(ServiceId sid, String config, NodeName target) throws IOException {
+  public List<Message> of(ServiceId sid, String config, NodeName target) throws IOException {
     if (!GuestType.VM.matches(sid) && !GuestType.CONTAINER.matches(sid)) {
       return List.of();
     }
     try {
       if (GuestType.CONTAINER.matches(sid)) {
-        return containers
-            .haObstacles(VmId.parse(sid.name()), ContainerConfig.parse(config), target)
-            .stream()
-            .map(Message::text)
-            .toList();
+        return containers.haObstacles(
+            VmId.parse(sid.name()), ContainerConfig.parse(config), target);
       }
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
-      return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target).stream()
-          .map(Message::text)
-          .toList();
+      return conditions.diskAndDeviceObstacles(VmId.parse(sid.name()), parsed, target);
     } catch (InvalidInput broken) {
-      return List.of("its configuration cannot be read: " + ErrorText.describe(broken));
+      return List.of(
+          Message.of(
+              "maintenance.unreadable",
+              "its configuration cannot be read: {cause}",
+              ErrorText.message(broken)));
     }
   }
 
   @Override
-  public List<String> offline(ServiceId sid, String config, NodeName target) throws IOException {
+  public List<Message> offline(ServiceId sid, String config, NodeName target) throws IOException {
     try {
       VmConfig parsed = VmConfig.parse(config.getBytes(StandardCharsets.UTF_8));
       conditions.requireReachableDisks(VmId.parse(sid.name()), parsed, target);
       return List.of();
     } catch (Refused unreachable) {
-      return List.of(ErrorText.describe(unreachable));
+      return List.of(ErrorText.message(unreachable));
     } catch (InvalidInput broken) {
-      return List.of("its configuration cannot be read: " + ErrorText.describe(broken));
+      return List.of(
+          Message.of(
+              "maintenance.unreadable",
+              "its configuration cannot be read: {cause}",
+              ErrorText.message(broken)));
     }
   }
 
   @Override
-  public Optional<String> machineType(ServiceId sid, NodeName home, NodeName target) {
+  public Optional<Message> machineType(ServiceId sid, NodeName home, NodeName target) {
     return GuestType.VM.matches(sid)
-        ? machines.obstacle(VmId.parse(sid.name()), home, target).map(Message::text)
+        ? machines.obstacle(VmId.parse(sid.name()), home, target)
         : Optional.empty();
   }
 }

@@ -140,7 +140,7 @@ class BulkMethodsTest {
     }
 
     @Override
-    public Optional<String> obstacle(ServiceId sid) {
+    public Optional<Message> obstacle(ServiceId sid) {
       return Optional.empty();
     }
 

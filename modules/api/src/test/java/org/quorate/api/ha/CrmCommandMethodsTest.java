@@ -103,13 +103,15 @@ class CrmCommandMethodsTest extends HaStory {
     assertThat(commands.steered(vm)).isFalse();
     assertThat(commands.managed(vm)).isTrue();
     assertThat(commands.obstacle(vm))
-        .hasValueSatisfying(why -> assertThat(why).contains("has not yet notified the cluster"));
+        .hasValueSatisfying(
+            why -> assertThat(why.text()).contains("has not yet notified the cluster"));
     write(
         "nodes/node1/lrm_status",
         "{\"state\":\"wait_for_agent_lock\",\"mode\":\"disarm\",\"timestamp\":1,\"results\":{},\"unguarded\":1}");
     assertThat(commands.obstacle(vm)).isEmpty();
     quorate = false;
-    assertThat(commands.obstacle(vm)).hasValueSatisfying(why -> assertThat(why).contains("quorum"));
+    assertThat(commands.obstacle(vm))
+        .hasValueSatisfying(why -> assertThat(why.text()).contains("quorum"));
     write("ha/manager_status", "not JSON");
     assertThatThrownBy(() -> commands.steered(vm))
         .hasMessageContaining("ha/manager_status is not valid JSON");

@@ -130,6 +130,6 @@ class EvacuationTest extends HaStory {
     NodeName node1 = new NodeName("node1");
     assertThat(commands.warning(node1)).isEmpty();
     status("maintenance", "", "stopped");
-    assertThat(commands.warning(node1).orElseThrow()).contains("'node1' is in maintenance");
+    assertThat(commands.warning(node1).orElseThrow().text()).contains("'node1' is in maintenance");
   }
 }

@@ -122,13 +122,13 @@ class GuestsThatAreDownTest extends HaStory {
     AtomicLong nowNs = new AtomicLong();
     AdmissionControl admission =
         new AdmissionControl(resources.files(), cluster(), nowNs::get, MINUTE);
-    assertThat(admission.status()).startsWith("the cluster tolerates 1 node failure");
+    assertThat(admission.status().text()).startsWith("the cluster tolerates 1 node failure");
     write(GUEST, "virtio0: local:100/vm-100-disk-0.raw\n");
-    assertThat(admission.status())
+    assertThat(admission.status().text())
         .as("kept for a while")
         .startsWith("the cluster tolerates 1 node failure");
     nowNs.addAndGet(MINUTE.toNanos());
-    assertThat(admission.status())
+    assertThat(admission.status().text())
         .startsWith("the cluster cannot tolerate a node failure")
         .doesNotContain(" ago");
   }
@@ -138,10 +138,10 @@ class GuestsThatAreDownTest extends HaStory {
     AtomicLong nowNs = new AtomicLong();
     AdmissionControl admission =
         new AdmissionControl(resources.files(), cluster(), nowNs::get, MINUTE);
-    assertThat(admission.status()).startsWith("the cluster tolerates 1 node failure");
+    assertThat(admission.status().text()).startsWith("the cluster tolerates 1 node failure");
     write("ha/manager_status", "{");
     nowNs.addAndGet(MINUTE.toNanos());
-    assertThat(admission.status())
+    assertThat(admission.status().text())
         .startsWith("the cluster tolerates 1 node")
         .endsWith("(as of 60 s ago)");
   }
@@ -150,9 +150,9 @@ class GuestsThatAreDownTest extends HaStory {
   void theCapacityIsUnknownWithoutQuorumEvenIfItIsCached() throws Exception {
     AdmissionControl admission =
         new AdmissionControl(resources.files(), cluster(), () -> 0, MINUTE);
-    assertThat(admission.status()).startsWith("the cluster tolerates 1 node failure");
+    assertThat(admission.status().text()).startsWith("the cluster tolerates 1 node failure");
     quorate = false;
-    assertThat(admission.status()).isEqualTo("unknown without quorum");
+    assertThat(admission.status().text()).isEqualTo("unknown without quorum");
     assertThat(row(call(Verb.GET, OWN + "/capacity", Map.of())))
         .containsEntry("text", "unknown without quorum");
   }

@@ -94,7 +94,12 @@ abstract class HaStory {
     ClusterLocks clusterLocks = new ClusterLocks(lockStore(), System::nanoTime);
     EditLock edits = new EditLock(clusterLocks, directory.resolve("edit.lock"));
     resources = new HaResources(files, edits, cluster());
-    Evacuation evacuation = new Evacuation(files, cluster(), HaStory::obstacles);
+    Evacuation evacuation =
+        new Evacuation(
+            files,
+            cluster(),
+            (sid, config, target) ->
+                obstacles(sid, config, target).stream().map(Message::verbatim).toList());
     commands = new CrmCommands(resources, cluster(), evacuation);
     HaMethods methods = new HaMethods(resources, cluster(), evacuation);
     agents =

@@ -41,6 +41,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.ha.manage.commands.HaGoal;
 import org.quorate.ha.manage.commands.HaRequests;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -153,9 +154,9 @@ class QemuMethodsTest {
           }
 
           @Override
-          public Optional<String> obstacle(ServiceId sid) {
+          public Optional<Message> obstacle(ServiceId sid) {
             return managed(sid) && leftAlone && !unguarded
-                ? Optional.of("nobody was told")
+                ? Optional.of(Message.verbatim("nobody was told"))
                 : Optional.empty();
           }
 

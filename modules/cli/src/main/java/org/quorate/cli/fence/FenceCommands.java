@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.ha.manage.fence.FenceSwitchReading;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -160,17 +162,19 @@ public final class FenceCommands {
   }
 
   private static boolean failed(@Nullable Object answer) {
-    return Rows.of(answer).stream()
-        .anyMatch(
-            row ->
-                Rows.text(row, "power").equals("unknown")
-                    || (row.containsKey("passed") && Rows.number(row, "passed") == 0));
+    return answer instanceof List<?>
+        && JsonData.readList(answer, FenceSwitchReading.class).stream()
+            .anyMatch(FenceSwitchReading::failed);
   }
 
   private void ask(NodeName node) throws IOException {
-    String refusal = "nothing was confirmed: make sure that " + node + " is off, then ";
+
     if (!session.tty()) {
-      throw ApiException.failed(refusal + "add --yes");
+      throw ApiException.failed(
+          Message.of(
+              "fence.confirm-needs-yes",
+              "nothing was confirmed: make sure that {node} is off, then add --yes",
+              node));
     }
     session
         .err()
@@ -182,7 +186,11 @@ public final class FenceCommands {
     String typed =
         new BufferedReader(new InputStreamReader(session.in(), StandardCharsets.UTF_8)).readLine();
     if (typed == null || !typed.strip().equals(node.value())) {
-      throw ApiException.failed(refusal + "type its name");
+      throw ApiException.failed(
+          Message.of(
+              "fence.confirm-needs-name",
+              "nothing was confirmed: make sure that {node} is off, then type its name",
+              node));
     }
   }
 }

@@ -4,11 +4,16 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
+import org.quorate.ha.manage.fence.FenceConfirmation;
+import org.quorate.ha.manage.fence.FenceSwitchReading;
+import org.quorate.ha.manage.fence.FenceSwitchRow;
+import org.quorate.ha.manage.fence.FenceSwitchRow.FenceSettings;
+import org.quorate.ha.manage.fence.FenceSwitchRow.FenceSwitchState;
+import org.quorate.ha.manage.fence.PowerResult;
+import org.quorate.model.NodeName;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** The answers of {@code quorate fence} as text. */
@@ -32,117 +37,104 @@ final class FenceText {
                 "DELAY",
                 "POWER-ON",
                 "CHECKED"));
-    for (Map<?, ?> row : Rows.of(answer)) {
+    List<FenceSwitchRow> rows = JsonData.readList(answer, FenceSwitchRow.class);
+    for (FenceSwitchRow row : rows) {
+      FenceSwitchState one = row.head();
       session
           .out()
           .println(
               COLUMNS.formatted(
-                  cell(row, "node"),
-                  cell(row, "switch"),
-                  cell(row, "agent"),
-                  cell(row, "priority"),
-                  cell(row, "state"),
-                  yesOrNo(row, "usable"),
-                  cell(row, "delay") + " s",
-                  yesOrNo(row, "power-on"),
-                  checked(row)));
+                  one.node(),
+                  cell(one.name()),
+                  cell(one.agent()),
+                  cell(one.priority()),
+                  cell(one.state()),
+                  yesOrNo(one.usable()),
+                  row.delay() + " s",
+                  yesOrNo(row.powerOn()),
+                  checked(one)));
     }
-    Rows.of(answer).forEach(row -> note(session, row, "warning"));
+    rows.forEach(row -> note(session, "warning", row.head().warning()));
     return 0;
   }
 
-  private static String cell(Map<?, ?> row, String key) {
-    return Rows.text(row, key).isEmpty() ? "-" : Rows.text(row, key);
+  private static String cell(@Nullable Object value) {
+    return value == null || value.toString().isEmpty() ? "-" : value.toString();
   }
 
-  private static String yesOrNo(Map<?, ?> row, String key) {
-    return Rows.number(row, key) == 0 ? "no" : "yes";
+  private static String yesOrNo(boolean flag) {
+    return flag ? "yes" : "no";
   }
 
-  private static String checked(Map<?, ?> row) {
-    return row.containsKey("checked")
-        ? TIME.format(
-                Instant.ofEpochSecond(Rows.number(row, "checked")).atZone(ZoneId.systemDefault()))
+  private static String checked(FenceSwitchState one) {
+    Long seconds = one.checked();
+    return seconds == null
+        ? "-"
+        : TIME.format(Instant.ofEpochSecond(seconds).atZone(ZoneId.systemDefault()))
             + " by "
-            + cell(row, "checked-by")
-        : "-";
+            + cell(one.checkedBy());
   }
 
-  private static void note(CommandSession session, Map<?, ?> row, String key) {
-    if (row.containsKey(key)) {
-      session.out().println(key + ": " + Rows.text(row, key));
+  private static void note(CommandSession session, String label, @Nullable Object value) {
+    if (value != null) {
+      session.out().println(label + ": " + value);
     }
   }
 
   static int options(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> options) {
-      note(session, options, "delay");
-      note(session, options, "power-on");
-    }
+    FenceSettings options = JsonData.read(answer, FenceSettings.class);
+    note(session, "delay", options.delay());
+    note(session, "power-on", options.powerOn() ? 1 : 0);
     return 0;
   }
 
   /** Of "status" and "test". */
   static int answers(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    for (Map<?, ?> row : Rows.of(answer)) {
-      String power = Rows.text(row, "power");
-      String said =
-          switch (power) {
-            case "" -> "not queried";
-            case "unknown" -> "power unknown, " + Rows.text(row, "detail");
-            default -> "power " + power + ", answered in " + Rows.text(row, "seconds") + " s";
-          };
+    for (FenceSwitchReading row : JsonData.readList(answer, FenceSwitchReading.class)) {
       session
           .out()
           .println(
               "%s %s: %s (%s)"
-                  .formatted(cell(row, "node"), cell(row, "switch"), said, cell(row, "state")));
-      note(session, row, "warning");
-      note(session, row, "hint");
+                  .formatted(row.node(), cell(row.name()), row.describePower(), cell(row.state())));
+      note(session, "warning", row.warning());
+      note(session, "hint", row.hint());
     }
     return 0;
   }
 
   /** Of "on", "off", "cycle" and "drill". */
   static int switched(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (!(answer instanceof Map<?, ?> done)) {
-      return 0;
-    }
-    String node = cell(done, "node");
-    String switches =
-        done.get("switches") instanceof List<?> all
-            ? all.stream().map(String::valueOf).collect(Collectors.joining(", "))
-            : "";
-    if (done.containsKey("watchdog")) {
+    PowerResult done = JsonData.read(answer, PowerResult.class);
+    NodeName node = done.node();
+    String switches = done.switches() == null ? "" : String.join(", ", done.switches());
+    if (done.watchdog() != null) {
       session
           .out()
           .println(
               "%s stopped feeding its watchdog %s, which must reset it within %s s"
-                  .formatted(node, cell(done, "watchdog"), cell(done, "timeout-seconds")));
+                  .formatted(node, done.watchdog(), done.timeoutSeconds()));
     }
-    if (done.containsKey("off-seconds")) {
+    if (done.offSeconds() != null) {
       session
           .out()
           .println(
               "%s was powered off by %s, confirmed after %s s"
-                  .formatted(node, switches, cell(done, "off-seconds")));
+                  .formatted(node, switches, done.offSeconds()));
     }
-    if (done.containsKey("left-seconds")) {
-      session.out().println(node + " left the cluster after " + cell(done, "left-seconds") + " s");
+    if (done.leftSeconds() != null) {
+      session.out().println(node + " left the cluster after " + done.leftSeconds() + " s");
     }
-    if (Rows.text(done, "power").equals("on")) {
+    if ("on".equals(done.power())) {
       session.out().println(node + " was powered on by " + switches);
     }
     return 0;
   }
 
   static int confirmed(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> done) {
-      session
-          .out()
-          .println(
-              cell(done, "node") + " is confirmed off; 'ha-manager status' shows the recovery");
-    }
+    FenceConfirmation done = JsonData.read(answer, FenceConfirmation.class);
+    session
+        .out()
+        .println(done.node() + " is confirmed off; 'ha-manager status' shows the recovery");
     return 0;
   }
 }

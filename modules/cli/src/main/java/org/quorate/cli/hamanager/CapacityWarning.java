@@ -5,7 +5,10 @@ import java.util.Map;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.ha.manage.live.CapacityReport;
+import org.quorate.ha.manage.report.PlacementReport;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.JsonData;
 
 /**
  * Warns if a guest that is requested to run cannot fail over, or exceeds the reserved failover
@@ -26,10 +29,9 @@ final class CapacityWarning {
     }
     try {
       Object answer = session.calls().call(Verb.GET, "/cluster/ha/quorate/capacity", Map.of());
-      if (answer instanceof Map<?, ?> capacity
-          && capacity.get("kept") instanceof Number kept
-          && kept.intValue() == 0) {
-        session.err().println("warning: " + capacity.get("text"));
+      CapacityReport capacity = JsonData.read(answer, CapacityReport.class);
+      if (capacity != null && !capacity.kept()) {
+        session.err().println("warning: " + capacity.text());
       }
     } catch (ApiException unknown) {
       return 0; // the guest was added regardless
@@ -39,10 +41,12 @@ final class CapacityWarning {
 
   private static void warnOfNoFailover(CommandSession session, String sid) {
     try {
-      if (session.calls().call(Verb.GET, "/cluster/ha/quorate/why/" + sid, Map.of())
-              instanceof Map<?, ?> why
-          && why.get("no-failover") instanceof String reason) {
-        session.err().println("warning: " + why.get("sid") + " cannot fail over: " + reason);
+      PlacementReport why =
+          JsonData.read(
+              session.calls().call(Verb.GET, "/cluster/ha/quorate/why/" + sid, Map.of()),
+              PlacementReport.class);
+      if (why != null && why.noFailover() != null) {
+        session.err().println("warning: " + why.sid() + " cannot fail over: " + why.noFailover());
       }
     } catch (ApiException unknown) {
       session

@@ -1,12 +1,14 @@
 package org.quorate.cli.hamanager;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.ha.CrmCommandMethods.MaintenanceResult;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.ha.manage.live.Evacuation;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -66,16 +68,16 @@ final class CrmCommands {
    * Lists the guests that will stay on the node, before the administrator assumes that it is empty.
    */
   private static int staying(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> order && order.get("staying") instanceof List<?> guests) {
-      for (Object guest : guests) {
-        Map<?, ?> one = (Map<?, ?>) guest;
-        String reason = String.valueOf(one.get("reason"));
+    if (answer != null) {
+      MaintenanceResult order = JsonData.read(answer, MaintenanceResult.class);
+      for (Evacuation.RemainingGuest one : order.staying()) {
+        String reason = one.reason().text();
         session
             .out()
             .println(
-                one.get("sid")
+                one.sid()
                     + " will not be migrated from "
-                    + order.get("node")
+                    + order.node()
                     + " automatically: "
                     + (reason.startsWith("is ") ? "it " : "")
                     + reason);

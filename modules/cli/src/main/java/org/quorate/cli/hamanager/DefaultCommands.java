@@ -1,13 +1,16 @@
 package org.quorate.cli.hamanager;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
+import org.quorate.api.ha.HaDefaultMethods.HaDefaultGuestRow;
+import org.quorate.api.ha.HaDefaultMethods.HaDefaultListing;
+import org.quorate.api.ha.HaDefaultMethods.HaDefaultPoolRow;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.model.Message;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -60,33 +63,27 @@ final class DefaultCommands {
   }
 
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (answer instanceof Map<?, ?> listing) {
-      session.out().println("cluster: " + setting(listing));
-      for (Map<?, ?> pool : Rows.of(listing.get("pools"))) {
-        session
-            .out()
-            .println("pool " + pool.get("pool") + ": " + setting(pool) + remark(pool, "problem"));
-      }
-      for (Map<?, ?> guest : Rows.of(listing.get("guests"))) {
-        session
-            .out()
-            .println(
-                guest.get("sid")
-                    + " on "
-                    + guest.get("node")
-                    + ": "
-                    + guest.get("state")
-                    + remark(guest, "reason"));
-      }
+    HaDefaultListing listing = JsonData.read(answer, HaDefaultListing.class);
+    session.out().println("cluster: " + setting(listing.enable()));
+    for (HaDefaultPoolRow pool : listing.pools()) {
+      session
+          .out()
+          .println("pool " + pool.pool() + ": " + setting(pool.enable()) + remark(pool.problem()));
+    }
+    for (HaDefaultGuestRow guest : listing.guests()) {
+      session
+          .out()
+          .println(
+              guest.sid() + " on " + guest.node() + ": " + guest.state() + remark(guest.reason()));
     }
     return 0;
   }
 
-  private static String setting(Map<?, ?> row) {
-    return Rows.number(row, "enable") == 1 ? "enabled" : "disabled";
+  private static String setting(int enable) {
+    return enable == 1 ? "enabled" : "disabled";
   }
 
-  private static String remark(Map<?, ?> row, String key) {
-    return row.get(key) instanceof String text && !text.isEmpty() ? " (" + text + ")" : "";
+  private static String remark(Message text) {
+    return text.isEmpty() ? "" : " (" + text + ")";
   }
 }

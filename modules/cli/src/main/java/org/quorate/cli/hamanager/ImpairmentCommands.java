@@ -9,6 +9,7 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.ha.manage.config.HaImpairmentOptions;
 import org.quorate.ha.manage.config.HaImpairmentOptions.ImpairmentOptionList;
 import org.quorate.ha.manage.report.ImpairmentOverview;
+import org.quorate.model.Message;
 import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -58,7 +59,7 @@ final class ImpairmentCommands {
     session.out().println("  %s: %s".formatted(one.stage(), one.text()));
     session.out().println("    %s=%s: %s".formatted(one.kind(), one.action(), one.effect()));
     for (ImpairmentOverview.GuestEntry guest : one.guests()) {
-      String remedy = guest.remedy();
+      Message remedy = guest.remedy();
       session
           .out()
           .println(
@@ -83,12 +84,12 @@ final class ImpairmentCommands {
     return 0;
   }
 
-  private static void remarks(CommandSession session, List<String> problems, List<String> notes) {
+  private static void remarks(CommandSession session, List<Message> problems, List<Message> notes) {
     lines(session, "ignored in /etc/pve/quorate.cfg: ", problems);
     lines(session, "note: ", notes);
   }
 
-  private static void lines(CommandSession session, String prefix, List<String> texts) {
+  private static void lines(CommandSession session, String prefix, List<Message> texts) {
     texts.forEach(text -> session.out().println(prefix + text));
   }
 }

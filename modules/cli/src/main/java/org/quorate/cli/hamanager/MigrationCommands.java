@@ -1,12 +1,15 @@
 package org.quorate.cli.hamanager;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.ApiException;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
+import org.quorate.ha.manage.commands.HaMoveResult;
+import org.quorate.model.Message;
+import org.quorate.model.ServiceId;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.ParseResult;
 
 /** {@code ha-manager migrate} and {@code relocate}, also below {@code crm-command}. */
@@ -27,25 +30,25 @@ final class MigrationCommands {
 
   /** Prints the guests that migrate with this one or block it, if any. */
   private static int show(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    if (!(answer instanceof Map<?, ?> motion)) {
+    if (answer == null) {
       return 0;
     }
-    String target = motion.get("sid") + " to " + motion.get("requested-node");
-    if (motion.get("blocking-resources") instanceof List<?> blockers) {
-      List<String> names =
-          blockers.stream().map(one -> String.valueOf(((Map<?, ?>) one).get("sid"))).toList();
+    HaMoveResult motion = JsonData.read(answer, HaMoveResult.class);
+    String target = motion.sid() + " to " + motion.requestedNode();
+    if (motion.blockingResources() != null) {
       throw ApiException.failed(
-          "cannot migrate "
-              + target
-              + ": a negative affinity rule separates it from "
-              + String.join(", ", names)
-              + ", which is on that node. Migrate that resource first, or change the rule"
-              + " ('ha-manager rules list')");
+          Message.of(
+              "ha.move-blocked",
+              "cannot migrate {sid} to {node}: a negative affinity rule separates it from {others}, which is on that node. Migrate that resource first, or change the rule ('ha-manager rules list')",
+              motion.sid(),
+              motion.requestedNode(),
+              motion.blockingResources().stream().map(HaMoveResult.HaMoveBlocker::sid).toList()));
     }
-    if (motion.get("warning") instanceof String warning) {
-      session.err().println("warning: " + warning);
+    if (motion.warning() != null) {
+      session.err().println("warning: " + motion.warning());
     }
-    if (motion.get("comigrated-resources") instanceof List<?> followers) {
+    List<ServiceId> followers = motion.comigratedResources();
+    if (followers != null) {
       session
           .out()
           .println(

@@ -7,6 +7,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.ha.manage.config.HaStartOrder;
+import org.quorate.model.Message;
 import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -52,7 +53,7 @@ final class OrderCommands {
           .println(
               "%s: %s after %s (%s), timeout %s s"
                   .formatted(row.rule(), row.resources(), row.after(), row.ready(), row.timeout()));
-      String problem = row.problem();
+      Message problem = row.problem();
       if (problem != null) {
         session.out().println("  no effect: " + problem);
       }

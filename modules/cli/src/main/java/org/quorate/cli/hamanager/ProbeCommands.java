@@ -4,10 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
-import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
+import org.quorate.ha.manage.config.HaProbeConfig;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -48,18 +50,19 @@ final class ProbeCommands {
 
   /** One line per guest, followed by the reason if its probe has no effect. */
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
-    for (var row : Rows.of(answer)) {
-      Object health = row.get("health");
-      String disabled = Flag.isOn(String.valueOf(row.get("disable"))) ? " (disabled)" : "";
+    for (HaProbeConfig row : JsonData.readList(answer, HaProbeConfig.class)) {
+      String health = row.health();
+      String disabled =
+          Flag.isOn(String.valueOf(row.settings().get("disable"))) ? " (disabled)" : "";
       session
           .out()
           .println(
-              row.get("sid")
+              row.sid()
                   + ": "
-                  + row.get("check")
+                  + row.settings().get("check")
                   + disabled
-                  + (health == null ? "" : ", on " + row.get("node") + " " + health));
-      Object problem = row.get("problem");
+                  + (health == null ? "" : ", on " + row.node() + " " + health));
+      Message problem = row.problem();
       if (problem != null) {
         session.out().println("  no effect: " + problem);
       }

@@ -7,6 +7,7 @@ import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Commands;
 import org.quorate.ha.manage.config.HaSites;
+import org.quorate.model.Message;
 import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -47,7 +48,7 @@ final class SiteCommands {
   /** One line per site. */
   private static int list(CommandSession session, @Nullable Object answer, ParseResult parsed) {
     for (HaSites.HaSiteRow row : JsonData.readList(answer, HaSites.HaSiteRow.class)) {
-      String problem = row.problem();
+      Message problem = row.problem();
       session
           .out()
           .println(problem == null ? row.site() + ": " + row.nodes() : "no effect: " + problem);

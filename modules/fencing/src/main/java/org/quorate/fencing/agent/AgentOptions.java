@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileText;
 import org.quorate.model.config.Flag;
@@ -67,7 +68,7 @@ final class AgentOptions {
     Map<String, String> options = new LinkedHashMap<>(device.options());
     Map<String, String> environment = new TreeMap<>(ENVIRONMENT);
     refuse(options);
-    Optional<String> falseOff = SwitchTarget.falseOff(device);
+    Optional<Message> falseOff = SwitchTarget.falseOff(device);
     if (falseOff.isPresent()) {
       throw new InvalidInput(falseOff.get());
     }
@@ -90,7 +91,8 @@ final class AgentOptions {
   static void refuse(Map<String, String> options) {
     for (String key : options.keySet()) {
       if (REFUSED.contains(SwitchTarget.canonicalName(key))) {
-        throw new InvalidInput("'" + key + "' may not be set in ha/fence.cfg");
+        throw new InvalidInput(
+            Message.of("fence.forbidden-option", "'{key}' may not be set in ha/fence.cfg", key));
       }
     }
   }
@@ -114,16 +116,21 @@ final class AgentOptions {
     Path path = secrets.resolve(file).normalize();
     if (Path.of(file).isAbsolute() || !path.startsWith(secrets.normalize())) {
       throw new InvalidInput(
-          secret.fileKey() + " '" + Quoted.of(file) + "' must be a path relative to " + secrets);
+          Message.of(
+              "fence.secret-path",
+              "{key} '{file}' must be a path relative to {directory}",
+              secret.fileKey(),
+              Quoted.of(file),
+              secrets));
     }
     if (!Files.isRegularFile(path) || Files.size(path) > SECRET_FILE_MAX) {
       throw new InvalidInput(
-          secret.fileKey()
-              + " '"
-              + Quoted.of(file)
-              + "': the file does not exist in "
-              + secrets
-              + ", or exceeds the size limit");
+          Message.of(
+              "fence.secret-missing",
+              "{key} '{file}': the file does not exist in {directory}, or exceeds the size limit",
+              secret.fileKey(),
+              Quoted.of(file),
+              secrets));
     }
     return FileText.of(ReadLimit.DEFAULT.readBytes(path)).text().lines().findFirst().orElse("");
   }

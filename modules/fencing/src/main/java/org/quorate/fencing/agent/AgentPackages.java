@@ -3,6 +3,7 @@ package org.quorate.fencing.agent;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.model.Message;
 import org.quorate.model.io.OsRelease;
 
 /**
@@ -49,15 +50,24 @@ final class AgentPackages {
    *
    * @param host empty if it is unknown
    */
-  static String remedy(String agent, Optional<OsRelease> host) {
+  static Message remedy(String agent, Optional<OsRelease> host) {
     if (host.equals(Optional.of(OsRelease.debian("12")))) {
-      return "install the package fence-agents";
+      return install("fence-agents");
     }
     String name = agent.replaceFirst("^fence_", "");
     String part = EPONYMOUS.contains(name) ? name.replace('_', '-') : OTHERS.get(name);
-    String own = part == null ? "NAME that has it ('apt search fence-agents')" : part;
-    return "install the package fence-agents-"
-        + own
-        + (host.equals(Optional.of(OsRelease.debian("13"))) ? "" : " (Debian 12: fence-agents)");
+    Message own =
+        part == null
+            ? Message.of(
+                "fence.search-package",
+                "install the package fence-agents-NAME that has it ('apt search fence-agents')")
+            : install("fence-agents-" + part);
+    return host.equals(Optional.of(OsRelease.debian("13")))
+        ? own
+        : Message.of("fence.package-by-release", "{remedy} (Debian 12: fence-agents)", own);
+  }
+
+  private static Message install(String name) {
+    return Message.of("fence.install-package", "install the package {name}", name);
   }
 }

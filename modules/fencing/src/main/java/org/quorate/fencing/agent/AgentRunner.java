@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.ledger.AgentOutcome;
 import org.quorate.fencing.ledger.FenceAction;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.OsRelease;
@@ -283,13 +284,12 @@ public final class AgentRunner {
     Path program = agents.resolve(agent);
     if (!AGENT.matcher(agent).matches() || !Files.isExecutable(program)) {
       throw new InvalidInput(
-          "fence agent '"
-              + Quoted.of(agent)
-              + "' not found in "
-              + agents
-              + ": "
-              + AgentPackages.remedy(agent, OsRelease.read(Path.of("/")))
-              + ", or correct ha/fence.cfg");
+          Message.of(
+              "fence.agent-missing",
+              "fence agent '{agent}' not found in {directory}: {remedy}, or correct ha/fence.cfg",
+              Quoted.of(agent),
+              agents,
+              AgentPackages.remedy(agent, OsRelease.read(Path.of("/")))));
     }
     return program;
   }

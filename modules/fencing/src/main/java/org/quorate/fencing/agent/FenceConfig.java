@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -48,10 +49,22 @@ public record FenceConfig(
    * @param line counted from 1
    * @param reason without a final full stop; never quotes an option's value
    */
-  public record Problem(int line, String reason) {
+  public record Problem(int line, Message cause, Message consequence) {
+    public Problem(int line, Message cause) {
+      this(line, cause, Message.EMPTY);
+    }
+
+    public Message reason() {
+      return cause.then("; ", consequence);
+    }
+
+    public Message message() {
+      return Message.of("fence.line", "line {line}: {reason}", line, reason());
+    }
+
     @Override
     public String toString() {
-      return "line " + line + ": " + reason;
+      return message().text();
     }
   }
 
@@ -94,7 +107,12 @@ public record FenceConfig(
       return new FenceConfig(
           Map.of(),
           List.of(
-              new Problem(1, "the file is longer than the limit of " + MAX_CHARS + " characters")));
+              new Problem(
+                  1,
+                  Message.of(
+                      "fence.file-too-long",
+                      "the file is longer than the limit of {max} characters",
+                      MAX_CHARS))));
     }
     return new FenceFile(text).read().result(known);
   }

@@ -78,7 +78,7 @@ public record FenceFile(String text) {
     String text = String.join("\n", lines) + "\n";
     for (FenceConfig.Problem problem : FenceConfig.parse(text).problems()) {
       if (problem.line() > first && problem.line() <= first + count) {
-        throw new InvalidInput(problem.reason().replaceFirst("; [^;]* disabled$", ""));
+        throw new InvalidInput(problem.cause());
       }
     }
     return new FenceFile(text);

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -48,14 +49,20 @@ public record FenceOptions(OptionalInt delaySeconds, boolean powerOn) {
     String on = rest.remove(POWER_ON);
     if (!rest.isEmpty()) {
       throw new InvalidInput(
-          "unknown setting '%s': use 'delay' or 'power-on'"
-              .formatted(Quoted.of(rest.keySet().iterator().next())));
+          Message.of(
+              "fence.unknown-setting",
+              "unknown setting '{key}': use 'delay' or 'power-on'",
+              Quoted.of(rest.keySet().iterator().next())));
     }
     return new FenceOptions(
         delay == null ? delaySeconds : delay(delay),
         on == null
             ? powerOn
-            : Flag.parse(on).orElseThrow(() -> new InvalidInput("'power-on' must be 0 or 1")));
+            : Flag.parse(on)
+                .orElseThrow(
+                    () ->
+                        new InvalidInput(
+                            Message.of("fence.invalid-power-on", "'power-on' must be 0 or 1"))));
   }
 
   private static OptionalInt delay(String text) {
@@ -63,7 +70,11 @@ public record FenceOptions(OptionalInt delaySeconds, boolean powerOn) {
       return OptionalInt.empty();
     }
     if (!text.matches("[0-9]{1,3}") || Integer.parseInt(text) > DELAY_MAX_SECONDS) {
-      throw new InvalidInput("'delay' must be 'auto' or 0 to " + DELAY_MAX_SECONDS + " seconds");
+      throw new InvalidInput(
+          Message.of(
+              "fence.invalid-delay",
+              "'delay' must be 'auto' or 0 to {max} seconds",
+              DELAY_MAX_SECONDS));
     }
     return OptionalInt.of(Integer.parseInt(text));
   }

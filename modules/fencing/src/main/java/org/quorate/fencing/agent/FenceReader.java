@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
@@ -76,18 +77,19 @@ final class FenceReader {
         case "connect" -> connect(number, name, words);
         default ->
             throw new InvalidInput(
-                "unknown keyword '"
-                    + Quoted.of(words.getFirst())
-                    + "': use 'device', 'connect' or 'options'");
+                Message.of(
+                    "fence.unknown-keyword",
+                    "unknown keyword '{word}': use 'device', 'connect' or 'options'",
+                    Quoted.of(words.getFirst())));
       }
     } catch (InvalidInput bad) {
       problems.add(
-          new FenceConfig.Problem(number, ErrorText.describe(bad) + disable(number, name, line)));
+          new FenceConfig.Problem(number, ErrorText.message(bad), disable(number, name, line)));
     }
   }
 
   /** Disables the subject of a bad line, and returns a text that says so. */
-  private String disable(int number, @Nullable Name name, String line) {
+  private Message disable(int number, @Nullable Name name, String line) {
     Optional<NodeName> node = line.matches("device\\s.*") ? Optional.empty() : nodeIn(line);
     if (node.isPresent()) {
       Name device = name == null ? new Name("", OptionalInt.empty()) : name;
@@ -95,19 +97,25 @@ final class FenceReader {
       return disabledFor(node.get());
     }
     if (name == null) {
-      return "";
+      return Message.EMPTY;
     }
     disabled.add(name.text());
     if (line.matches("connect\\s.*")) {
       withoutNode.add(name);
-      return "; device '" + name.text() + "' and all outlets with this priority are disabled";
+      return Message.of(
+          "fence.outlets-disabled",
+          "device '{device}' and all outlets with this priority are disabled",
+          name.text());
     }
     devicePriorities.putIfAbsent(name.text(), name.priority());
-    return "; device '" + name.text() + "' is disabled";
+    return Message.of("fence.device-disabled", "device '{device}' is disabled", name.text());
   }
 
-  private static String disabledFor(NodeName node) {
-    return "; the fence devices of '" + node + "' with this priority are disabled";
+  private static Message disabledFor(NodeName node) {
+    return Message.of(
+        "fence.level-disabled",
+        "the fence devices of '{node}' with this priority are disabled",
+        node);
   }
 
   static boolean isOptions(String line) {
@@ -128,7 +136,10 @@ final class FenceReader {
       settings.computeIfAbsent(node, first -> new HashMap<>()).putAll(given);
     } catch (InvalidInput bad) {
       problems.add(
-          new FenceConfig.Problem(number, ErrorText.describe(bad) + "; the line is ignored"));
+          new FenceConfig.Problem(
+              number,
+              Message.of(
+                  "fence.line-ignored", "{cause}; the line is ignored", ErrorText.message(bad))));
     }
   }
 
@@ -154,14 +165,16 @@ final class FenceReader {
 
   private void device(@Nullable Name name, List<String> words) {
     if (name == null || words.size() < 3) {
-      throw new InvalidInput("expected 'device NAME AGENT key=\"value\" …'");
+      throw new InvalidInput(
+          Message.of("fence.device-syntax", "expected 'device NAME AGENT key=\"value\" …'"));
     }
     String agent = words.get(2);
     if (!AgentRunner.AGENT.matcher(agent).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(agent)
-              + "' is not a fence agent: use the program name, for example fence_ipmilan");
+          Message.of(
+              "fence.invalid-agent",
+              "'{agent}' is not a fence agent: use the program name, for example fence_ipmilan",
+              Quoted.of(agent)));
     }
     NoProof.named(agent)
         .ifPresent(
@@ -171,23 +184,27 @@ final class FenceReader {
     Device device = new Device(agent, options(words.subList(3, words.size())), name.priority());
     devicePriorities.put(name.text(), name.priority());
     if (devices.put(name.text(), device) != null) {
-      throw new InvalidInput("the device is already defined");
+      throw new InvalidInput(Message.of("fence.defined-twice", "the device is already defined"));
     }
   }
 
   private void connect(int number, @Nullable Name name, List<String> words) {
     if (name == null) {
-      throw new InvalidInput("expected 'connect NAME node=NODE plug=PLUG …'");
+      throw new InvalidInput(
+          Message.of("fence.connect-syntax", "expected 'connect NAME node=NODE plug=PLUG …'"));
     }
     Map<String, String> options = options(words.subList(2, words.size()));
     String node = options.remove("node");
     if (node == null) {
-      throw new InvalidInput("the connection has no node: use 'connect NAME node=NODE …'");
+      throw new InvalidInput(
+          Message.of(
+              "fence.missing-node", "the connection has no node: use 'connect NAME node=NODE …'"));
     }
     Connection connection =
         new Connection(number, name.text(), new NodeName(node), options, name.priority());
     if (connections.stream().anyMatch(other -> samePlug(other, connection))) {
-      throw new InvalidInput("this plug is already connected to '" + node + "'");
+      throw new InvalidInput(
+          Message.of("fence.plug-twice", "this plug is already connected to '{node}'", node));
     }
     connections.add(connection);
   }
@@ -207,10 +224,12 @@ final class FenceReader {
     for (String word : words) {
       Matcher m = OPTION.matcher(word);
       if (!m.matches() || word.chars().anyMatch(Character::isISOControl)) {
-        throw new InvalidInput("an option is not of the form key=\"value\"");
+        throw new InvalidInput(
+            Message.of("fence.option-syntax", "an option is not of the form key=\"value\""));
       }
       if (options.put(m.group(1), m.group(2)) != null) {
-        throw new InvalidInput("the option '" + m.group(1) + "' is given twice");
+        throw new InvalidInput(
+            Message.of("fence.option-twice", "the option '{key}' is given twice", m.group(1)));
       }
     }
     return options;
@@ -256,7 +275,9 @@ final class FenceReader {
       } else if (disabled.add(connection.device())) {
         problems.add(
             new FenceConfig.Problem(
-                connection.line(), "device '" + connection.device() + "' is not defined"));
+                connection.line(),
+                Message.of(
+                    "fence.undefined", "device '{device}' is not defined", connection.device())));
       }
     }
     byTarget.values().forEach(this::refuseShared);
@@ -286,11 +307,12 @@ final class FenceReader {
               other ->
                   refuse(
                       one,
-                      "'%s' is the same outlet or BMC as '%s' of node '%s': correct the address or the plug"
-                          .formatted(
-                              Quoted.of(switchName(one)),
-                              Quoted.of(switchName(other)),
-                              other.node())));
+                      Message.of(
+                          "fence.shared-outlet",
+                          "'{one}' is the same outlet or BMC as '{other}' of node '{node}': correct the address or the plug",
+                          Quoted.of(switchName(one)),
+                          Quoted.of(switchName(other)),
+                          other.node())));
     }
   }
 
@@ -299,14 +321,15 @@ final class FenceReader {
     problems.add(
         new FenceConfig.Problem(
             connection.line(),
-            ("node '%s' does not exist: correct or remove the line; all outlets with this"
-                    + " priority are disabled")
-                .formatted(connection.node())));
+            Message.of(
+                "fence.unknown-node",
+                "node '{node}' does not exist: correct or remove the line; all outlets with this priority are disabled",
+                connection.node())));
   }
 
-  private void refuse(Connection connection, String why) {
+  private void refuse(Connection connection, Message why) {
     broken.add(connection);
-    problems.add(new FenceConfig.Problem(connection.line(), why + disabledFor(connection.node())));
+    problems.add(new FenceConfig.Problem(connection.line(), why, disabledFor(connection.node())));
   }
 
   private boolean wholeLevelUsable(Connection connection) {

@@ -3,6 +3,7 @@ package org.quorate.fencing.agent;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 
 /**
  * Splits a line of fence.cfg into words: blanks separate, quotes hold blanks, a backslash escapes.
@@ -22,7 +23,8 @@ final class FenceTokenizer {
       char c = line.charAt(i);
       if (c == '\\') {
         if (++i == line.length()) {
-          throw new InvalidInput("the line ends with a backslash");
+          throw new InvalidInput(
+              Message.of("fence.trailing-backslash", "the line ends with a backslash"));
         }
         word.append(line.charAt(i));
         inWord = true;
@@ -41,7 +43,7 @@ final class FenceTokenizer {
       }
     }
     if (quoted) {
-      throw new InvalidInput("a quote is not closed");
+      throw new InvalidInput(Message.of("fence.open-quote", "a quote is not closed"));
     }
     if (inWord) {
       words.add(word.toString());
@@ -56,7 +58,10 @@ final class FenceTokenizer {
    */
   static String quoted(String value) {
     if (value.chars().anyMatch(Character::isISOControl)) {
-      throw new InvalidInput("an option must not contain line breaks or other control characters");
+      throw new InvalidInput(
+          Message.of(
+              "fence.control-character",
+              "an option must not contain line breaks or other control characters"));
     }
     String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"");
     boolean plain = escaped.equals(value) && !value.isEmpty() && !value.matches(".*\\s.*");

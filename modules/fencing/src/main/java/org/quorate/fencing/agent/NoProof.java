@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -16,11 +17,11 @@ import org.quorate.model.Quoted;
  */
 enum NoProof {
   /** The agent's "off" must be undone by an "on": the node keeps running behind a closed port. */
-  KEEPS_RUNNING("disconnects a node from a network or storage instead of powering it off"),
+  KEEPS_RUNNING,
   /** The agent lacks one of the two actions that a proof needs. */
-  CANNOT_TELL("cannot both power a node off and confirm that it is off"),
+  CANNOT_TELL,
   /** The agent's result is fabricated, guessed, or unrelated to the node's power. */
-  DOES_NOT_LOOK("does not check the node's power state");
+  DOES_NOT_LOOK;
 
   private static final Map<String, NoProof> BY_NAME =
       Map.ofEntries(
@@ -43,12 +44,6 @@ enum NoProof {
   private static final Pattern ACTION = Pattern.compile("<action\\s([^<>]{1,400})>");
   private static final Pattern NAME = Pattern.compile("\\bname=[\"']([^\"']*)[\"']");
   private static final Pattern AUTOMATIC = Pattern.compile("\\bautomatic=[\"']1[\"']");
-
-  private final String reason;
-
-  NoProof(String reason) {
-    this.reason = reason;
-  }
 
   /** The known verdict for a packaged agent, without running it. */
   static Optional<NoProof> named(String agent) {
@@ -74,9 +69,26 @@ enum NoProof {
   }
 
   /** A message for users, with the remedy. */
-  String sentence(String agent) {
-    return ("'%s' %s, so its 'off' status cannot be trusted: use a power fence agent, such as"
-            + " fence_ipmilan")
-        .formatted(Quoted.of(agent), reason);
+  Message sentence(String agent) {
+    return Message.of(
+        "fence.agent-untrusted",
+        "'{agent}' {why}, so its 'off' status cannot be trusted: use a power fence agent, such as fence_ipmilan",
+        Quoted.of(agent),
+        reason());
+  }
+
+  private Message reason() {
+    return switch (this) {
+      case KEEPS_RUNNING ->
+          Message.of(
+              "fence.agent-disconnects",
+              "disconnects a node from a network or storage instead of powering it off");
+      case CANNOT_TELL ->
+          Message.of(
+              "fence.agent-cannot-confirm",
+              "cannot both power a node off and confirm that it is off");
+      case DOES_NOT_LOOK ->
+          Message.of("fence.agent-does-not-check", "does not check the node's power state");
+    };
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 
 /**
@@ -74,15 +75,16 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
   }
 
   /** Why these options make an agent report "off" while the node has power. */
-  static Optional<String> falseOff(FenceSwitch one) {
+  static Optional<Message> falseOff(FenceSwitch one) {
     Map<String, String> options = canonical(one.options());
     for (Map.Entry<String, String> written : new TreeMap<>(one.options()).entrySet()) {
       String name = canonicalName(written.getKey());
       if (!written.getValue().equals(options.get(name))) {
         return Optional.of(
-            ("'%s' is set under two option names with different values, and the agent may use"
-                    + " either: remove one")
-                .formatted(name));
+            Message.of(
+                "fence.conflicting-aliases",
+                "'{name}' is set under two option names with different values, and the agent may use either: remove one",
+                name));
       }
     }
     String plug = options.get(PLUG);
@@ -90,16 +92,19 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     if (plug != null
         && (plug.contains(",") || (!separator.isEmpty() && plug.contains(separator)))) {
       return Optional.of(
-          "'plug' lists several outlets, but a fence agent may power off only the first: write"
-              + " one 'connect' line for each outlet");
+          Message.of(
+              "fence.several-plugs",
+              "'plug' lists several outlets, but a fence agent may power off only the first: write one 'connect' line for each outlet"));
     }
     if (plug != null && plug.isBlank()) {
-      return Optional.of("'plug' is empty: specify the outlet's number or name");
+      return Optional.of(
+          Message.of("fence.empty-plug", "'plug' is empty: specify the outlet's number or name"));
     }
     if (Flag.parse(options.getOrDefault("missing_as_off", "0")).orElse(true)) {
       return Optional.of(
-          "'missing_as_off' makes the fence agent report a nonexistent outlet as off: remove"
-              + " this option");
+          Message.of(
+              "fence.missing-as-off",
+              "'missing_as_off' makes the fence agent report a nonexistent outlet as off: remove this option"));
     }
     return Optional.empty();
   }

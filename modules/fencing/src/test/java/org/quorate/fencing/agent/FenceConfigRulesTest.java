@@ -61,7 +61,9 @@ class FenceConfigRulesTest {
       })
   void anOutletOrBmcOfTwoNodesIsUsedForNeither(String bad) {
     FenceConfig config = FenceConfig.parse(GOOD + bad);
-    assertThat(config.problems()).hasSize(2).allMatch(p -> p.reason().contains("same outlet"));
+    assertThat(config.problems())
+        .hasSize(2)
+        .allMatch(p -> p.reason().text().contains("same outlet"));
     assertThat(config.of(NODE1)).hasSize(1);
     assertThat(config.of(NODE2)).isEmpty();
     assertThat(config.of(NODE3)).hasSize(1);

@@ -117,7 +117,7 @@ class FenceConfigTest {
                 """)
             .problems()
             .stream()
-            .map(FenceConfig.Problem::reason)
+            .map(problem -> problem.reason().text())
             .toList();
     assertThat(reasons).hasSize(6);
     assertThat(reasons.get(0)).contains("is not a fence agent");

@@ -22,6 +22,7 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -51,7 +52,7 @@ public final class AffinityPlan {
   /**
    * @param reason a clause about the guest
    */
-  public record Stay(String reason) implements Verdict {}
+  public record Stay(Message reason) implements Verdict {}
 
   private final PlacementReading placement;
   private final CompiledRules rules;
@@ -163,21 +164,26 @@ public final class AffinityPlan {
     Set<NodeName> targets = new HashSet<>(usage.nodes());
     targets.removeIf(target -> gain(bundle, target) <= 0);
     if (targets.isEmpty()) {
-      return new Stay("no other node would reduce the violations");
+      return new Stay(
+          Message.of("affinity.no-better-node", "no other node would reduce the violations"));
     }
     for (ServiceId member : bundle) {
       ServiceConfig config = configs.get(member);
       if (config == null || !canLeave(member, node)) {
-        return new Stay(member + " cannot be migrated now");
+        return new Stay(Message.of("affinity.busy", "{sid} cannot be migrated now", member));
       }
       if (!config.failback()) {
-        return new Stay("failback is disabled for " + member);
+        return new Stay(
+            Message.of("affinity.no-failback", "failback is disabled for {sid}", member));
       }
     }
     targets.removeIf(
         target -> !bundle.stream().allMatch(member -> attempts.allows(member, target, nowSeconds)));
     if (targets.isEmpty()) {
-      return new Stay("an earlier move to a more suitable node failed or did not last");
+      return new Stay(
+          Message.of(
+              "affinity.tried-before",
+              "an earlier move to a more suitable node failed or did not last"));
     }
     targets.removeIf(
         target ->
@@ -198,7 +204,9 @@ public final class AffinityPlan {
         .orElseGet(
             () ->
                 new Stay(
-                    "the more suitable nodes lack memory, are impaired or are excluded by other rules"));
+                    Message.of(
+                        "affinity.no-target",
+                        "the more suitable nodes lack memory, are impaired or are excluded by other rules")));
   }
 
   private boolean canLeave(ServiceId sid, NodeName node) {

@@ -38,10 +38,8 @@ public record NodeReasons(
    */
   public static final String REPLICA_PASSED_OVER = "replica_passed_over";
 
-  public static final Message OFFLINE = Message.of("placement.offline", "is offline");
-  public static final Message WITHOUT_CLUSTERFS =
-      Message.of(
-          "placement.without-clusterfs", "is up, but its quorate-clusterfs does not respond");
+  public static final Message OFFLINE = NodePresence.OFFLINE.phrase();
+  public static final Message WITHOUT_CLUSTERFS = NodePresence.WITHOUT_CLUSTERFS.phrase();
 
   /** A phrase whose subject is the verdict's node. */
   public Message of(ServiceId sid, ServiceRecord record, Ranking.Verdict verdict) {
@@ -56,7 +54,6 @@ public record NodeReasons(
           rules.compiled().allows(sid, node)
               ? replicas
                   .refusal(sid, record, node)
-                  .map(Message::verbatim)
                   .or(() -> placement.eligibility().barrier(sid, record, node, rules.compiled()))
                   .orElse(Message.of("placement.disks-unreachable", "cannot reach its disks"))
               : Message.of(
@@ -76,7 +73,6 @@ public record NodeReasons(
               placement
                   .eligibility()
                   .objection(sid, node, rules.compiled())
-                  .map(Message::verbatim)
                   .orElse(Message.of("placement.impaired", "is impaired")));
       case FAILED -> Message.of("placement.start-failed", "failed to start it");
       case APART ->
@@ -95,7 +91,7 @@ public record NodeReasons(
           Message.of(
               "placement.lacks",
               "has {shortage}",
-              Message.verbatim(replicas.memory().shortage(sid, node, services).orElseThrow()));
+              replicas.memory().shortage(sid, node, services).orElseThrow());
       case OLDER_REPLICA ->
           withReplica(
               sid, node, Message.of("placement.older-replica", "has older data than another node"));
@@ -125,10 +121,7 @@ public record NodeReasons(
                       .impairments()
                       .of(sid, node)
                       .findFirst()
-                      .map(
-                          one ->
-                              Message.of(
-                                  "placement.also", "it {phrase}", Message.verbatim(one.phrase())))
+                      .map(one -> Message.of("placement.also", "it {phrase}", one.phrase()))
                       .orElse(Message.EMPTY));
     };
   }
@@ -143,7 +136,7 @@ public record NodeReasons(
         .replicas()
         .memory()
         .shortage(sid, node, Bundles.movedTo(node, bundle, services))
-        .map(why -> Message.of("placement.lacks", "has {shortage}", Message.verbatim(why)))
+        .map(why -> Message.of("placement.lacks", "has {shortage}", why))
         .orElse(
             violated.isEmpty()
                 ? Message.of("placement.eligible", "is eligible")
@@ -171,7 +164,7 @@ public record NodeReasons(
                     : Message.of(
                         "placement.replica-incomplete",
                         "no failover, its replica is incomplete: {gaps}",
-                        Message.verbatim(replica.gapsText())))
+                        replica.gapsMessage()))
         .map(state -> verdict.then("; ", state))
         .orElse(verdict);
   }

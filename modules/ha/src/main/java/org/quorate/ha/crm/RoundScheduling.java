@@ -24,6 +24,7 @@ import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.replication.ReplicaState;
@@ -197,7 +198,7 @@ final class RoundScheduling {
     Ranking ranking =
         Ranking.of(selection(sid), sid, service, true, Preference.BEST_SCORE, Set.copyOf(newer));
     for (Ranking.Verdict verdict : ranking.verdicts()) {
-      String why = reasons.of(sid, service, verdict).text();
+      Message why = reasons.of(sid, service, verdict);
       round.report(
           HaEvent.of(
               NodeReasons.REPLICA_PASSED_OVER, "service", sid, "at", verdict.node(), "why", why));

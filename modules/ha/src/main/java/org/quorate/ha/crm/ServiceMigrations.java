@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.placement.ReplicatedGuest;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -73,14 +74,15 @@ final class ServiceMigrations {
 
   /** Whether the guest's replicas rule out the migration; a refusal is reported. */
   boolean isRefused(ServiceId sid, NodeName target) {
-    Optional<String> error =
+    Optional<Message> error =
         round.services.containsKey(sid)
             ? round.reading.placement().replicas().migrationError(sid, target)
             : Optional.empty();
     error.ifPresent(
         why ->
             round.report(
-                HaEvent.problem("migration_refused", "service", sid, "to", target, "why", why)));
+                HaEvent.problem(
+                    "migration_refused", "service", sid, "to", target, "why", why.text())));
     return error.isPresent();
   }
 
@@ -94,7 +96,9 @@ final class ServiceMigrations {
         .filter(guest -> guest.owner().equals(round.record(sid).node())) // else it has just left
         .map(ReplicatedGuest::whyStaying)
         .ifPresent(
-            why -> round.report(HaEvent.problem("evacuation_blocked", "service", sid, "why", why)));
+            why ->
+                round.report(
+                    HaEvent.problem("evacuation_blocked", "service", sid, "why", why.text())));
   }
 
   /**

@@ -15,6 +15,7 @@ import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.ha.sensor.Sensor;
 import org.quorate.ha.watch.Rounds;
 import org.quorate.model.InvalidInput;
@@ -109,12 +110,12 @@ final class SensorRounds implements Rounds.Round {
     }
     SensorReading reading =
         monotonicMs.getAsLong() - taken.atMs() > sensor.period().plus(sensor.timeout()).toMillis()
-            ? taken.reading().outdated(note("the check has timed out"))
+            ? taken.reading().outdated(note(SensorTexts.TIMED_OUT.text()))
             : taken.reading();
     return reading.and(new SensorReading(Map.of(), Set.of(), unknown, false, List.of()));
   }
 
   private String note(String why) {
-    return "cannot monitor " + sensor.name() + ": " + why;
+    return SensorTexts.CANNOT_MONITOR.text(sensor.name(), why);
   }
 }

@@ -5,13 +5,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.HaEvent;
 import org.quorate.ha.crm.NodeReasons;
-import org.quorate.ha.status.Displacement;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -27,7 +25,7 @@ public final class DecisionText {
   /** States that a healthy service does not go through. */
   private static final Set<String> NOTABLE = Set.of("fence", "recovery", "error", "freeze");
 
-  private static final String WAITED_FOR_MEMORY = "had to wait for memory";
+  private static final String WAITED_FOR_MEMORY = DecisionFormats.WAITED_FOR_MEMORY.text();
   private static final String RECOVERED = "recovered from ";
   private static final String FROM_REPLICA = "failed over to its replica on ";
 
@@ -35,17 +33,11 @@ public final class DecisionText {
   private static final Pattern REMEDY =
       Pattern.compile("started on \\S+ after failing on .*|requested to \\w+: .*");
 
-  private static final Pattern RECOVERY = Pattern.compile(RECOVERED + "(\\S+) to (\\S+)");
-
   private DecisionText() {}
 
   /** Nodes publish their decisions as text, so only a recovery gets its code back. */
   public static Message message(PastDecision past) {
-    Matcher recovery = RECOVERY.matcher(past.sentence());
-    return recovery.matches()
-        ? Message.of(
-            "why.recovered", "recovered from {from} to {to}", recovery.group(1), recovery.group(2))
-        : Message.verbatim(past.sentence());
+    return DecisionFormats.parse(past.sentence());
   }
 
   /** Whether the entry records the choice of a new node after a node failure. */
@@ -70,7 +62,7 @@ public final class DecisionText {
 
   /** Whether the entry records that a guest was shut down or left down for lack of memory. */
   public static boolean isDisplacement(PastDecision past) {
-    return past.sentence().startsWith(Displacement.SHUT_DOWN)
+    return past.sentence().startsWith(DecisionFormats.PREEMPTED.text(""))
         || past.sentence().equals(WAITED_FOR_MEMORY);
   }
 
@@ -100,67 +92,51 @@ public final class DecisionText {
 
   private static @Nullable String sentence(String event, Map<String, Object> f) {
     return switch (event) {
-      case "service_added" -> "added to HA on " + f.get("at");
-      case "service_location_updated" -> "found on " + f.get("to") + " instead of " + f.get("from");
+      case "service_added" -> DecisionFormats.ADDED.text(f.get("at"));
+      case "service_location_updated" -> DecisionFormats.FOUND.text(f.get("to"), f.get("from"));
       case "placement" ->
-          "requested to "
-              + f.get("action")
-              + " to "
-              + f.get("to")
-              + (Objects.equals(f.get("origin"), "command")
-                  ? ", by a manual command"
-                  : ", either automatically by the scheduler or by a manual command");
+          (Objects.equals(f.get("origin"), "command")
+                  ? DecisionFormats.MOVED_BY_COMMAND
+                  : DecisionFormats.MOVED)
+              .text(f.get("action"), f.get("to"));
       case "start_rebalance" ->
           Objects.equals(f.get("moved"), true)
-              ? "started on " + f.getOrDefault("to", "no node") + ", which had the best score"
+              ? DecisionFormats.BEST_SCORE.text(f.getOrDefault("to", "no node"))
               : null;
-      case "affinity_move" -> "moved to " + f.get("to") + " for non-strict rule " + f.get("rules");
+      case "affinity_move" -> DecisionFormats.AFFINITY.text(f.get("to"), f.get("rules"));
       case "auto_rebalance" ->
-          "migrated to "
-              + f.get("to")
-              + " to balance the load (imbalance "
-              + f.get("imbalance_before")
-              + " before, "
-              + f.get("imbalance_after")
-              + " after)";
+          DecisionFormats.REBALANCED.text(
+              f.get("to"), f.get("imbalance_before"), f.get("imbalance_after"));
       case "evacuation" ->
-          "requested to %s to %s, because %s %s"
-              .formatted(f.get("action"), f.get("to"), f.get("from"), f.get("why"));
-      case "recovery" -> RECOVERED + f.get("from") + " to " + f.get("to");
-      case "current_replica_chosen" ->
-          "failed over without data loss to its replica on " + f.get("at");
-      case "replica_chosen" -> FROM_REPLICA + f.get("at") + ", " + f.get("age");
+          DecisionFormats.EVACUATED.text(f.get("action"), f.get("to"), f.get("from"), f.get("why"));
+      case "recovery" -> DecisionFormats.RECOVERED.text(f.get("from"), f.get("to"));
+      case "current_replica_chosen" -> DecisionFormats.CURRENT_REPLICA.text(f.get("at"));
+      case "replica_chosen" -> DecisionFormats.REPLICA.text(f.get("at"), f.get("age"));
       case NodeReasons.REPLICA_PASSED_OVER ->
           shortened(
-              "the newer replica on %1$s was skipped: %1$s %2$s"
-                  .formatted(f.get("at"), f.get("why")));
-      case "maintenance_return" ->
-          "returned to " + f.getOrDefault("to", "its node") + " after its maintenance";
-      case "motion_follower" -> "followed " + f.get("leader") + " to " + f.get("to");
+              DecisionFormats.REPLICA_SKIPPED.text(f.get("at"), f.get("at") + " " + f.get("why")));
+      case "maintenance_return" -> DecisionFormats.RETURNED.text(f.getOrDefault("to", "its node"));
+      case "motion_follower" -> DecisionFormats.FOLLOWED.text(f.get("leader"), f.get("to"));
       case "relocation_succeeded" ->
-          "started on " + f.get("at") + " after failing on " + f.get("failed");
-      case "health_order" -> "requested to " + f.get("order") + ": " + f.get("reason");
+          DecisionFormats.STARTED_ELSEWHERE.text(f.get("at"), f.get("failed"));
+      case "health_order" -> DecisionFormats.REMEDY.text(f.get("order"), f.get("reason"));
       case "health_brake" -> String.valueOf(f.get("text"));
       case "start_waits" ->
-          "start delayed until "
-              + (f.get("for") instanceof Collection<?> services
+          DecisionFormats.START_DELAYED.text(
+              (f.get("for") instanceof Collection<?> services
                   ? services.stream().map(String::valueOf).collect(Collectors.joining(", "))
-                  : f.get("for"))
-              + " was ready (start order "
-              + f.get("rule")
-              + ")";
-      case "preemption" -> Displacement.SHUT_DOWN + f.get("for");
-      case "memory_returned" ->
-          "migrated to " + f.get("to") + ", so that " + f.get("for") + " could start again";
+                  : f.get("for")),
+              f.get("rule"));
+      case "preemption" -> DecisionFormats.PREEMPTED.text(f.get("for"));
+      case "memory_returned" -> DecisionFormats.MADE_ROOM.text(f.get("to"), f.get("for"));
       case "memory_wait" -> WAITED_FOR_MEMORY;
-      case "memory_available" -> "started again on " + f.get("at") + ", which had enough memory";
-      case "memory_wait_overridden" -> "started by a manual command, without enough memory";
-      case "memory_overcommitted" ->
-          "placed on " + f.get("at") + " although no node had enough memory";
-      case "stop_requested" -> "stopped by a manual command";
+      case "memory_available" -> DecisionFormats.MEMORY_AVAILABLE.text(f.get("at"));
+      case "memory_wait_overridden" -> DecisionFormats.MEMORY_OVERRIDDEN.text();
+      case "memory_overcommitted" -> DecisionFormats.OVERCOMMITTED.text(f.get("at"));
+      case "stop_requested" -> DecisionFormats.STOPPED.text();
       case "service_state" ->
           NOTABLE.contains(String.valueOf(f.get("to")))
-              ? "changed state from " + words(f.get("from")) + " to " + words(f.get("to"))
+              ? DecisionFormats.STATE_CHANGED.text(words(f.get("from")), words(f.get("to")))
               : null;
       case GUEST_FAILED -> shortened(String.valueOf(f.get("why")).strip());
       case "action_end" -> Objects.equals(f.get("ok"), false) ? f.get("action") + " failed" : null;

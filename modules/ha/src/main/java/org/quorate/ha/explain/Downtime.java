@@ -9,6 +9,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -21,7 +22,7 @@ import org.quorate.model.ServiceId;
  *     {@code held}, {@code unknown}; or the record's own
  * @param why a phrase whose subject is the guest
  */
-public record Downtime(String state, String why) {
+public record Downtime(String state, Message why) {
   public static final String HELD = "held";
 
   /**
@@ -53,7 +54,13 @@ public record Downtime(String state, String why) {
       return Optional.empty();
     }
     if (record.state() == ServiceState.RECOVERY && !observed.online()) {
-      return starts.pin(sid).map(pin -> new Downtime("recovery", "waits for " + node + ": " + pin));
+      return starts
+          .pin(sid)
+          .map(
+              pin ->
+                  new Downtime(
+                      "recovery",
+                      Message.of("downtime.tied", "waits for {node}: {why}", node, pin)));
     }
     if (record.state() == ServiceState.FREEZE
         && observed.online()
@@ -62,23 +69,34 @@ public record Downtime(String state, String why) {
       return Optional.of(
           new Downtime(
               "freeze",
-              "is not running: it waits for the HA manager of "
-                  + node
-                  + ", which does not respond; see 'journalctl -u quorate-ha' on that node"));
+              Message.of(
+                  "downtime.frozen",
+                  "is not running: it waits for the HA manager of {node}, which does not respond; see 'journalctl -u quorate-ha' on that node",
+                  node)));
     }
     if (record.state() != ServiceState.STARTED) {
       return Optional.empty();
     }
     if (!observed.online()) {
       return Optional.of(
-          new Downtime("unknown", "may be down: " + node + " " + observed.presence().phrase()));
+          new Downtime(
+              "unknown",
+              Message.of(
+                  "downtime.unknown",
+                  "may be down: {node} {presence}",
+                  node,
+                  observed.presence().phrase())));
     }
     if (observed.running().orElse(false)) {
       return observed
           .paused()
           .map(
               why ->
-                  new Downtime("paused", (why.startsWith("paused") ? "is " : "is paused: ") + why));
+                  new Downtime(
+                      "paused",
+                      why.startsWith("paused")
+                          ? is(why)
+                          : Message.of("downtime.paused", "is paused: {why}", why)));
     }
     return notRunning(sid, record, starts, observed);
   }
@@ -96,22 +114,38 @@ public record Downtime(String state, String why) {
     NodeName node = record.node();
     Optional<String> awaited = starts.awaited(sid, node);
     if (awaited.isPresent()) {
-      return Optional.of(new Downtime("waiting", "cannot start yet: " + awaited.get()));
+      return Optional.of(
+          new Downtime(
+              "waiting",
+              Message.of("downtime.cannot-start", "cannot start yet: {why}", awaited.get())));
     }
     if (observed.running().isEmpty()) {
       return Optional.empty();
     }
     if (starts.report(node).withoutLock() || observed.lrmSilent()) {
-      String what = observed.lrmSilent() ? "does not respond" : "does not hold its lock";
+      Message what =
+          observed.lrmSilent()
+              ? Message.of("downtime.lrm-silent", "does not respond")
+              : Message.of("downtime.lrm-without-lock", "does not hold its lock");
       return Optional.of(
           new Downtime(
               "waiting",
-              ("is not running: the HA manager of %s %s; see 'pvecm status' and 'journalctl -u"
-                      + " quorate-ha' on that node")
-                  .formatted(node, what)));
+              Message.of(
+                  "downtime.lrm-inactive",
+                  "is not running: the HA manager of {node} {what}; see 'pvecm status' and 'journalctl -u quorate-ha' on that node",
+                  node,
+                  what)));
     }
     return record.running()
-        ? Optional.of(new Downtime("starting", "is not running: it is being restarted"))
+        ? Optional.of(
+            new Downtime(
+                "starting",
+                Message.of("downtime.restarting", "is not running: it is being restarted")))
         : Optional.empty();
+  }
+
+  /** From the state that the guest's node has published. */
+  public static Message is(String state) {
+    return Message.verbatim("is " + state);
   }
 }

@@ -15,6 +15,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentOption;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.NodeFailures;
+import org.quorate.ha.impairment.ResetTexts;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.situation.Situation;
@@ -42,7 +43,7 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
    *
    * @param obstacles what prevents its migration to a node
    */
-  Optional<Lines> departure(Function<NodeName, List<String>> obstacles) {
+  Optional<Lines> departure(Function<NodeName, List<Message>> obstacles) {
     EvacuationVerdict verdict =
         EvacuationPlan.of(situation.placement(), situation.status(), situation.services()).get(sid);
     if (verdict == null) {
@@ -54,7 +55,7 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
           Message.of(
               "evacuation.follows-partner", "it follows an affinity partner that is affected"));
     }
-    List<String> found =
+    List<Message> found =
         verdict instanceof EvacuationVerdict.Leave(Impairment cause, NodeName target)
                 && cause.kind() != ImpairmentKind.STORAGE
             ? obstacles.apply(target)
@@ -82,32 +83,26 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
   }
 
   private Message cause(Impairment one) {
-    return Phrases.itsNode(record.node(), Message.verbatim(one.phrase()));
+    return Phrases.itsNode(record.node(), one.phrase());
   }
 
   public Message outcome(EvacuationVerdict verdict) {
     return switch (verdict) {
       case EvacuationVerdict.Stay stay ->
-          Message.of(
-              "evacuation.stays",
-              "it stays, because {why}",
-              Message.verbatim(stay.reason().text()));
+          Message.of("evacuation.stays", "it stays, because {why}", stay.reason().message());
       case EvacuationVerdict.Leave leave when leave.cause().kind() == ImpairmentKind.STORAGE ->
           BlockedGuests.noteOf(impairments(), record.node())
               .map(
                   why ->
                       Message.of(
-                          "evacuation.waits", "it waits, because {why}", Message.verbatim(why)))
+                          "evacuation.waits", "it waits, because {why}", ResetTexts.parse(why)))
               .orElse(
                   Message.of(
                       "evacuation.restarts-if-safe",
                       "it is restarted on another node, provided that its node can rule out a late write"));
       case EvacuationVerdict.Leave leave ->
           ImpairmentText.olderMaster(impairments(), situation.status())
-              .map(
-                  why ->
-                      Message.of(
-                          "evacuation.stays", "it stays, because {why}", Message.verbatim(why)))
+              .map(why -> Message.of("evacuation.stays", "it stays, because {why}", why))
               .orElse(
                   GuestType.VM.matches(sid)
                       ? Message.of(
@@ -191,7 +186,7 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
     List<Message> next = new ArrayList<>();
     CompiledRules rules = situation.rules().compiled();
     for (NodeName node : homes(config, rules)) {
-      Optional<String> why =
+      Optional<Message> why =
           impairments()
               .fault(sid, node, ImpairmentKind.STORAGE)
               .map(Impairment::phrase)
@@ -204,7 +199,7 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
               "evacuation.no-failback",
               "it does not fail back, because node {node} {why}",
               node,
-              Message.verbatim(why.get())));
+              why.get()));
       NodeFailures failures =
           NodeFailures.of(situation.status()).getOrDefault(node, NodeFailures.NONE);
       next.add(
@@ -214,8 +209,7 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
                   "evacuation.release-node",
                   "node {node} {quarantine}; end that with 'ha-manager impairments release {node}'",
                   node,
-                  Message.verbatim(
-                      ImpairmentText.quarantine(failures, impairments().settings(), nowSeconds)))
+                  ImpairmentText.quarantine(failures, impairments().settings(), nowSeconds))
               : Message.of(
                   "evacuation.failback-when-stable",
                   "it fails back when {node} has recovered and has been stable",

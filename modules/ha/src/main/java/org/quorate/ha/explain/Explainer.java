@@ -72,7 +72,7 @@ public final class Explainer {
       Optional<String> lockTask,
       long nowSeconds,
       Optional<Downtime> downtime,
-      Optional<String> caveat) {
+      Optional<Message> caveat) {
     public Facts {
       lostForSeconds = Map.copyOf(lostForSeconds);
       past = List.copyOf(past);
@@ -83,7 +83,7 @@ public final class Explainer {
   private final Situation situation;
   private final ServiceId sid;
   private final Facts facts;
-  private final Function<NodeName, List<String>> obstacles;
+  private final Function<NodeName, List<Message>> obstacles;
   private final List<Message> because = new ArrayList<>();
   private final List<Message> waitsFor = new ArrayList<>();
   private final List<Message> next = new ArrayList<>();
@@ -92,7 +92,10 @@ public final class Explainer {
   private boolean cannotFailOver;
 
   private Explainer(
-      Situation situation, ServiceId sid, Facts facts, Function<NodeName, List<String>> obstacles) {
+      Situation situation,
+      ServiceId sid,
+      Facts facts,
+      Function<NodeName, List<Message>> obstacles) {
     this.obstacles = obstacles;
     this.situation = situation;
     this.sid = sid;
@@ -107,14 +110,17 @@ public final class Explainer {
    * @param obstacles what prevents the guest's migration to a node
    */
   public static Explanation of(
-      Situation situation, ServiceId sid, Facts facts, Function<NodeName, List<String>> obstacles) {
+      Situation situation,
+      ServiceId sid,
+      Facts facts,
+      Function<NodeName, List<Message>> obstacles) {
     return new Explainer(situation, sid, facts, obstacles).explained();
   }
 
   private Explanation explained() {
     ServiceConfig config = situation.services().get(sid);
     ServiceRecord record = situation.status().services().get(sid);
-    facts.caveat().map(Message::verbatim).ifPresent(because::add);
+    facts.caveat().ifPresent(because::add);
     if (!facts.masterIsActive()) {
       waitsFor.add(
           Message.of(
@@ -225,7 +231,7 @@ public final class Explainer {
     NodeName node = record.node();
     Optional<Downtime> hold = facts.downtime().filter(down -> down.state().equals(Downtime.HELD));
     if (hold.isPresent()) {
-      because.add(Phrases.it(Message.verbatim(hold.get().why())));
+      because.add(Phrases.it(hold.get().why()));
       waitsFor.add(Message.of("why.awaits-lease", "quorum and a new HA lease on {node}", node));
       return;
     }
@@ -359,7 +365,7 @@ public final class Explainer {
   }
 
   private void lacksMemory(Downtime downtime, ServiceRecord record) {
-    because.add(Phrases.it(Message.verbatim(downtime.why())));
+    because.add(Phrases.it(downtime.why()));
     if (record.state() == ServiceState.STARTED) {
       next.add(
           Message.of(
@@ -509,7 +515,7 @@ public final class Explainer {
               target));
       return;
     }
-    List<String> found = obstacles.apply(target);
+    List<Message> found = obstacles.apply(target);
     found.forEach(why -> because.add(Phrases.cannotMigrate(why)));
     if (found.isEmpty()) {
       next.add(
@@ -522,7 +528,7 @@ public final class Explainer {
 
   private void down(Downtime downtime, ServiceConfig config, ServiceRecord record) {
     NodeName node = record.node();
-    because.add(Phrases.it(Message.verbatim(downtime.why())));
+    because.add(Phrases.it(downtime.why()));
     StartConstraints starts = situation.placement().starts();
     if (starts.awaited(sid, node).isPresent()) {
       waitsFor.add(
@@ -580,7 +586,7 @@ public final class Explainer {
   private void ordered(NodeName node) {
     Set<ServiceId> after = new TreeSet<>();
     for (StartWait wait : facts.waits()) {
-      waitsFor.add(Message.verbatim(wait.sentence(facts.nowSeconds() * 1000)));
+      waitsFor.add(wait.sentence(facts.nowSeconds() * 1000));
       after.addAll(wait.after());
     }
     for (ServiceId other : after) {
@@ -676,7 +682,7 @@ public final class Explainer {
     boolean device =
         member != null && member.fenceable() && member.presence() != NodePresence.WITHOUT_CLUSTERFS;
     if (member != null) {
-      because.addAll(member.fenceWarnings().stream().map(Message::verbatim).toList());
+      because.addAll(member.fenceWarnings());
     }
     LrmStatus lrm = situation.lrms().get(node);
     if (lrm != null && !lrm.stopsByItself()) {

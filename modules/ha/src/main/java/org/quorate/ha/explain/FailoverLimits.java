@@ -68,6 +68,6 @@ public final class FailoverLimits {
                     .placement()
                     .replicas()
                     .refusal(sid, lost, node)
-                    .map(why -> NodeText.about(node, Message.verbatim(why))));
+                    .map(why -> NodeText.about(node, why)));
   }
 }

@@ -61,7 +61,7 @@ record FailoverText(
     List<Message> sentences = new ArrayList<>();
     if (chosen.isEmpty()) {
       sentences.add(conditional.apply(Phrases.cannotFailOver(whyNot())));
-      sentences.addAll(guest.failoverRemedies(ownerIsUp).stream().map(Message::verbatim).toList());
+      sentences.addAll(guest.failoverRemedies(ownerIsUp));
     } else if (chosen.get().equals(owner)) {
       sentences.add(
           Message.of(

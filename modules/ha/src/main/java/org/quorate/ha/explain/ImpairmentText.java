@@ -10,6 +10,7 @@ import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.NodeFailures;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.model.Message;
 
 /** Says what HA does about an impairment of a node. */
 public final class ImpairmentText {
@@ -20,48 +21,60 @@ public final class ImpairmentText {
    *
    * @param rebalances automatic rebalancing is in effect
    */
-  public static String effect(
+  public static Message effect(
       Impairments all, Impairment one, ManagerStatus status, boolean rebalances) {
     ImpairmentAction action = all.settings().action(one.kind());
     if (one.kind() == ImpairmentKind.STORAGE
         && one.isActive()
         && action == ImpairmentAction.REPORT) {
-      return "HA restarts only the guests with 'impaired-storage relocate' on other nodes";
+      return Message.of(
+          "impairment.effect.selected-guests",
+          "HA restarts only the guests with 'impaired-storage relocate' on other nodes");
     }
     if (action == ImpairmentAction.REPORT
         || (one.kind() == ImpairmentKind.PRESSURE && !rebalances)
         || olderMaster(all, status).isPresent()) {
-      return "HA only reports this";
+      return Message.of("impairment.effect.report", "HA only reports this");
     }
     if (status.disarm() != null) {
-      return "HA takes no action while it is disarmed";
+      return Message.of("impairment.effect.disarmed", "HA takes no action while it is disarmed");
     }
     if (all.isWidespread(one.facility())) {
-      return "HA takes no action, because most nodes have the same impairment";
+      return Message.of(
+          "impairment.effect.widespread",
+          "HA takes no action, because most nodes have the same impairment");
     }
     if (!one.isActive()) {
-      return "guests may return when the node has been stable";
+      return Message.of(
+          "impairment.effect.recovering", "guests may return when the node has been stable");
     }
     if (one.kind() == ImpairmentKind.PRESSURE) {
-      return "automatic rebalancing moves guests off the node";
+      return Message.of(
+          "impairment.effect.rebalance", "automatic rebalancing moves guests off the node");
     }
     if (action == ImpairmentAction.AVOID) {
-      return "the node gets no new HA guests and no failback while another node is eligible";
+      return Message.of(
+          "impairment.effect.avoid",
+          "the node gets no new HA guests and no failback while another node is eligible");
     }
     return one.kind() == ImpairmentKind.STORAGE
-        ? "HA restarts the affected guests on eligible nodes"
-        : "HA migrates the affected guests to eligible nodes";
+        ? Message.of(
+            "impairment.effect.restart", "HA restarts the affected guests on eligible nodes")
+        : Message.of(
+            "impairment.effect.migrate", "HA migrates the affected guests to eligible nodes");
   }
 
   /** Present if the master does not know impairments. */
-  public static Optional<String> olderMaster(Impairments all, ManagerStatus status) {
+  public static Optional<Message> olderMaster(Impairments all, ManagerStatus status) {
     return Optional.ofNullable(status.masterNode())
         .map(all.reports()::get)
         .filter(ImpairmentReport::storagesOnly)
         .map(
             _ ->
-                "the HA master %s runs Quorate 0.3.0 or older, which neither evacuates nor quarantines nodes"
-                    .formatted(status.masterNode()));
+                Message.of(
+                    "impairment.older-master",
+                    "the HA master {node} runs Quorate 0.3.0 or older, which neither evacuates nor quarantines nodes",
+                    status.masterNode()));
   }
 
   /** The rest of a quarantine; it does not shrink while the node is down. */
@@ -72,12 +85,18 @@ public final class ImpairmentText {
   }
 
   /** A phrase whose subject is the node. */
-  public static String quarantine(
+  public static Message quarantine(
       NodeFailures failures, ImpairmentSettings settings, long nowSeconds) {
     long seconds = remainingSeconds(failures, settings, nowSeconds);
     String left = seconds < 120 ? seconds + " s" : Math.ceilDiv(seconds, 60) + " min";
     return failures.down()
-        ? "is quarantined after repeated failures, until %s after its return".formatted(left)
-        : "is quarantined after repeated failures, for another %s".formatted(left);
+        ? Message.of(
+            "impairment.quarantined-after-return",
+            "is quarantined after repeated failures, until {left} after its return",
+            left)
+        : Message.of(
+            "impairment.quarantined-for",
+            "is quarantined after repeated failures, for another {left}",
+            left);
   }
 }

@@ -152,7 +152,7 @@ public final class NodeText {
               .filter(rule -> rule.resources().contains(sid))
               .isPresent();
       if (about) {
-        sentences.add(Message.verbatim(finding.sentence()));
+        sentences.add(finding.sentence());
       }
     }
     return sentences;
@@ -180,7 +180,7 @@ public final class NodeText {
     }
     Message outcome =
         switch (plan.verdict(sid)) {
-          case AffinityPlan.Stay stay -> Message.verbatim(stay.reason());
+          case AffinityPlan.Stay stay -> stay.reason();
           case AffinityPlan.Move move ->
               plan.next().filter(next -> next.bundle().contains(sid)).isPresent()
                   ? Message.of("affinity.moves", "it is moved to {target}", move.target())

@@ -15,8 +15,8 @@ final class Phrases {
     return Message.of("why.its-node", "its node {node} {phrase}", node, phrase);
   }
 
-  static Message cannotMigrate(String obstacle) {
-    return Message.of("why.cannot-migrate", "it cannot migrate: {why}", Message.verbatim(obstacle));
+  static Message cannotMigrate(Message obstacle) {
+    return Message.of("why.cannot-migrate", "it cannot migrate: {why}", obstacle);
   }
 
   static Message cannotFailOver(Message why) {

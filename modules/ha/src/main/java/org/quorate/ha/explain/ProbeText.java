@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.ha.probe.HealthCheck;
 import org.quorate.ha.probe.HealthState;
+import org.quorate.ha.probe.ProbeReasons;
 import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.ha.probe.RemedyInhibitor;
 import org.quorate.model.Message;
@@ -73,7 +74,7 @@ public final class ProbeText {
           Message.of("probe.grace-period", "the grace period ends in {seconds} s", graceLeft));
     }
     if (!seen.reason().isEmpty()) {
-      Message why = Message.verbatim(seen.reason());
+      Message why = ProbeReasons.parse(seen.reason());
       sentences.add(
           isBraked(seen)
               ? Message.of("probe.suspended", "recovery suspended: {why}", why)

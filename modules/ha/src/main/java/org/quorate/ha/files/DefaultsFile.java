@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -82,7 +83,9 @@ public final class DefaultsFile {
       Optional<Boolean> enable = section.get(ENABLE).flatMap(Flag::parse);
       scopes.put(id, enable.orElse(false));
       if (enable.isEmpty()) {
-        report(section, "is excluded: 'enable' must be 0 or 1");
+        report(
+            section,
+            Message.of("enrolment.invalid-enable", "is excluded: 'enable' must be 0 or 1"));
       }
     } else if (section.type().equals(GUEST) && VmId.isValid(id)) {
       Optional<Mark> mark =
@@ -91,15 +94,26 @@ public final class DefaultsFile {
               .findFirst();
       marks.put(id, mark.orElse(Mark.EXCLUDED));
       if (mark.isEmpty()) {
-        report(section, "is excluded: 'state' must be pending, enrolled or excluded");
+        report(
+            section,
+            Message.of(
+                "enrolment.invalid-state",
+                "is excluded: 'state' must be pending, enrolled or excluded"));
       }
     } else if (Set.of(SCOPE, GUEST).contains(section.type())) {
-      report(section, "has no effect: use 'scope: cluster', 'scope: pool/NAME' or 'guest: VMID'");
+      report(
+          section,
+          Message.of(
+              "enrolment.invalid-section",
+              "has no effect: use 'scope: cluster', 'scope: pool/NAME' or 'guest: VMID'"));
     }
   }
 
-  private void report(Section section, String problem) {
-    problems.add(section.notice(PATH, "'" + Quoted.of(section.id()) + "' " + problem));
+  private void report(Section section, Message problem) {
+    problems.add(
+        section.notice(
+            PATH,
+            Message.of("enrolment.section", "'{id}' {problem}", Quoted.of(section.id()), problem)));
   }
 
   /** Parses any text without failing. */

@@ -12,6 +12,7 @@ import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.fencing.ledger.DeviceCheck;
 import org.quorate.fencing.ledger.FenceDevice;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -39,33 +40,71 @@ public record FenceStates(
     }
 
     /** The switch's problem and its remedy; empty if its last check passed. */
-    public Optional<String> warning() {
-      String subject = "fence device '%s' of %s ".formatted(device.name(), node);
-      String test = "run 'quorate fence test " + node + "'";
-      return switch (check.state()) {
-        case VERIFIED ->
-            check.failures() == 0
-                ? Optional.empty()
-                : Optional.of(
-                    "%sfailed its last check from %s (%s): repair it and %s"
-                        .formatted(subject, check.by(), check.detail(), test));
-        case UNVERIFIED ->
-            Optional.of(
-                "%sis not used until it has reported 'on' while the node is online (%s): %s"
-                    .formatted(
-                        subject,
-                        check.checkedMs() == 0 ? "not checked yet" : check.detail(),
-                        test));
-        case LYING ->
-            Optional.of(
-                "%sreported 'off' while the node was online, and is not used: check its address and plug in ha/fence.cfg and that the outlet is on, then %s"
-                    .formatted(subject, test));
-        case INEFFECTIVE ->
-            Optional.of(
-                ("%swas powered off, but the node kept running, so the device is not used: correct"
-                        + " ha/fence.cfg or the cabling, then run 'quorate fence drill %s'")
-                    .formatted(subject, node));
-      };
+    public Optional<Message> warning() {
+      return trouble()
+          .map(
+              one ->
+                  Message.of("fence.warning", "{problem}: {remedy}", one.problem(), one.remedy()));
+    }
+
+    /** The two parts of a warning. */
+    public record Trouble(Message problem, Message remedy) {}
+
+    public Optional<Trouble> trouble() {
+      return Optional.ofNullable(
+          switch (check.state()) {
+            case VERIFIED ->
+                check.failures() == 0
+                    ? null
+                    : new Trouble(
+                        Message.of(
+                            "fence.check-failed",
+                            "fence device '{device}' of {node} failed its last check from {checker} ({detail})",
+                            name(),
+                            node,
+                            check.by(),
+                            check.detail()),
+                        Message.of(
+                            "fence.test.after-repair",
+                            "repair it and run 'quorate fence test {node}'",
+                            node));
+            case UNVERIFIED ->
+                new Trouble(
+                    Message.of(
+                        "fence.unverified",
+                        "fence device '{device}' of {node} is not used until it has reported 'on' while the node is online ({detail})",
+                        name(),
+                        node,
+                        check.checkedMs() == 0
+                            ? Message.of("fence.not-checked", "not checked yet")
+                            : Message.verbatim(check.detail())),
+                    Message.of("fence.test.now", "run 'quorate fence test {node}'", node));
+            case LYING ->
+                new Trouble(
+                    Message.of(
+                        "fence.false-off",
+                        "fence device '{device}' of {node} reported 'off' while the node was online, and is not used",
+                        name(),
+                        node),
+                    Message.of(
+                        "fence.test.afterwards",
+                        "{first}, then run 'quorate fence test {node}'",
+                        Message.of(
+                            "fence.check-plug",
+                            "check its address and plug in ha/fence.cfg and that the outlet is on"),
+                        node));
+            case INEFFECTIVE ->
+                new Trouble(
+                    Message.of(
+                        "fence.ineffective",
+                        "fence device '{device}' of {node} was powered off, but the node kept running, so the device is not used",
+                        name(),
+                        node),
+                    Message.of(
+                        "fence.correct-and-drill",
+                        "correct ha/fence.cfg or the cabling, then run 'quorate fence drill {node}'",
+                        node));
+          });
     }
   }
 
@@ -147,7 +186,7 @@ public record FenceStates(
   }
 
   /** One sentence for each switch of the node that needs attention. */
-  public List<String> warnings(NodeName node) {
+  public List<Message> warnings(NodeName node) {
     return of(node).stream().flatMap(one -> one.warning().stream()).toList();
   }
 }

@@ -14,6 +14,7 @@ import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
@@ -115,8 +116,11 @@ public final class HaFileNotices {
     for (String key : profile.line().keySet()) {
       if (!SETTINGS.contains(key)) {
         throw new InvalidInput(
-            "unknown option '%s' of 'ha' is ignored: use %s"
-                .formatted(Quoted.of(key), String.join(", ", SETTINGS)));
+            Message.of(
+                "ha.unknown-setting",
+                "unknown option '{key}' of 'ha' is ignored: use {settings}",
+                Quoted.of(key),
+                SETTINGS));
       }
     }
     return settings;
@@ -139,7 +143,7 @@ public final class HaFileNotices {
     try {
       setting.read();
     } catch (InvalidInput refused) {
-      notices.add(new FileNotice(path, 0, ErrorText.describe(refused)));
+      notices.add(new FileNotice(path, 0, ErrorText.message(refused)));
     }
   }
 }

@@ -24,6 +24,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.GuestConfig;
@@ -306,7 +307,9 @@ public final class HaFiles {
     List<String> lines = new ArrayList<>(lines(COMMANDS));
     if (lines.size() >= COMMANDS_MAX || line.chars().anyMatch(Character::isISOControl)) {
       throw new InvalidInput(
-          "the HA command queue is full: check with 'ha-manager status' that a master is active");
+          Message.of(
+              "ha.queue-full",
+              "the HA command queue is full: check with 'ha-manager status' that a master is active"));
     }
     lines.add(line);
     tree.directories("ha");
@@ -327,7 +330,8 @@ public final class HaFiles {
   public static String guestPath(ServiceId sid, NodeName node) {
     String directory = GUEST_DIRECTORIES.get(sid.type());
     if (directory == null) {
-      throw new InvalidInput("'" + sid + "' is neither a VM nor a container");
+      throw new InvalidInput(
+          Message.of("ha.not-a-guest", "'{sid}' is neither a VM nor a container", sid));
     }
     return "nodes/" + node + "/" + directory + "/" + sid.name() + ".conf";
   }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -32,9 +33,13 @@ final class Json {
       }
     } catch (JacksonException broken) {
       throw new InvalidInput(
-          file + " is not valid JSON: " + Quoted.of(String.valueOf(broken.getOriginalMessage())));
+          Message.of(
+              "ha.invalid-json",
+              "{file} is not valid JSON: {cause}",
+              file,
+              Quoted.of(String.valueOf(broken.getOriginalMessage()))));
     }
-    throw new InvalidInput(file + " is not a JSON object");
+    throw new InvalidInput(Message.of("ha.not-an-object", "{file} is not a JSON object", file));
   }
 
   /** The field's text; numbers as text too, since Perl writes either. */
@@ -43,7 +48,8 @@ final class Json {
     if (value.isString() || value.isNumber()) {
       return value.asString();
     }
-    throw new InvalidInput("the field '" + field + "' is missing or not a string");
+    throw new InvalidInput(
+        Message.of("ha.missing-field", "the field '{field}' is missing or not a string", field));
   }
 
   static long number(JsonNode object, String field, long fallback) {

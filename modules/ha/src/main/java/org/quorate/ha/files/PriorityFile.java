@@ -11,7 +11,9 @@ import org.quorate.ha.order.OrderRule;
 import org.quorate.ha.status.Importance;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -51,9 +53,7 @@ public final class PriorityFile {
       try {
         entries.putIfAbsent(ServiceId.parse(section.id()), read(section));
       } catch (InvalidInput bad) {
-        problems.add(
-            section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+        problems.add(section.notice(PATH, Wording.noEffect(section.id(), ErrorText.message(bad))));
       }
     }
   }
@@ -65,7 +65,8 @@ public final class PriorityFile {
 
   private static Importance read(Section section) {
     if (!section.type().equals(TYPE) || !section.id().contains(":")) {
-      throw new InvalidInput("a section must begin like 'resource: vm:100'");
+      throw new InvalidInput(
+          Message.of("ha.priority-section", "a section must begin like 'resource: vm:100'"));
     }
     String priority = section.get(PRIORITY).orElse("0");
     return new Importance(
@@ -144,18 +145,27 @@ public final class PriorityFile {
         (sid, set) -> {
           ServiceConfig config = managed.get(sid);
           if (config == null) {
-            note(notices, sid, "'%s' has no effect: it is not managed by HA".formatted(sid));
+            note(
+                notices,
+                sid,
+                Wording.noEffect(
+                    sid.toString(), Message.of("loss.not-managed", "it is not managed by HA")));
           } else if (set.expendable() && !config.importance().expendable()) {
             note(
                 notices,
                 sid,
-                "'expendable' has no effect: a guest that is not expendable starts after " + sid);
+                Wording.noEffect(
+                    EXPENDABLE,
+                    Message.of(
+                        "start-order.needs-expendable",
+                        "a guest that is not expendable starts after {sid}",
+                        sid)));
           }
         });
     return new Resources(managed, notices, resources.homeless());
   }
 
-  private void note(List<FileNotice> notices, ServiceId sid, String text) {
+  private void note(List<FileNotice> notices, ServiceId sid, Message text) {
     file.section(sid.toString()).ifPresent(section -> notices.add(section.notice(PATH, text)));
   }
 

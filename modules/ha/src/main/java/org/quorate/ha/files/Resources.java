@@ -10,6 +10,7 @@ import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.Values;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
@@ -50,15 +51,21 @@ public record Resources(
         ServiceId sid = new ServiceId(section.type(), section.id());
         NodeName home = homes.get(sid);
         if (home == null && Stream.of(GuestType.values()).noneMatch(type -> type.matches(sid))) {
-          problems.add(section.notice(HaFiles.RESOURCES, sid + " is neither a VM nor a container"));
+          problems.add(
+              section.notice(
+                  HaFiles.RESOURCES,
+                  Message.of(
+                      "ha.invalid-resource-type", "{sid} is neither a VM nor a container", sid)));
         } else if (home == null) {
           homeless.add(
-              section.notice(HaFiles.RESOURCES, "the guest of " + sid + " does not exist"));
+              section.notice(
+                  HaFiles.RESOURCES,
+                  Message.of("ha.guest-missing", "the guest of {sid} does not exist", sid)));
         } else {
           managed.put(sid, service(section, home));
         }
       } catch (InvalidInput bad) {
-        problems.add(section.notice(HaFiles.RESOURCES, ErrorText.describe(bad)));
+        problems.add(section.notice(HaFiles.RESOURCES, ErrorText.message(bad)));
       }
     }
     return new Resources(managed, problems, homeless);
@@ -78,7 +85,12 @@ public record Resources(
   private static int count(Section section, String key) {
     String text = section.get(key).orElse(Integer.toString(COUNT_DEFAULT));
     if (!text.matches("[0-9]{1,4}")) {
-      throw new InvalidInput("'" + key + "' of " + section.id() + " must be a non-negative number");
+      throw new InvalidInput(
+          Message.of(
+              "ha.negative-number",
+              "'{key}' of {id} must be a non-negative number",
+              key,
+              section.id()));
     }
     return Integer.parseInt(text);
   }

@@ -8,6 +8,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.situation.Situation;
+import org.quorate.ha.text.Wording;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -119,51 +121,67 @@ public record Capacity(
   }
 
   /** For display: the tolerated failures, and what fails beyond them. */
-  public String sentence() {
-    String tolerated =
-        nodes == 0
-            ? "the cluster cannot tolerate a node failure"
-            : "the cluster "
-                + (exact ? "" : "probably ")
-                + "tolerates "
-                + (open ? "at least " : "")
-                + (nodes == 1 ? "1 node failure" : nodes + " node failures")
-                + (displaced.isEmpty()
-                    ? " with all HA guests recovered"
-                    : "; expendable guests may be shut down or stay down: " + displacedNames());
-    return tolerated + (broken == null ? "" : "; " + beyond());
+  public Message sentence() {
+    return tolerated().then("; ", beyond());
   }
 
-  private String displacedNames() {
-    return String.join(", ", displaced.stream().limit(NAMED_MAX).map(ServiceId::toString).toList())
-        + (displaced.size() > NAMED_MAX
-            ? " and %d more".formatted(displaced.size() - NAMED_MAX)
-            : "");
+  private Message tolerated() {
+    if (nodes == 0) {
+      return Message.of("capacity.none", "the cluster cannot tolerate a node failure");
+    }
+    Message count = Message.of("capacity.failures", "{count} node {count|failure|failures}", nodes);
+    Message failures = open ? Message.of("capacity.at-least", "at least {failures}", count) : count;
+    Message tolerance =
+        exact
+            ? Message.of("capacity.exact", "the cluster tolerates {failures}", failures)
+            : Message.of(
+                "capacity.estimated", "the cluster probably tolerates {failures}", failures);
+    return displaced.isEmpty()
+        ? Message.of(
+            "capacity.all-recovered", "{tolerance} with all HA guests recovered", tolerance)
+        : tolerance.then(
+            "; ",
+            Message.of(
+                "capacity.displaced",
+                "expendable guests may be shut down or stay down: {guests}",
+                Wording.some(displaced, NAMED_MAX)));
   }
 
   /** What fails if one more node is lost; empty if nothing does. */
-  String beyond() {
+  Message beyond() {
     if (broken == null) {
-      return "";
+      return Message.EMPTY;
     }
-    String lost = String.join(" and ", broken.lost().stream().map(NodeName::value).toList());
+    Message lost =
+        broken.lost().stream()
+            .map(node -> Message.verbatim(node.value()))
+            .reduce(Wording::both)
+            .orElse(Message.EMPTY);
     if (!broken.quorate()) {
-      return "without " + lost + " there is no quorum";
+      return Message.of("capacity.no-quorum", "without {nodes} there is no quorum", lost);
     }
     return broken.stranded().stream()
         .filter(Forecast.Stranded::isLoss)
         .findFirst()
         .map(
             guest ->
-                "without "
-                    + lost
-                    + ", "
-                    + guest.sid()
-                    + (guest.shortage() == Forecast.Shortage.OVERCOMMITS
-                        ? " may fail to start ("
-                        : " cannot run (")
-                    + guest.why()
-                    + ")")
-        .orElse("without " + lost + " the guest placement does not stabilize");
+                guest.shortage() == Forecast.Shortage.OVERCOMMITS
+                    ? Message.of(
+                        "capacity.may-fail",
+                        "without {nodes}, {sid} may fail to start ({why})",
+                        lost,
+                        guest.sid(),
+                        guest.why())
+                    : Message.of(
+                        "capacity.stranded",
+                        "without {nodes}, {sid} cannot run ({why})",
+                        lost,
+                        guest.sid(),
+                        guest.why()))
+        .orElse(
+            Message.of(
+                "capacity.unstable",
+                "without {nodes} the guest placement does not stabilize",
+                lost));
   }
 }

@@ -2,7 +2,9 @@ package org.quorate.ha.forecast;
 
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 
@@ -26,20 +28,27 @@ public record FailoverTarget(int nodes, boolean refuse) {
   public static FailoverTarget of(Map<String, String> ha) {
     String nodes = ha.getOrDefault("absorb", "0");
     if (!nodes.matches("[0-9]")) {
-      throw wrong("absorb", nodes, "a number of nodes, 0 to " + NODES_MAX);
+      throw wrong(
+          "absorb",
+          nodes,
+          Message.of("ha.valid-absorb", "a number of nodes, 0 to {max}", NODES_MAX));
     }
     String enforce = ha.getOrDefault("enforce", "warn");
     return switch (enforce) {
       case "warn" -> new FailoverTarget(Integer.parseInt(nodes), false);
       case "refuse" -> new FailoverTarget(Integer.parseInt(nodes), true);
-      default -> throw wrong("enforce", enforce, "warn or refuse");
+      default -> throw wrong("enforce", enforce, Wording.either("warn", "refuse"));
     };
   }
 
-  private static InvalidInput wrong(String key, String value, String right) {
+  private static InvalidInput wrong(String key, String value, Message right) {
     return new InvalidInput(
-        "option '%s' of 'ha' in quorate.cfg has the invalid value '%s': use %s"
-            .formatted(key, Quoted.of(value), right));
+        Message.of(
+            "ha.invalid-setting",
+            "option '{key}' of 'ha' in quorate.cfg has the invalid value '{value}': use {valid}",
+            key,
+            Quoted.of(value),
+            right));
   }
 
   public boolean isKeptBy(Capacity capacity) {
@@ -49,14 +58,16 @@ public record FailoverTarget(int nodes, boolean refuse) {
   /**
    * Why the guest should not be started, with the remedy; empty if the requirement is still met.
    */
-  public Optional<String> objection(ServiceId sid, Capacity with) {
+  public Optional<Message> objection(ServiceId sid, Capacity with) {
     if (isKeptBy(with)) {
       return Optional.empty();
     }
     return Optional.of(
-        ("with %s running, the cluster no longer tolerates the configured %d node failure%s:"
-                    + " %s; free up memory,")
-                .formatted(sid, nodes, nodes == 1 ? "" : "s", with.beyond())
-            + " add a node, or change 'absorb' of 'ha' in /etc/pve/quorate.cfg");
+        Message.of(
+            "capacity.exceeded",
+            "with {sid} running, the cluster no longer tolerates the configured {count} node {count|failure|failures}: {why}; free up memory, add a node, or change 'absorb' of 'ha' in /etc/pve/quorate.cfg",
+            sid,
+            nodes,
+            with.beyond()));
   }
 }

@@ -339,7 +339,7 @@ final class ForecastCluster {
               new Forecast.PassedOver(
                   replica(sid, node),
                   NodeText.about(
-                      node, Message.verbatim(String.valueOf(event.fields().get("why"))))));
+                      node, (Message) Objects.requireNonNull(event.fields().get("why")))));
     }
   }
 
@@ -486,7 +486,6 @@ final class ForecastCluster {
     return placement
         .replicas()
         .migrationError(sid, target)
-        .map(Message::verbatim)
         .<Refusal>map(Refusal.Obstacle::new)
         .or(
             () ->

@@ -167,7 +167,6 @@ public final class Forecasts {
     return lost.stream()
         .flatMap(node -> Optional.ofNullable(situation.members().get(node)).stream())
         .flatMap(member -> member.fenceWarnings().stream())
-        .map(Message::verbatim)
         .toList();
   }
 
@@ -371,7 +370,7 @@ public final class Forecasts {
       Impairments now = situation.placement().impairments();
       return now.fault(sid, to, ImpairmentKind.UPLINK)
           .filter(_ -> now.fault(sid, from, ImpairmentKind.UPLINK).isEmpty())
-          .map(fault -> NodeText.about(to, Message.verbatim(fault.fault())));
+          .map(fault -> NodeText.about(to, fault.faultMessage()));
     }
 
     private List<Forecast.Wait> waits(ServiceId sid, long orderedMs) {
@@ -407,7 +406,6 @@ public final class Forecasts {
               .flatMap(
                   guest ->
                       guest.failoverRemedies(situation.online().contains(guest.owner())).stream())
-              .map(Message::verbatim)
               .toList());
     }
 

@@ -34,8 +34,7 @@ final class GuestFit {
             .placement()
             .impairments()
             .fault(sid, node, ImpairmentKind.STORAGE)
-            .map(Impairment::phrase)
-            .map(Message::verbatim);
+            .map(Impairment::phrase);
     if (lack.isPresent()) {
       return Optional.of(NodeText.about(node, lack.get()));
     }
@@ -66,7 +65,7 @@ final class GuestFit {
     for (ServiceId other : there) {
       used += other.equals(sid) ? 0 : size(other);
     }
-    return NodeMemory.shortage(size(sid), memory, used).map(Message::verbatim);
+    return NodeMemory.shortage(size(sid), memory, used);
   }
 
   private @Nullable Long memory(NodeName node) {

@@ -1,6 +1,7 @@
 package org.quorate.ha.impairment;
 
 import java.util.Locale;
+import org.quorate.model.Message;
 
 /**
  * A facility that a node does not provide, or has not provided for long enough.
@@ -33,32 +34,46 @@ public record Impairment(Facility facility, Stage stage, long seconds, String de
   }
 
   /** A phrase whose subject is the node, with the duration and the evidence. */
-  public String phrase() {
+  public Message phrase() {
     if (!isActive()) {
-      return "%s until %d s ago".formatted(pastFault(), seconds);
+      return Message.of("fault.ended", "{fault} until {seconds} s ago", pastFault(), seconds);
     }
-    String duration = kind().concernsAllGuests() ? "" : " (for " + seconds + " s)";
-    return fault() + duration + (detail.isEmpty() ? "" : ": " + detail);
+    Message fault =
+        kind().concernsAllGuests()
+            ? faultMessage()
+            : Message.of("fault.lasting", "{fault} (for {seconds} s)", faultMessage(), seconds);
+    return fault.then(": ", SensorTexts.parse(detail));
   }
 
   /** A phrase whose subject is the node, and that stays the same while the fault lasts. */
   public String fault() {
+    return faultMessage().text();
+  }
+
+  public Message faultMessage() {
     return switch (kind()) {
-      case STORAGE -> "cannot reach storage '" + facility.name() + "'";
-      case UPLINK -> "has no uplink on bridge '" + facility.name() + "'";
-      case HARDWARE -> "has failing hardware (" + facility.name() + ")";
-      case QUARANTINE -> "is quarantined";
-      case PRESSURE -> "is under " + facility.name() + " pressure";
+      case STORAGE -> FaultTexts.STORAGE.message(facility.name());
+      case UPLINK -> FaultTexts.UPLINK.message(facility.name());
+      case HARDWARE -> FaultTexts.HARDWARE.message(facility.name());
+      case QUARANTINE -> FaultTexts.QUARANTINE.message();
+      case PRESSURE -> FaultTexts.PRESSURE.message(facility.name());
     };
   }
 
-  private String pastFault() {
+  private Message pastFault() {
     return switch (kind()) {
-      case STORAGE -> "could not reach storage '" + facility.name() + "'";
-      case UPLINK -> "had no uplink on bridge '" + facility.name() + "'";
-      case HARDWARE -> "had failing hardware (" + facility.name() + ")";
-      case QUARANTINE -> "was quarantined";
-      case PRESSURE -> "was under " + facility.name() + " pressure";
+      case STORAGE ->
+          Message.of("fault.past-storage", "could not reach storage '{storage}'", facility.name());
+      case UPLINK ->
+          Message.of("fault.past-uplink", "had no uplink on bridge '{bridge}'", facility.name());
+      case HARDWARE ->
+          Message.of(
+              "fault.past-hardware",
+              "had failing hardware ({part})",
+              SensorTexts.parse(facility.name()));
+      case QUARANTINE -> Message.of("fault.past-quarantine", "was quarantined");
+      case PRESSURE ->
+          Message.of("fault.past-pressure", "was under {resource} pressure", facility.name());
     };
   }
 }

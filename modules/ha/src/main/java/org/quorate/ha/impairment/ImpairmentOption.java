@@ -3,6 +3,7 @@ package org.quorate.ha.impairment;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The options of the line {@code impairments} of {@code quorate.cfg}, with their values. */
@@ -62,24 +63,53 @@ public enum ImpairmentOption {
   }
 
   /** For the help of the API and the commands. */
-  public String description() {
+  public Message description() {
     return switch (this) {
-      case UPLINK -> "Action when a guest's bridge has lost its uplink";
-      case STORAGE -> "Action when a node cannot reach a guest's storage";
-      case HARDWARE -> "Action when a node's hardware is failing";
-      case QUARANTINE -> "Action when a node keeps failing";
-      case PRESSURE -> "Action on lasting CPU, memory or I/O pressure";
-      case UPLINK_GRACE -> "Grace period for a lost uplink, in seconds";
-      case STORAGE_GRACE -> "Grace period for an unreachable storage, in seconds";
-      case HARDWARE_GRACE -> "Grace period for failing hardware, in seconds";
-      case PRESSURE_GRACE -> "Grace period for pressure, in seconds";
-      case QUARANTINE_FAILURES -> "Failures within an hour that quarantine a node";
-      case QUARANTINE_TIME -> "Seconds without a failure that end a quarantine";
-      case MAX_NODES -> "Nodes that are evacuated at a time";
+      case UPLINK ->
+          Message.of(
+              "impairment.option.uplink", "Action when a guest's bridge has lost its uplink");
+      case STORAGE ->
+          Message.of(
+              "impairment.option.storage", "Action when a node cannot reach a guest's storage");
+      case HARDWARE ->
+          Message.of("impairment.option.hardware", "Action when a node's hardware is failing");
+      case QUARANTINE ->
+          Message.of("impairment.option.quarantine", "Action when a node keeps failing");
+      case PRESSURE ->
+          Message.of("impairment.option.pressure", "Action on lasting CPU, memory or I/O pressure");
+      case UPLINK_GRACE ->
+          Message.of(
+              "impairment.option.uplink-grace", "Grace period for a lost uplink, in seconds");
+      case STORAGE_GRACE ->
+          Message.of(
+              "impairment.option.storage-grace",
+              "Grace period for an unreachable storage, in seconds");
+      case HARDWARE_GRACE ->
+          Message.of(
+              "impairment.option.hardware-grace", "Grace period for failing hardware, in seconds");
+      case PRESSURE_GRACE ->
+          Message.of("impairment.option.pressure-grace", "Grace period for pressure, in seconds");
+      case QUARANTINE_FAILURES ->
+          Message.of(
+              "impairment.option.quarantine-failures",
+              "Failures within an hour that quarantine a node");
+      case QUARANTINE_TIME ->
+          Message.of(
+              "impairment.option.quarantine-time",
+              "Seconds without a failure that end a quarantine");
+      case MAX_NODES ->
+          Message.of("impairment.option.max-nodes", "Nodes that are evacuated at a time");
       case STORAGE_RESET ->
-          "Reset a node whose queued writes keep guests from leaving, if no other guest suffers";
-      case OVERCOMMIT -> "Evacuate also to nodes whose memory is all assigned";
-      case UPLINK_PROBES -> "Addresses that answer while an uplink works";
+          Message.of(
+              "impairment.option.storage-reset",
+              "Reset a node whose queued writes keep guests from leaving, if no other guest suffers");
+      case OVERCOMMIT ->
+          Message.of(
+              "impairment.option.overcommit",
+              "Evacuate also to nodes whose memory is all assigned");
+      case UPLINK_PROBES ->
+          Message.of(
+              "impairment.option.uplink-probes", "Addresses that answer while an uplink works");
     };
   }
 
@@ -94,21 +124,29 @@ public enum ImpairmentOption {
   }
 
   /** What is wrong with the value, and what to use instead. */
-  public Optional<String> problem(String value) {
+  public Optional<Message> problem(String value) {
     return accepts(value)
         ? Optional.empty()
         : Optional.of(
-            "'%s' is not a valid value for %s: use %s"
-                .formatted(Quoted.of(value), key(), validValues()));
+            Message.of(
+                "impairment.invalid-value",
+                "'{value}' is not a valid value for {key}: use {valid}",
+                Quoted.of(value),
+                key(),
+                validValues()));
   }
 
-  public String validValues() {
+  public Message validValues() {
     if (this == UPLINK_PROBES) {
-      return "at most " + PROBES_MAX + " entries BRIDGE@IP-ADDRESS, separated by semicolons";
+      return Message.of(
+          "impairment.valid-probes",
+          "at most {max} entries BRIDGE@IP-ADDRESS, separated by semicolons",
+          PROBES_MAX);
     }
     return words.isEmpty()
-        ? min + " to " + max
-        : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();
+        ? Message.of("impairment.valid-range", "{min} to {max}", min, max)
+        : Message.of(
+            "ha.either", "{first} or {last}", words.subList(0, words.size() - 1), words.getLast());
   }
 
   private boolean accepts(String value) {

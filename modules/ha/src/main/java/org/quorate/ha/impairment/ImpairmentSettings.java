@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -14,7 +15,7 @@ import org.quorate.model.Quoted;
  * @param values the options that are set to a valid value
  * @param problems about the others, which have their default
  */
-public record ImpairmentSettings(Map<ImpairmentOption, String> values, List<String> problems) {
+public record ImpairmentSettings(Map<ImpairmentOption, String> values, List<Message> problems) {
   public static final String LINE = "impairments";
 
   /** The line of a new cluster. */
@@ -31,7 +32,7 @@ public record ImpairmentSettings(Map<ImpairmentOption, String> values, List<Stri
   /** Reads any text without failing; an invalid option disables only itself. */
   public static ImpairmentSettings parse(String line) {
     Map<ImpairmentOption, String> values = new EnumMap<>(ImpairmentOption.class);
-    List<String> problems = new ArrayList<>();
+    List<Message> problems = new ArrayList<>();
     for (String entry : line.split(",", -1)) {
       String[] parts = entry.split("=", 2);
       String key = parts[0].strip();
@@ -45,7 +46,8 @@ public record ImpairmentSettings(Map<ImpairmentOption, String> values, List<Stri
         String value = option.words().isEmpty() ? given : given.toLowerCase(Locale.ROOT);
         option.problem(value).ifPresentOrElse(problems::add, () -> values.put(option, value));
       } else if (!entry.isBlank()) {
-        problems.add("unknown option '" + Quoted.of(key) + "'");
+        problems.add(
+            Message.of("impairment.unknown-option", "unknown option '{key}'", Quoted.of(key)));
       }
     }
     return new ImpairmentSettings(values, problems);

@@ -33,7 +33,7 @@ public record Impairments(
           new Facility(ImpairmentKind.QUARANTINE, ""),
           Impairment.Stage.CONFIRMED,
           0,
-          "it has failed repeatedly");
+          SensorTexts.REPEATED_FAILURES.text());
 
   /** The ports of a restarted switch come up within this time of each other. */
   private static final long STAGGER_SECONDS = 20;

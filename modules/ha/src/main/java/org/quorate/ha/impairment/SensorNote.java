@@ -1,5 +1,7 @@
 package org.quorate.ha.impairment;
 
+import org.quorate.model.Message;
+
 /** A remark for the administrator in a node's report. It moves no guest. */
 public record SensorNote(Kind kind, String text) {
   /** What the text says. */
@@ -25,10 +27,12 @@ public record SensorNote(Kind kind, String text) {
   }
 
   /** For a list of notes of all kinds. */
-  public String line() {
+  public Message line() {
     return switch (kind) {
-      case WORN_OUT -> "worn out: " + text;
-      case UNMONITORED, BLOCKED_GUESTS -> text;
+      case WORN_OUT ->
+          Message.of("impairment.worn-out", "worn out: {part}", SensorTexts.parse(text));
+      case BLOCKED_GUESTS -> ResetTexts.parse(text);
+      case UNMONITORED -> SensorTexts.parse(text);
     };
   }
 }

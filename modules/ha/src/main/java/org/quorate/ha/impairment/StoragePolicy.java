@@ -1,6 +1,7 @@
 package org.quorate.ha.impairment;
 
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The action for a running service whose node cannot reach one of its storages. */
@@ -39,10 +40,10 @@ public enum StoragePolicy {
       }
     }
     throw new InvalidInput(
-        "'"
-            + Quoted.of(text)
-            + "' is not a valid value for "
-            + KEY
-            + ": use tell, wait or relocate");
+        Message.of(
+            "ha.invalid-storage-policy",
+            "'{value}' is not a valid value for {key}: use tell, wait or relocate",
+            Quoted.of(text),
+            KEY));
   }
 }

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.quorate.corosync.conf.InterfaceAddress;
 import org.quorate.fencing.agent.FenceSwitch;
 import org.quorate.ha.loss.Component.Kind;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
@@ -71,8 +73,10 @@ public record Components(List<Component> all) {
     Component whole = whole(text.substring(0, at));
     if (!whole.canBeLocal()) {
       throw new InvalidInput(
-          "'%s' is not valid: only a storage or a network can be lost on one node"
-              .formatted(Quoted.of(text)));
+          Message.of(
+              "loss.not-local",
+              "'{value}' is not valid: only a storage or a network can be lost on one node",
+              Quoted.of(text)));
     }
     String name = text.substring(at + 1);
     NodeName node =
@@ -81,9 +85,12 @@ public record Components(List<Component> all) {
             .orElseThrow(
                 () ->
                     new InvalidInput(
-                        "%s does not exist on node '%s': use %s"
-                            .formatted(
-                                whole.id(), Quoted.of(name), Sentences.list(whole.nodes()))));
+                        Message.of(
+                            "loss.not-on-node",
+                            "{id} does not exist on node '{node}': use {nodes}",
+                            whole.id(),
+                            Quoted.of(name),
+                            whole.nodes())));
     return new Component(whole.kind(), whole.name(), new TreeSet<>(Set.of(node)), true);
   }
 
@@ -105,23 +112,28 @@ public record Components(List<Component> all) {
     List<Component> found = candidates.stream().filter(one -> one.name().equals(name)).toList();
     if (found.isEmpty()) {
       throw new InvalidInput(
-          "%s '%s' does not exist in this cluster: use %s"
-              .formatted(
-                  type.orElse("storage, network, PDU, node or site").replace("pdu", "PDU"),
-                  Quoted.of(given),
-                  ids(candidates.isEmpty() ? all : candidates)));
+          Message.of(
+              "loss.unknown-component",
+              "{type} '{name}' does not exist in this cluster: use {candidates}",
+              type.orElse("storage, network, PDU, node or site").replace("pdu", "PDU"),
+              Quoted.of(given),
+              ids(candidates.isEmpty() ? all : candidates)));
     }
     if (found.getFirst().isNodes()) {
       return found.stream().filter(Component::isNodes).toList().getLast();
     }
     if (found.stream().map(Component::id).distinct().count() > 1) {
-      throw new InvalidInput("'%s' is ambiguous: use %s".formatted(name, ids(found)));
+      throw new InvalidInput(
+          Message.of(
+              "loss.ambiguous", "'{name}' is ambiguous: use {candidates}", name, ids(found)));
     }
     return found.getFirst();
   }
 
-  private static String ids(List<Component> components) {
-    return Sentences.list(components.stream().limit(LISTED_MAX).map(Component::id).toList())
-        + (components.size() > LISTED_MAX ? ", or another from 'ha-manager components'" : "");
+  private static Message ids(List<Component> components) {
+    List<String> ids = components.stream().limit(LISTED_MAX).map(Component::id).toList();
+    return components.size() > LISTED_MAX
+        ? Message.of("loss.more-components", "{ids}, or another from 'ha-manager components'", ids)
+        : Wording.some(ids, LISTED_MAX);
   }
 }

@@ -178,7 +178,7 @@ record GuestOutcomes(
 
   private static Message fault(NodeName node, Facility lack) {
     return NodeText.about(
-        node, Message.verbatim(new Impairment(lack, Impairment.Stage.CONFIRMED, 0, "").fault()));
+        node, new Impairment(lack, Impairment.Stage.CONFIRMED, 0, "").faultMessage());
   }
 
   private Message whyItStays(ServiceId sid, NodeName node, Facility lack) {
@@ -186,13 +186,13 @@ record GuestOutcomes(
       return Message.of("loss.not-managed", "it is not managed by HA");
     }
     if (situation.status().disarm() != null) {
-      return Message.verbatim(EvacuationVerdict.Reason.DISARMED.text());
+      return EvacuationVerdict.Reason.DISARMED.message();
     }
     if (facilities.values().stream().allMatch(lost -> lost.contains(lack))) {
       return Message.of("loss.all-impaired", "all nodes have the same impairment");
     }
     if (simulated.verdicts().get(sid) instanceof EvacuationVerdict.Stay stay) {
-      return Message.verbatim(stay.reason().text());
+      return stay.reason().message();
     }
     return situation.placement().impairments().monitors(node, lack)
         ? Message.of("loss.immovable", "it cannot be moved")

@@ -10,7 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.ha.rules.Lists;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
@@ -59,9 +61,7 @@ public final class OrderFile {
       try {
         read.add(read(section));
       } catch (InvalidInput bad) {
-        skipped.add(
-            section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+        skipped.add(section.notice(PATH, Wording.noEffect(section.id(), ErrorText.message(bad))));
       }
     }
     List<OrderRule> enabled = read.stream().filter(rule -> !rule.disabled()).toList();
@@ -73,9 +73,10 @@ public final class OrderFile {
                 new FileNotice(
                     PATH,
                     0,
-                    "the rules in the dependency cycle "
-                        + text(way)
-                        + " have no effect: remove one of them")));
+                    Message.of(
+                        "start-order.in-cycle",
+                        "the rules in the dependency cycle {cycle} have no effect: remove one of them",
+                        text(way)))));
     this.all = List.copyOf(read);
     this.effective = found.isEmpty() ? enabled : circle.without();
     this.problems = List.copyOf(skipped);
@@ -121,11 +122,11 @@ public final class OrderFile {
         .ifPresent(
             way -> {
               throw new InvalidInput(
-                  "'"
-                      + rule.id()
-                      + "' would create a dependency cycle: "
-                      + text(way)
-                      + "; remove another rule of the cycle first");
+                  Message.of(
+                      "start-order.cycle",
+                      "'{id}' would create a dependency cycle: {cycle}; remove another rule of the cycle first",
+                      rule.id(),
+                      text(way)));
             });
     Section section = Section.of(OrderRule.TYPE, checked(rule.id()));
     section = section.with(RESOURCES, join(rule.resources())).with(AFTER, join(rule.after()));
@@ -188,16 +189,18 @@ public final class OrderFile {
   private static String checked(String id) {
     if (!ID.matcher(id).matches()) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(id)
-              + "' is not a valid name: use a letter, then letters, digits, - and _");
+          Message.of(
+              "start-order.invalid-name",
+              "'{id}' is not a valid name: use a letter, then letters, digits, - and _",
+              Quoted.of(id)));
     }
     return id;
   }
 
   private static OrderRule read(Section section) {
     if (!section.type().equals(OrderRule.TYPE)) {
-      throw new InvalidInput("its type is not " + OrderRule.TYPE);
+      throw new InvalidInput(
+          Message.of("start-order.invalid-type", "its type is not {type}", OrderRule.TYPE));
     }
     @Nullable String comment = section.get(COMMENT).orElse(null);
     return new OrderRule(
@@ -215,12 +218,19 @@ public final class OrderFile {
         .get(key)
         .map(Lists::resources)
         .map(TreeSet::new)
-        .orElseThrow(() -> new InvalidInput("'" + key + "' is missing"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of("start-order.missing-option", "'{key}' is missing", key)));
   }
 
   private static int seconds(String text) {
     if (!text.strip().matches("[0-9]{1,6}")) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a number of seconds");
+      throw new InvalidInput(
+          Message.of(
+              "start-order.invalid-seconds",
+              "'{value}' is not a number of seconds",
+              Quoted.of(text)));
     }
     return Integer.parseInt(text.strip());
   }

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -41,20 +42,20 @@ public record OrderRule(
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
     if (timeoutSeconds < 0 || timeoutSeconds > TIMEOUT_MAX_SECONDS) {
       throw new InvalidInput(
-          "the timeout of start order rule '"
-              + id
-              + "' must be 0 (no timeout) to "
-              + TIMEOUT_MAX_SECONDS
-              + " seconds");
+          Message.of(
+              "start-order.invalid-timeout",
+              "the timeout of start order rule '{id}' must be 0 (no timeout) to {max} seconds",
+              id,
+              TIMEOUT_MAX_SECONDS));
     }
     for (ServiceId sid : resources) {
       if (after.contains(sid)) {
         throw new InvalidInput(
-            "start order rule '"
-                + id
-                + "' makes "
-                + sid
-                + " wait for itself: specify another resource");
+            Message.of(
+                "start-order.waits-for-itself",
+                "start order rule '{id}' makes {sid} wait for itself: specify another resource",
+                id,
+                sid));
       }
     }
   }

@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.quorate.ha.readiness.Probe;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -41,22 +41,33 @@ public record StartWait(
   }
 
   /** {@code vm:100 to be ready (guest agent ping, since 12 s)}, followed by the maximum wait. */
-  public String sentence(long nowMs) {
-    String names = after.stream().map(ServiceId::toString).collect(Collectors.joining(", "));
-    String most =
+  public Message sentence(long nowMs) {
+    Message limit =
         untilMs.isPresent()
-            ? "at most " + seconds(untilMs.getAsLong() - nowMs) + " more"
-            : "without a timeout";
-    return "%s to be ready (%s, waiting for %s), %s, by start order '%s'"
-        .formatted(names, words(), seconds(nowMs - sinceMs), most, rule);
+            ? Message.of(
+                "start-order.time-left",
+                "at most {time} more",
+                seconds(untilMs.getAsLong() - nowMs))
+            : Message.of("start-order.no-timeout", "without a timeout");
+    return Message.of(
+        "start-order.waiting",
+        "{services} to be ready ({check}, waiting for {time}), {limit}, by start order '{rule}'",
+        after,
+        words(),
+        seconds(nowMs - sinceMs),
+        limit,
+        rule);
   }
 
-  private String words() {
+  private Message words() {
     return switch (ready) {
-      case Probe.Agent ignored -> "guest agent ping";
-      case Probe.Delay(int seconds) -> seconds == 0 ? "running" : "running for " + seconds + " s";
-      case Probe.Tcp ignored -> ready.shown();
-      case Probe.Http ignored -> ready.shown();
+      case Probe.Agent ignored -> Message.of("start-order.agent", "guest agent ping");
+      case Probe.Delay(int seconds) ->
+          seconds == 0
+              ? Message.of("start-order.running", "running")
+              : Message.of("start-order.running-for", "running for {seconds} s", seconds);
+      case Probe.Tcp ignored -> Message.verbatim(ready.shown());
+      case Probe.Http ignored -> Message.verbatim(ready.shown());
     };
   }
 

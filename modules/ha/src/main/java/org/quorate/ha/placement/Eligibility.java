@@ -44,7 +44,6 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
     }
     return barringFault(sid, record, node, rules)
         .map(Impairment::phrase)
-        .map(Message::verbatim)
         .or(
             () ->
                 starts
@@ -113,9 +112,9 @@ public record Eligibility(StartConstraints starts, Impairments impairments) {
   }
 
   /** Why the node is avoided for the guest, as a phrase whose subject is the node. */
-  public Optional<String> objection(ServiceId sid, NodeName node, CompiledRules rules) {
+  public Optional<Message> objection(ServiceId sid, NodeName node, CompiledRules rules) {
     return starts.stalled().contains(node)
-        ? Optional.of("has a system disk that hangs")
+        ? Optional.of(Message.of("placement.system-disk-hangs", "has a system disk that hangs"))
         : objections(sid, node, rules).findFirst().map(Impairment::phrase);
   }
 

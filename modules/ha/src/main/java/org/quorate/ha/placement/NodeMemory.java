@@ -1,11 +1,11 @@
 package org.quorate.ha.placement;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -35,7 +35,7 @@ public record NodeMemory(
   }
 
   /** Why the guest does not fit alongside the guests that are on the node or migrating to it. */
-  public Optional<String> shortage(
+  public Optional<Message> shortage(
       ServiceId sid, NodeName node, Map<ServiceId, ServiceRecord> services) {
     Long total = nodeBytes.get(node);
     if (total == null) {
@@ -55,13 +55,16 @@ public record NodeMemory(
   }
 
   /** Why a guest does not fit on a node whose other guests take {@code usedBytes}. */
-  public static Optional<String> shortage(long neededBytes, long totalBytes, long usedBytes) {
+  public static Optional<Message> shortage(long neededBytes, long totalBytes, long usedBytes) {
     long free = usableBytes(totalBytes) - usedBytes;
     return neededBytes <= free
         ? Optional.empty()
         : Optional.of(
-            "not enough memory: it needs %s, %s are free"
-                .formatted(text(neededBytes), text(Math.max(0, free))));
+            Message.of(
+                "placement.no-memory",
+                "not enough memory: it needs {needed}, {free} are free",
+                text(neededBytes),
+                text(Math.max(0, free))));
   }
 
   /** The part of a node's memory that guests may use. */
@@ -69,9 +72,9 @@ public record NodeMemory(
     return totalBytes - Math.min(HOST_BYTES_MAX, totalBytes / HOST_SHARE);
   }
 
-  private static String text(long bytes) {
+  private static Message text(long bytes) {
     return bytes > 0 && bytes < GIB / 10
-        ? Math.ceilDiv(bytes, 1 << 20) + " MiB"
-        : String.format(Locale.ROOT, "%.1f GiB", bytes / GIB);
+        ? Message.of("placement.mebibytes", "{size} MiB", Math.ceilDiv(bytes, 1 << 20))
+        : Message.of("placement.gibibytes", "{size} GiB", Message.decimal(bytes / GIB, 1));
   }
 }

@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.replication.ReplicaState;
@@ -44,14 +45,18 @@ public record ReplicaPlacement(
   }
 
   /** Why the service cannot go to the node in its present state; the node is the subject. */
-  public Optional<String> refusal(ServiceId sid, ServiceRecord record, NodeName node) {
+  public Optional<Message> refusal(ServiceId sid, ServiceRecord record, NodeName node) {
     ReplicatedGuest guest = guests.get(sid);
     if (guest == null || node.equals(record.node())) {
       return Optional.empty();
     }
     if (!guest.owner().equals(record.node())) {
       // The configuration moves before or after the record does; a later round sees both.
-      return Optional.of("is not eligible while the guest's configuration is on " + guest.owner());
+      return Optional.of(
+          Message.of(
+              "placement.configuration-elsewhere",
+              "is not eligible while the guest's configuration is on {node}",
+              guest.owner()));
     }
     return record.state() == ServiceState.RECOVERY
         ? guest.failoverRefusal(node, nowSeconds)
@@ -59,7 +64,7 @@ public record ReplicaPlacement(
   }
 
   /** Why a migration or relocation to the node is known to fail, with the remedy. */
-  public Optional<String> migrationError(ServiceId sid, NodeName target) {
+  public Optional<Message> migrationError(ServiceId sid, NodeName target) {
     return guest(sid)
         .filter(guest -> !guest.owner().equals(target))
         .flatMap(guest -> guest.migrationError(target));

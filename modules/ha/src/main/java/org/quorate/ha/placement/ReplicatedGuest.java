@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.quorate.ha.text.TextFormats;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -29,11 +31,17 @@ public record ReplicatedGuest(
     Map<NodeName, String> jobs,
     Map<NodeName, String> missingStorages) {
   private static final int MINUTE = 60;
+  private static final TextFormats AGES = new TextFormats();
+  private static final TextFormats.Format KNOWN_AGE =
+      AGES.add(values -> Message.of("placement.replica-age", "{minutes} min old", values[0]));
+  private static final TextFormats.Format UNKNOWN_AGE =
+      AGES.add(_ -> Message.of("placement.replica-age-unknown", "of unknown age"));
 
   /** Synchronized clocks differ by less; a later recovery point was stamped by a wrong clock. */
   private static final int CLOCK_SKEW_SECONDS = 60;
 
-  private static final String NO_REPLICA = "has no replica of its disks";
+  private static final Message NO_REPLICA =
+      Message.of("placement.no-replica", "has no replica of its disks");
 
   public ReplicatedGuest {
     jobs = Map.copyOf(jobs);
@@ -57,24 +65,31 @@ public record ReplicatedGuest(
   }
 
   public static Message age(Optional<Long> minutes) {
-    return minutes
-        .map(age -> Message.of("placement.replica-age", "{minutes} min old", age))
-        .orElse(Message.of("placement.replica-age-unknown", "of unknown age"));
+    return minutes.map(KNOWN_AGE::message).orElseGet(UNKNOWN_AGE::message);
+  }
+
+  /** Reads {@link #ageText}. */
+  public static Message parseAge(String text) {
+    return AGES.parse(text);
   }
 
   /** Why it cannot fail over to the node, as a phrase whose subject is that node. */
-  public Optional<String> failoverRefusal(NodeName node, long nowSeconds) {
+  public Optional<Message> failoverRefusal(NodeName node, long nowSeconds) {
     ReplicaState replica = replicas.on(node).orElse(null);
     if (replica == null) {
       return Optional.of(NO_REPLICA);
     }
     if (!replica.canStart()) {
-      return Optional.of("has an incomplete replica: " + replica.gapsText());
+      return Optional.of(
+          Message.of(
+              "placement.incomplete-replica",
+              "has an incomplete replica: {gaps}",
+              replica.gapsMessage()));
     }
     return missingStorage(node).or(() -> tooOld(replica, nowSeconds));
   }
 
-  private Optional<String> tooOld(ReplicaState replica, long nowSeconds) {
+  private Optional<Message> tooOld(ReplicaState replica, long nowSeconds) {
     Optional<Long> minutes = minutes(replica, nowSeconds);
     boolean recent =
         minutes.isPresent() && nowSeconds - replica.seconds() <= (long) maxMinutes * MINUTE;
@@ -82,27 +97,33 @@ public record ReplicatedGuest(
       return Optional.empty();
     }
     return Optional.of(
-        ("has a replica that is %s%s, and the maximum replica age is %d min: run 'ha-manager"
-                + " set %s --max-replica-age 0' to accept it")
-            .formatted(
-                ageText(minutes),
-                minutes.isPresent() ? "" : " (its timestamp is in the future)",
-                maxMinutes,
-                sid));
+        Message.of(
+            "placement.replica-too-old",
+            "has a replica that is {age}, and the maximum replica age is {max} min: run 'ha-manager set {sid} --max-replica-age 0' to accept it",
+            minutes.isPresent()
+                ? age(minutes)
+                : Wording.remark(
+                    age(minutes),
+                    Message.of("placement.replica-from-future", "its timestamp is in the future")),
+            maxMinutes,
+            sid));
   }
 
-  private Optional<String> missingStorage(NodeName node) {
+  private Optional<Message> missingStorage(NodeName node) {
     return Optional.ofNullable(missingStorages.get(node))
-        .map(storage -> "does not have storage '" + storage + "'");
+        .map(
+            storage ->
+                Message.of(
+                    "placement.missing-storage", "does not have storage '{storage}'", storage));
   }
 
   /** Why it cannot migrate to any node, with the remedy. */
-  public Optional<String> migrationObstacle() {
-    return replicas.migrationObstacle().map(Message::text).or(this::neverReplicated);
+  public Optional<Message> migrationObstacle() {
+    return replicas.migrationObstacle().or(this::neverReplicated);
   }
 
   /** Why the scheduler may have found no node to migrate it to. */
-  public String whyStaying() {
+  public Message whyStaying() {
     String nodes =
         replicas.replicas().keySet().stream()
             .map(NodeName::value)
@@ -110,28 +131,43 @@ public record ReplicatedGuest(
     return migrationObstacle()
         .orElse(
             nodes.isEmpty()
-                ? "no other node has a replica of its disks"
-                : "it has a replica on %s, but cannot migrate there now: see 'ha-manager why %s'"
-                    .formatted(nodes, sid));
+                ? Message.of(
+                    "placement.no-other-replica", "no other node has a replica of its disks")
+                : Message.of(
+                    "placement.replica-unusable",
+                    "it has a replica on {nodes}, but cannot migrate there now: see 'ha-manager why {sid}'",
+                    nodes,
+                    sid));
   }
 
-  private Optional<String> neverReplicated() {
+  private Optional<Message> neverReplicated() {
     return replicas.replicas().values().stream()
         .flatMap(replica -> replica.gaps().stream())
         .filter(gap -> !gap.reason().isClosedBySync())
         .findFirst()
-        .map(gap -> gap + ": detach it, or move it to shared storage");
+        .map(
+            gap ->
+                Message.of(
+                    "placement.never-replicated",
+                    "{gap}: detach it, or move it to shared storage",
+                    gap.message()));
   }
 
   /**
    * Why it cannot migrate to the node, as a phrase whose subject is that node. An outdated replica
    * is enough, because the migration syncs it.
    */
-  public Optional<String> migrationRefusal(NodeName node) {
+  public Optional<Message> migrationRefusal(NodeName node) {
     if (hasNoReplica(node)) {
       return Optional.of(NO_REPLICA);
     }
-    return missingStorage(node).or(() -> migrationObstacle().map(why -> "is not eligible: " + why));
+    return missingStorage(node)
+        .or(
+            () ->
+                migrationObstacle()
+                    .map(
+                        why ->
+                            Message.of("placement.not-eligible", "is not eligible: {why}", why)));
   }
 
   private boolean hasNoReplica(NodeName node) {
@@ -144,18 +180,21 @@ public record ReplicatedGuest(
   }
 
   /** As {@link #migrationRefusal}, as a sentence with the remedy. */
-  public Optional<String> migrationError(NodeName node) {
-    String remedy = hasNoReplica(node) ? ": " + syncRemedy(node) : "";
+  public Optional<Message> migrationError(NodeName node) {
+    Message remedy = hasNoReplica(node) ? syncRemedy(node) : Message.EMPTY;
     return migrationObstacle()
-        .or(() -> migrationRefusal(node).map(why -> node + " " + why + remedy));
+        .or(() -> migrationRefusal(node).map(why -> Wording.about(node, why).then(": ", remedy)));
   }
 
   /** How the node gets an up-to-date replica while the guest's own node is up. */
-  public String syncRemedy(NodeName node) {
+  public Message syncRemedy(NodeName node) {
     String job = jobs.get(node);
     return job == null
-        ? "add a replication job for it with 'pvesr create-local-job'"
-        : "run 'pvesr schedule-now " + job + "' on " + owner();
+        ? Message.of(
+            "placement.add-replication",
+            "add a replication job for it with 'pvesr create-local-job'")
+        : Message.of(
+            "placement.sync-now", "run 'pvesr schedule-now {job}' on {node}", job, owner());
   }
 
   /**
@@ -163,26 +202,34 @@ public record ReplicatedGuest(
    *
    * @param ownerIsUp the failure is hypothetical, so a sync can still run
    */
-  public List<String> failoverRemedies(boolean ownerIsUp) {
-    String afterFailure = "wait for " + owner() + " to return" + withoutDisks().orElse("");
+  public List<Message> failoverRemedies(boolean ownerIsUp) {
+    Message afterFailure =
+        Message.of("placement.await-owner", "wait for {node} to return", owner())
+            .then(", ", withoutDisks().orElse(Message.EMPTY));
     if (!ownerIsUp) {
       return List.of(afterFailure);
     }
-    String syncs =
+    Message syncs =
         new TreeMap<>(jobs)
             .entrySet().stream()
                 .filter(job -> replicas.on(job.getKey()).map(ReplicaState::isOutdated).orElse(true))
                 .map(job -> "'pvesr schedule-now " + job.getValue() + "'")
                 .distinct()
-                .collect(Collectors.joining(" or "));
-    String later = "after a failure, " + afterFailure;
+                .map(Message::verbatim)
+                .reduce(Wording::either)
+                .orElse(Message.EMPTY);
+    Message later =
+        Message.of("placement.after-failure", "after a failure, {remedy}", afterFailure);
     return syncs.isEmpty()
         ? List.of(later)
-        : List.of("run " + syncs + " while " + owner() + " is up", later);
+        : List.of(
+            Message.of(
+                "placement.sync-in-time", "run {commands} while {node} is up", syncs, owner()),
+            later);
   }
 
   /** For the newest replica that provides some of the disks, but not all. */
-  private Optional<String> withoutDisks() {
+  private Optional<Message> withoutDisks() {
     int required = replicas.disks().required().size();
     return replicas.replicas().values().stream()
         .filter(replica -> !replica.canStart() && replica.gaps().size() < required)
@@ -190,12 +237,12 @@ public record ReplicatedGuest(
         .map(replica -> replica.gaps().stream().map(ReplicaState.Gap::key).toList())
         .map(
             keys ->
-                ", or, to start the guest without %s, delete %s from /etc/pve/%s/%s.conf"
-                    .formatted(
-                        String.join(", ", keys),
-                        keys.size() == 1 ? "that line" : "those lines",
-                        GuestType.of(sid).orElse(GuestType.VM).configDirectory(owner()),
-                        sid.name()));
+                Message.of(
+                    "placement.start-without-disks",
+                    "or, to start the guest without {disks}, delete {disks|that line|those lines} from /etc/pve/{directory}/{vmid}.conf",
+                    keys,
+                    GuestType.of(sid).orElse(GuestType.VM).configDirectory(owner()),
+                    sid.name()));
   }
 
   /**

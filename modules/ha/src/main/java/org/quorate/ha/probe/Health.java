@@ -166,7 +166,7 @@ public final class Health {
       case UNKNOWN -> guests.put(check.service(), guest.dueAt(next));
       case ANSWERED -> {
         if (guest.state() == HealthState.BRAKED) {
-          tell(check.service(), "responds again");
+          tell(check.service(), ProbeReasons.RESPONDS.text());
         }
         guests.put(check.service(), guest.in(HealthState.HEALTHY, 0, nowMs, next, ""));
       }
@@ -214,25 +214,21 @@ public final class Health {
     } else if (limits.maxRelocate() > 0) {
       remedy(check, guest, Remedy.RELOCATE);
     } else {
-      brake(
-          sid,
-          guest,
-          nextMs,
-          "its restart limit is reached and its max_relocate is 0: check the guest");
+      brake(sid, guest, nextMs, ProbeReasons.RESTART_LIMIT.text());
     }
   }
 
   /** Logs only when suppression begins; later changes of the reason are just published. */
   private void brake(ServiceId sid, GuestHealth guest, long nextMs, String reason) {
     if (guest.state() != HealthState.BRAKED) {
-      tell(sid, "does not respond, and automatic recovery is suspended: " + reason);
+      tell(sid, ProbeReasons.SUSPENDED.text(reason));
     }
     guests.put(sid, guest.in(HealthState.BRAKED, guest.strikes(), nowMs, nextMs, reason));
   }
 
   private void remedy(HealthCheck check, GuestHealth guest, Remedy remedy) {
     ServiceId sid = check.service();
-    String reason = "%s failed %d times in a row".formatted(check.probe().shown(), guest.strikes());
+    String reason = ProbeReasons.FAILURES.text(check.probe().shown(), guest.strikes());
     HealthState state =
         switch (remedy) {
           case RESTART -> HealthState.RESTART;

@@ -4,6 +4,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -58,7 +59,9 @@ public record HealthCheck(
   public HealthCheck {
     if (probe instanceof Probe.Delay) {
       throw new InvalidInput(
-          "a delay cannot be used as a health check: use agent, tcp:HOST:PORT or http://...");
+          Message.of(
+              "probe.delay",
+              "a delay cannot be used as a health check: use agent, tcp:HOST:PORT or http://..."));
     }
     within("interval", intervalSeconds, INTERVAL_MIN, INTERVAL_MAX);
     within("timeout", timeoutSeconds, TIMEOUT_MIN, TIMEOUT_MAX);
@@ -84,7 +87,13 @@ public record HealthCheck(
   private static void within(String key, int number, int min, int max) {
     if (number < min || number > max) {
       throw new InvalidInput(
-          "'%s' is %d: use a value from %d to %d".formatted(key, number, min, max));
+          Message.of(
+              "probe.out-of-range",
+              "'{key}' is {number}: use a value from {min} to {max}",
+              key,
+              number,
+              min,
+              max));
     }
   }
 }

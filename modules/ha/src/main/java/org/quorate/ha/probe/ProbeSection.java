@@ -4,6 +4,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Section;
@@ -29,14 +30,23 @@ final class ProbeSection {
    */
   static HealthCheck read(Section section) {
     if (!section.type().equals(TYPE)) {
-      throw new InvalidInput("unknown type '" + Quoted.of(section.type()) + "': use " + TYPE);
+      throw new InvalidInput(
+          Message.of(
+              "probe.invalid-type",
+              "unknown type '{type}': use {valid}",
+              Quoted.of(section.type()),
+              TYPE));
     }
     return new HealthCheck(
         ServiceId.parse(section.id()),
         Probe.parse(
             section
                 .get(CHECK)
-                .orElseThrow(() -> new InvalidInput("option '" + CHECK + "' is missing; add it"))),
+                .orElseThrow(
+                    () ->
+                        new InvalidInput(
+                            Message.of(
+                                "ha.missing-option", "option '{key}' is missing; add it", CHECK)))),
         number(section, INTERVAL, HealthCheck.INTERVAL_DEFAULT),
         number(section, TIMEOUT, HealthCheck.TIMEOUT_DEFAULT),
         number(section, STRIKES, HealthCheck.STRIKES_DEFAULT),
@@ -52,8 +62,11 @@ final class ProbeSection {
     String text = section.get(key).orElse(Integer.toString(fallback));
     if (!text.matches("[0-9]{1,5}")) {
       throw new InvalidInput(
-          "option '%s' has the invalid value '%s': use a whole number"
-              .formatted(key, Quoted.of(text)));
+          Message.of(
+              "probe.not-a-number",
+              "option '{key}' has the invalid value '{value}': use a whole number",
+              key,
+              Quoted.of(text)));
     }
     return Integer.parseInt(text);
   }

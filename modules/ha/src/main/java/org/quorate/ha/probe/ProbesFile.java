@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -42,7 +44,7 @@ public final class ProbesFile {
 
   private final SectionConfig file;
   private final Map<ServiceId, HealthCheck> checks = new TreeMap<>();
-  private final Map<String, String> unreadable = new TreeMap<>();
+  private final Map<String, Message> unreadable = new TreeMap<>();
   private final List<FileNotice> problems = new ArrayList<>();
 
   private ProbesFile(SectionConfig file) {
@@ -52,13 +54,15 @@ public final class ProbesFile {
       try {
         HealthCheck check = ProbeSection.read(section);
         if (checks.putIfAbsent(check.service(), check) != null) {
-          throw new InvalidInput(check.service() + " already has a probe: remove one of the two");
+          throw new InvalidInput(
+              Message.of(
+                  "probe.duplicate",
+                  "{sid} already has a probe: remove one of the two",
+                  check.service()));
         }
       } catch (InvalidInput bad) {
-        unreadable.put(section.id(), ErrorText.describe(bad));
-        problems.add(
-            section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+        unreadable.put(section.id(), ErrorText.message(bad));
+        problems.add(section.notice(PATH, Wording.noEffect(section.id(), ErrorText.message(bad))));
       }
     }
   }
@@ -87,7 +91,7 @@ public final class ProbesFile {
   }
 
   /** Why the section has no effect; empty when it is a probe. */
-  public Optional<String> problem(String id) {
+  public Optional<Message> problem(String id) {
     return Optional.ofNullable(unreadable.get(id));
   }
 

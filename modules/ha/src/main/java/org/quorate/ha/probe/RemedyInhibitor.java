@@ -47,9 +47,7 @@ public final class RemedyInhibitor {
   /** Why no action is taken on the guest; empty if an action is allowed. */
   Optional<String> reason(ServiceId sid, GuestHealth guest) {
     if (!guest.answered()) {
-      return Optional.of(
-          "it has never responded on this node since this probe was added: check the probe's"
-              + " configuration");
+      return Optional.of(ProbeReasons.NEVER_RESPONDED.text());
     }
     long silent =
         guests.values().stream()
@@ -58,22 +56,14 @@ public final class RemedyInhibitor {
             .count();
     long looked = guests.values().stream().filter(RemedyInhibitor::known).count();
     if (silent >= TOGETHER_MIN && 2 * silent > looked) {
-      return Optional.of(
-          ("%d of the %d probed guests on this node stopped responding at the same time: check"
-                  + " the node's network")
-              .formatted(silent, looked));
+      return Optional.of(ProbeReasons.MANY_SILENT.text(silent, looked));
     }
     long its = recent.stream().filter(action -> action.service().equals(sid)).count();
     if (its >= GUEST_ACTIONS_MAX) {
-      return Optional.of(
-          "it was restarted or relocated %d times within an hour: check the guest itself"
-              .formatted(its));
+      return Optional.of(ProbeReasons.GUEST_LIMIT.text(its));
     }
     if (recent.size() >= CLUSTER_ACTIONS_MAX) {
-      return Optional.of(
-          ("%d guests were restarted or relocated in this cluster within an hour: look for a"
-                  + " common cause")
-              .formatted(recent.size()));
+      return Optional.of(ProbeReasons.CLUSTER_LIMIT.text(recent.size()));
     }
     return Optional.empty();
   }

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.fencing.lease.Lease;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -65,7 +67,10 @@ public record ProfileSettings(
             || watchdog.equals(WATCHDOG_MULTIPLEXER)
             || watchdog.matches("/dev/[A-Za-z0-9_/-]{1,64}");
     if (!known) {
-      throw wrong("watchdog", watchdog, "auto, none, multiplexer or a device below /dev");
+      throw wrong(
+          "watchdog",
+          watchdog,
+          Message.of("ha.valid-watchdog", "auto, none, multiplexer or a device below /dev"));
     }
     return new ProfileSettings(
         profile(ha.getOrDefault("profile", "auto")),
@@ -84,7 +89,10 @@ public record ProfileSettings(
   private static Set<String> reservations(String text) {
     List<String> names = text.isEmpty() ? List.of() : List.of(text.split(";", -1));
     if (!names.stream().allMatch(name -> name.matches("[A-Za-z][A-Za-z0-9_.-]*"))) {
-      throw wrong("reservations", text, "storage IDs, separated by semicolons");
+      throw wrong(
+          "reservations",
+          text,
+          Message.of("ha.valid-reservations", "storage IDs, separated by semicolons"));
     }
     return Set.copyOf(names);
   }
@@ -94,7 +102,7 @@ public record ProfileSettings(
       case "auto" -> Optional.empty();
       case "compatible" -> Optional.of(Profile.COMPATIBLE);
       case "fast" -> Optional.of(Profile.FAST);
-      default -> throw wrong("profile", word, "auto, compatible or fast");
+      default -> throw wrong("profile", word, Wording.either("auto, compatible", "fast"));
     };
   }
 
@@ -102,7 +110,8 @@ public record ProfileSettings(
     if (text == null) {
       return Optional.empty();
     }
-    return Optional.of(Flag.parse(text).orElseThrow(() -> wrong("guests-first", text, "0 or 1")));
+    return Optional.of(
+        Flag.parse(text).orElseThrow(() -> wrong("guests-first", text, Wording.either(0, 1))));
   }
 
   private static int seconds(Map<String, String> ha, String key, int fallback, int min, int max) {
@@ -112,14 +121,18 @@ public record ProfileSettings(
     }
     int seconds = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : -1;
     if (seconds < min || seconds > max) {
-      throw wrong(key, text, min + " to " + max + " seconds");
+      throw wrong(key, text, Message.of("ha.valid-seconds", "{min} to {max} seconds", min, max));
     }
     return seconds;
   }
 
-  private static InvalidInput wrong(String key, String value, String right) {
+  private static InvalidInput wrong(String key, String value, Message right) {
     return new InvalidInput(
-        "option '%s' of 'ha' in quorate.cfg has the invalid value '%s': use %s"
-            .formatted(key, Quoted.of(value), right));
+        Message.of(
+            "ha.invalid-setting",
+            "option '{key}' of 'ha' in quorate.cfg has the invalid value '{value}': use {valid}",
+            key,
+            Quoted.of(value),
+            right));
   }
 }

@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -99,9 +100,11 @@ public sealed interface Probe {
 
   private static InvalidInput refused(String text) {
     return new InvalidInput(
-        ("'%s' is not a valid probe: use agent, tcp:HOST:PORT, http://HOST[:PORT]/PATH or"
-                + " delay:SECONDS (up to %d)")
-            .formatted(Quoted.of(ProbeUrls.maskedLines(text)), DELAY_MAX_SECONDS));
+        Message.of(
+            "probe.invalid",
+            "'{value}' is not a valid probe: use agent, tcp:HOST:PORT, http://HOST[:PORT]/PATH or delay:SECONDS (up to {max})",
+            Quoted.of(ProbeUrls.maskedLines(text)),
+            DELAY_MAX_SECONDS));
   }
 
   /** The syntax of a probe. */

@@ -2,6 +2,7 @@ package org.quorate.ha.rules;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** Whether services keep together or apart. */
@@ -25,7 +26,10 @@ public enum Affinity {
       case "negative" -> NEGATIVE;
       default ->
           throw new InvalidInput(
-              "'" + Quoted.of(text) + "' is not an affinity: use positive or negative");
+              Message.of(
+                  "ha-rule.invalid-affinity",
+                  "'{value}' is not an affinity: use positive or negative",
+                  Quoted.of(text)));
     };
   }
 }

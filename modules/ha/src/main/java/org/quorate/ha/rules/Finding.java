@@ -1,6 +1,8 @@
 package org.quorate.ha.rules;
 
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.text.Wording;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -12,8 +14,11 @@ import org.quorate.model.ServiceId;
 public record Finding(String rule, Reason reason, @Nullable ServiceId service) {
 
   /** One sentence without a full stop. */
-  public String sentence() {
-    String who = service == null ? "" : " (" + service + ")";
-    return "rule '" + rule + "' has no effect: " + reason.sentence() + who;
+  public Message sentence() {
+    return Message.of(
+        "ha-rule.no-effect",
+        "rule '{rule}' has no effect: {why}",
+        rule,
+        service == null ? reason.sentence() : Wording.remark(reason.sentence(), service));
   }
 }

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -46,9 +48,7 @@ public record GroupsFile(SortedMap<String, Group> groups, List<FileNotice> probl
       try {
         groups.put(section.id(), group(section));
       } catch (InvalidInput bad) {
-        problems.add(
-            section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+        problems.add(section.notice(PATH, Wording.noEffect(section.id(), ErrorText.message(bad))));
       }
     }
     return new GroupsFile(groups, problems);
@@ -57,7 +57,10 @@ public record GroupsFile(SortedMap<String, Group> groups, List<FileNotice> probl
   private static Group group(Section section) {
     if (!section.type().equals(TYPE)) {
       throw new InvalidInput(
-          "'" + Quoted.of(section.type()) + "' is not a group type: use 'group: NAME'");
+          Message.of(
+              "ha-group.invalid-type",
+              "'{type}' is not a group type: use 'group: NAME'",
+              Quoted.of(section.type())));
     }
     RuleSection.checkId(section.id());
     return new Group(
@@ -65,7 +68,11 @@ public record GroupsFile(SortedMap<String, Group> groups, List<FileNotice> probl
         Lists.nodes(
             section
                 .get("nodes")
-                .orElseThrow(() -> new InvalidInput("option 'nodes' is missing; add it"))),
+                .orElseThrow(
+                    () ->
+                        new InvalidInput(
+                            Message.of(
+                                "ha-group.missing-nodes", "option 'nodes' is missing; add it")))),
         section.flag("restricted", false),
         section.flag("nofailback", false),
         section.get("comment").orElse(null));

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
@@ -33,12 +34,17 @@ public final class Lists {
     SortedSet<ServiceId> resources = new TreeSet<>();
     for (String part : parts(text)) {
       if (part.indexOf(':') < 0) {
-        throw new InvalidInput("'" + Quoted.of(part) + "' is not a resource: use vm:ID or ct:ID");
+        throw new InvalidInput(
+            Message.of(
+                "ha-rule.invalid-resource",
+                "'{value}' is not a resource: use vm:ID or ct:ID",
+                Quoted.of(part)));
       }
       resources.add(ServiceId.parse(part));
     }
     if (resources.isEmpty()) {
-      throw new InvalidInput("the list of resources is empty: use vm:ID,ct:ID");
+      throw new InvalidInput(
+          Message.of("ha-rule.no-resources", "the list of resources is empty: use vm:ID,ct:ID"));
     }
     return resources;
   }
@@ -54,12 +60,16 @@ public final class Lists {
       Matcher m = NODE.matcher(part);
       if (!m.matches()) {
         throw new InvalidInput(
-            "'" + Quoted.of(part) + "' is not a node with a priority: use NODE or NODE:NUMBER");
+            Message.of(
+                "ha-rule.invalid-node",
+                "'{value}' is not a node with a priority: use NODE or NODE:NUMBER",
+                Quoted.of(part)));
       }
       nodes.put(new NodeName(m.group(1)), m.group(2) == null ? 0 : Integer.parseInt(m.group(2)));
     }
     if (nodes.isEmpty()) {
-      throw new InvalidInput("the list of nodes is empty: use NODE1,NODE2:PRIORITY");
+      throw new InvalidInput(
+          Message.of("ha-rule.no-nodes", "the list of nodes is empty: use NODE1,NODE2:PRIORITY"));
     }
     return nodes;
   }
@@ -81,7 +91,11 @@ public final class Lists {
     List<String> parts =
         SEPARATOR.splitAsStream(text.strip()).filter(part -> !part.isEmpty()).toList();
     if (parts.size() > LENGTH_MAX) {
-      throw new InvalidInput("the list exceeds the limit of " + LENGTH_MAX + " nodes or resources");
+      throw new InvalidInput(
+          Message.of(
+              "ha-rule.list-too-long",
+              "the list exceeds the limit of {max} nodes or resources",
+              LENGTH_MAX));
     }
     return parts;
   }

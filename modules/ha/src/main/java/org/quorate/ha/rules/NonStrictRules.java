@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -33,7 +35,7 @@ public final class NonStrictRules {
   private final List<Section> sections = new ArrayList<>();
   private final Map<String, ResourceAffinityRule> rules = new LinkedHashMap<>();
   private final Map<ServiceId, List<ResourceAffinityRule>> enabled = new HashMap<>();
-  private final Map<String, String> unreadable = new HashMap<>();
+  private final Map<String, Message> unreadable = new HashMap<>();
   private final List<FileNotice> problems = new ArrayList<>();
 
   /**
@@ -46,23 +48,24 @@ public final class NonStrictRules {
       try {
         if (strict.section(section.id()).isPresent()) {
           throw new InvalidInput(
-              RulesFile.PATH
-                  + " has a rule of this name: repeat 'ha-manager rules set' with --strict");
+              Message.of(
+                  "ha-rule.in-both-files",
+                  "{path} has a rule of this name: repeat 'ha-manager rules set' with --strict",
+                  RulesFile.PATH));
         }
         sections.add(section);
         add(section);
       } catch (InvalidInput bad) {
-        unreadable.put(section.id(), ErrorText.describe(bad));
-        problems.add(
-            section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+        unreadable.put(section.id(), ErrorText.message(bad));
+        problems.add(section.notice(PATH, Wording.noEffect(section.id(), ErrorText.message(bad))));
       }
     }
   }
 
   private void add(Section section) {
     if (!(RuleSection.read(section) instanceof ResourceAffinityRule rule)) {
-      throw new InvalidInput("node affinity rules belong in " + RulesFile.PATH);
+      throw new InvalidInput(
+          Message.of("ha-rule.wrong-file", "node affinity rules belong in {path}", RulesFile.PATH));
     }
     rules.put(rule.id(), rule);
     if (!rule.disabled() && rule.resources().size() > 1) {
@@ -96,7 +99,7 @@ public final class NonStrictRules {
   }
 
   /** Why the section of this name has no effect beside these strict rules. */
-  public Optional<String> problem(String id, CompiledRules strict) {
+  public Optional<Message> problem(String id, CompiledRules strict) {
     ResourceAffinityRule rule = rules.get(id);
     if (rule == null || rule.disabled()) {
       return Optional.ofNullable(unreadable.get(id));

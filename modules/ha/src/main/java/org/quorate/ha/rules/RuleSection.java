@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Section;
 
@@ -48,12 +49,12 @@ final class RuleSection {
               comment);
       default ->
           throw new InvalidInput(
-              "'"
-                  + Quoted.of(section.type())
-                  + "' is not a rule type: use "
-                  + NodeAffinityRule.TYPE
-                  + " or "
-                  + ResourceAffinityRule.TYPE);
+              Message.of(
+                  "ha-rule.invalid-type",
+                  "'{type}' is not a rule type: use {first} or {second}",
+                  Quoted.of(section.type()),
+                  NodeAffinityRule.TYPE,
+                  ResourceAffinityRule.TYPE));
     };
   }
 
@@ -106,15 +107,19 @@ final class RuleSection {
   static void checkId(String id) {
     if (!isId(id)) {
       throw new InvalidInput(
-          "'"
-              + Quoted.of(id)
-              + "' is not a valid name: use a letter, then letters, digits, '-' and '_'");
+          Message.of(
+              "ha-rule.invalid-name",
+              "'{id}' is not a valid name: use a letter, then letters, digits, '-' and '_'",
+              Quoted.of(id)));
     }
   }
 
   private static String required(Section section, String key) {
     return section
         .get(key)
-        .orElseThrow(() -> new InvalidInput("option '" + key + "' is missing; add it"));
+        .orElseThrow(
+            () ->
+                new InvalidInput(
+                    Message.of("ha.missing-option", "option '{key}' is missing; add it", key)));
   }
 }

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -41,23 +43,21 @@ public final class RulesFile {
   private final NonStrictRules nonStrict;
   private final List<Rule> rules;
   private final List<FileNotice> problems;
-  private final Map<String, String> unreadable;
+  private final Map<String, Message> unreadable;
 
   private RulesFile(SectionConfig file, SectionConfig nonStrict) {
     this.nonStrict = new NonStrictRules(nonStrict, file);
     this.file = file;
     List<Rule> read = new ArrayList<>();
     List<FileNotice> skipped = new ArrayList<>();
-    Map<String, String> reasons = new HashMap<>();
+    Map<String, Message> reasons = new HashMap<>();
     file.problems().forEach(problem -> skipped.add(problem.in(PATH)));
     for (Section section : file.sections()) {
       try {
         read.add(RuleSection.read(section));
       } catch (InvalidInput bad) {
-        reasons.put(section.id(), ErrorText.describe(bad));
-        skipped.add(
-            section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+        reasons.put(section.id(), ErrorText.message(bad));
+        skipped.add(section.notice(PATH, Wording.noEffect(section.id(), ErrorText.message(bad))));
       }
     }
     this.rules = List.copyOf(read);
@@ -110,7 +110,7 @@ public final class RulesFile {
   }
 
   /** Why the section of this id has no effect; empty when it is a rule. */
-  public Optional<String> problem(String id) {
+  public Optional<Message> problem(String id) {
     return Optional.ofNullable(unreadable.get(id));
   }
 
@@ -139,11 +139,11 @@ public final class RulesFile {
     Optional<Section> old = file.section(rule.id());
     if (old.isPresent() && !old.get().type().equals(rule.type())) {
       throw new InvalidInput(
-          "rule '"
-              + rule.id()
-              + "' is of type "
-              + old.get().type()
-              + "; remove it first or choose another name");
+          Message.of(
+              "ha-rule.name-of-other-type",
+              "rule '{id}' is of type {type}; remove it first or choose another name",
+              rule.id(),
+              old.get().type()));
     }
     Section section = old.orElseGet(() -> Section.of(rule.type(), rule.id()));
     return RuleSection.write(rule, section);

@@ -2,6 +2,7 @@ package org.quorate.ha.scheduling;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** How the best migration is found. */
@@ -22,7 +23,10 @@ public enum BalancingMethod {
       case "topsis" -> TOPSIS;
       default ->
           throw new InvalidInput(
-              "'" + Quoted.of(text) + "' is not a balancing method: use bruteforce or topsis");
+              Message.of(
+                  "ha.invalid-balancing",
+                  "'{value}' is not a balancing method: use bruteforce or topsis",
+                  Quoted.of(text)));
     };
   }
 

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /** The loads of all nodes as numeric arrays, for evaluating one change after another. */
@@ -56,7 +57,10 @@ final class Loads {
     Integer position = positions.get(node);
     if (position == null) {
       throw new InvalidInput(
-          "the load of node '" + node + "' is missing; provide it for every node");
+          Message.of(
+              "ha.missing-load",
+              "the load of node '{node}' is missing; provide it for every node",
+              node));
     }
     return position;
   }

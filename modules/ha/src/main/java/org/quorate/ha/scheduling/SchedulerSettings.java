@@ -3,6 +3,7 @@ package org.quorate.ha.scheduling;
 import java.util.Map;
 import java.util.function.Function;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -68,15 +69,16 @@ public record SchedulerSettings(
       return read.apply(text);
     } catch (NumberFormatException | InvalidInput bad) {
       throw new InvalidInput(
-          "option '"
-              + key
-              + "' of 'crs' in datacenter.cfg has the invalid value '"
-              + Quoted.of(text)
-              + "'; correct it");
+          Message.of(
+              "ha.invalid-scheduler-option",
+              "option '{key}' of 'crs' in datacenter.cfg has the invalid value '{value}'; correct it",
+              key,
+              Quoted.of(text)));
     }
   }
 
   private static boolean flag(String text) {
-    return Flag.parse(text).orElseThrow(() -> new InvalidInput("not a boolean"));
+    return Flag.parse(text)
+        .orElseThrow(() -> new InvalidInput(Message.of("ha.not-a-boolean", "not a boolean")));
   }
 }

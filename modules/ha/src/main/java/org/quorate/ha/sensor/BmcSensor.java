@@ -15,6 +15,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.Program;
 
@@ -42,7 +43,7 @@ record BmcSensor(Path root) implements Sensor {
 
   @Override
   public String name() {
-    return "BMC sensors";
+    return SensorTexts.BMC.text();
   }
 
   @Override
@@ -64,13 +65,13 @@ record BmcSensor(Path root) implements Sensor {
   public SensorReading read(ImpairmentSettings settings) throws IOException, InterruptedException {
     if (!Files.exists(root.resolve("dev/ipmi0"))) {
       if (Files.exists(root.resolve("sys/bus/platform/devices/ipmi_bmc.0"))) {
-        throw new IOException("load the kernel module ipmi_devintf");
+        throw new IOException(SensorTexts.LOAD_IPMI.text());
       }
       return SensorReading.NOTHING;
     }
     Path ipmitool = root.resolve("usr/bin/ipmitool");
     if (!Files.isExecutable(ipmitool)) {
-      throw new IOException("install the package ipmitool");
+      throw new IOException(SensorTexts.INSTALL.text("ipmitool"));
     }
     Program.Result result =
         Program.run(List.of(ipmitool.toString(), "-I", "open", "sdr", "elist", "full"), LIMIT);
@@ -78,7 +79,7 @@ record BmcSensor(Path root) implements Sensor {
     boolean anyValue =
         ROW.matcher(result.output()).results().anyMatch(row -> !row.group(2).equals(NO_READING));
     if (faults.isEmpty() && (result.exitCode() != 0 || !anyValue)) {
-      throw new IOException("the BMC did not list them; check 'ipmitool sdr elist full'");
+      throw new IOException(SensorTexts.BMC_SILENT.text());
     }
     boolean battery = faults.keySet().removeIf(sensor -> BATTERY.matcher(sensor.name()).find());
     List<SensorNote> notes = battery ? List.of(SensorNote.wornOut("CMOS battery")) : List.of();
@@ -91,7 +92,7 @@ record BmcSensor(Path root) implements Sensor {
       if (CRITICAL.matcher(row.group(2)).matches()) {
         faults.put(
             new Facility(ImpairmentKind.HARDWARE, PREFIX + Quoted.of(row.group(1).strip())),
-            "the BMC reports a critical value");
+            SensorTexts.BMC_CRITICAL.text());
       }
     }
     return faults;

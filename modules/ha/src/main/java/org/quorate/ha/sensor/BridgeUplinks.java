@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.model.kernel.InterfaceStack;
 import org.quorate.model.kernel.Sysfs;
 
@@ -159,7 +160,7 @@ final class BridgeUplinks {
     if (!flags.matches("0x[0-9a-f]{1,8}") || Files.exists(device.resolve("tun_flags"))) {
       return new Link(Kind.IGNORED, List.of(), "");
     }
-    String down = (Long.decode(flags) & IFF_UP) == 0 ? name + " is down" : "";
+    String down = (Long.decode(flags) & IFF_UP) == 0 ? SensorTexts.PORT_DOWN.text(name) : "";
     if (Files.exists(device.resolve("bridge"))) {
       return new Link(Kind.BRIDGE, withoutGuests(InterfaceStack.below(device)), down);
     }
@@ -172,9 +173,9 @@ final class BridgeUplinks {
   /** A dormant port has a carrier but passes no traffic, as when 802.1X has rejected it. */
   private String linkFault(String name) {
     if (read(name, "carrier").equals("0")) {
-      return "no carrier on " + name;
+      return SensorTexts.NO_CARRIER.text(name);
     }
-    return read(name, "operstate").equals("dormant") ? name + " is dormant" : "";
+    return read(name, "operstate").equals("dormant") ? SensorTexts.PORT_DORMANT.text(name) : "";
   }
 
   /** Without link monitoring, an active-backup bond stays on a port that has failed. */

@@ -10,6 +10,7 @@ import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.model.kernel.Sysfs;
 
 /** Reports uncorrected memory errors. The kernel counts them from zero at each boot. */
@@ -18,7 +19,7 @@ record MemoryErrorSensor(Path root) implements Sensor {
 
   @Override
   public String name() {
-    return "memory errors";
+    return SensorTexts.MEMORY_ERRORS.text();
   }
 
   @Override
@@ -42,12 +43,12 @@ record MemoryErrorSensor(Path root) implements Sensor {
     List<String> evidence = new ArrayList<>();
     for (String name : Sysfs.list(controllers)) {
       if (KernelFigures.number(Sysfs.read(controllers.resolve(name), "ue_count")).orElse(0L) > 0) {
-        evidence.add("uncorrected errors on controller " + name);
+        evidence.add(SensorTexts.UNCORRECTED_ERRORS.text(name));
       }
     }
     if (KernelFigures.first(Sysfs.read(root, "proc/meminfo"), "HardwareCorrupted").orElse(0L) > 0
         && !onlySoftOfflined()) {
-      evidence.add("the kernel has retired corrupted pages");
+      evidence.add(SensorTexts.RETIRED_PAGES.text());
     }
     return evidence.isEmpty()
         ? SensorReading.NOTHING

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.ha.impairment.UplinkProbe;
 import org.quorate.model.Quoted;
 import org.quorate.model.process.Program;
@@ -32,7 +33,7 @@ record NeighborQuery(Path root) {
     Path bridge = interfaces.resolve(probe.bridge());
     if (!Files.exists(
         Files.exists(interfaces.resolve("ovs-system")) ? bridge : bridge.resolve("bridge"))) {
-      throw new IOException("this node has no such bridge");
+      throw new IOException(SensorTexts.UNKNOWN_BRIDGE.text());
     }
     return probe.isIpv6() ? solicit(probe) : arp(probe);
   }
@@ -54,7 +55,8 @@ record NeighborQuery(Path root) {
     Matcher responses = RESPONSES.matcher(result.output());
     if (!responses.find()) {
       throw new IOException(
-          "arping failed: " + Quoted.of((result.errors() + " " + result.output()).strip()));
+          SensorTexts.ARPING_FAILED.text(
+              Quoted.of((result.errors() + " " + result.output()).strip())));
     }
     return !responses.group(1).equals("0");
   }
@@ -77,9 +79,7 @@ record NeighborQuery(Path root) {
                 probe.bridge()),
             LIMIT);
     if (result.exitCode() != 0 && result.exitCode() != NDISC_NO_RESPONSE) {
-      throw new IOException(
-          "the bridge must be up and have a link-local IPv6 address: "
-              + Quoted.of(result.errors()));
+      throw new IOException(SensorTexts.NEEDS_LINK_LOCAL.text(Quoted.of(result.errors())));
     }
     return result.exitCode() == 0;
   }
@@ -87,7 +87,7 @@ record NeighborQuery(Path root) {
   private String program(String name, String debianPackage) throws IOException {
     Path file = root.resolve("usr/bin", name);
     if (!Files.isExecutable(file)) {
-      throw new IOException("install the package " + debianPackage);
+      throw new IOException(SensorTexts.INSTALL.text(debianPackage));
     }
     return file.toString();
   }

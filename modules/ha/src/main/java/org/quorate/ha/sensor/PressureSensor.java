@@ -14,6 +14,7 @@ import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.model.kernel.Sysfs;
 import org.quorate.model.pressure.Pressure;
 
@@ -101,7 +102,7 @@ final class PressureSensor implements Sensor {
   public SensorReading read(ImpairmentSettings settings) throws IOException {
     Map<String, Double> stalls = Pressure.ofHostLastMinute(proc).percentages();
     if (stalls.isEmpty() && Files.exists(proc.resolve("cmdline"))) {
-      throw new IOException("add psi=1 to the kernel command line");
+      throw new IOException(SensorTexts.ENABLE_PSI.text());
     }
     double memory = stalls.getOrDefault("pressurememoryfull", 0.0);
     Map<Facility, String> faults = new HashMap<>();
@@ -109,17 +110,17 @@ final class PressureSensor implements Sensor {
     boolean resumed = ticks.isEmpty() && pressured.contains(CPU);
     if ((reaches(CPU, sampleBusyPercent(), CPU_BUSY_PERCENT) || resumed)
         && reaches(CPU, stalls.getOrDefault("pressurecpusome", 0.0), CPU_SOME_PERCENT)) {
-      faults.put(CPU, "the CPUs are saturated and tasks wait for them");
+      faults.put(CPU, SensorTexts.CPU_PRESSURE.text());
     }
     if (reaches(MEMORY, memory, MEMORY_FULL_PERCENT)
         && reaches(MEMORY, usedMemoryPercent(), MEMORY_USED_PERCENT)) {
-      faults.put(MEMORY, "memory is exhausted and tasks wait for it");
+      faults.put(MEMORY, SensorTexts.MEMORY_PRESSURE.text());
     }
     double diskBusy = disks.sampleBusyPercent().orElse(pressured.contains(IO) ? 100 : 0);
     // The kernel counts the reads of a thrashing guest as both memory and I/O stalls.
     if (reaches(IO, stalls.getOrDefault("pressureiofull", 0.0) - memory, IO_FULL_PERCENT)
         && reaches(IO, diskBusy, DISK_BUSY_PERCENT)) {
-      faults.put(IO, "tasks wait for I/O much of the time");
+      faults.put(IO, SensorTexts.IO_PRESSURE.text());
     }
     pressured = faults.keySet();
     return SensorReading.of(faults, Set.of());

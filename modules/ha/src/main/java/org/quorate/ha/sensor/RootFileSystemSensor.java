@@ -12,12 +12,14 @@ import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.model.kernel.Sysfs;
 import org.quorate.model.process.MountEntry;
 
 /** Reports a root file system that has become read-only, or has had errors since the boot. */
 final class RootFileSystemSensor implements Sensor {
-  private static final Facility ROOT = new Facility(ImpairmentKind.HARDWARE, "root file system");
+  private static final Facility ROOT =
+      new Facility(ImpairmentKind.HARDWARE, SensorTexts.ROOT.text());
 
   private final Path root;
   private final SeenWorking writable;
@@ -29,7 +31,7 @@ final class RootFileSystemSensor implements Sensor {
 
   @Override
   public String name() {
-    return "the root file system";
+    return SensorTexts.OF_ROOT.text();
   }
 
   @Override
@@ -58,9 +60,9 @@ final class RootFileSystemSensor implements Sensor {
     try {
       var unused = Files.getLastModifiedTime(root);
     } catch (NoSuchFileException absent) {
-      throw new IOException("the directory " + root + " does not exist", absent);
+      throw new IOException(SensorTexts.NO_DIRECTORY.text(root), absent);
     } catch (IOException failed) {
-      return Optional.of("it returns I/O errors"); // as XFS does after it has shut down
+      return Optional.of(SensorTexts.IO_ERRORS.text()); // as XFS does after it has shut down
     }
     Path self = root.resolve("proc/self");
     if (!Files.exists(self.resolve("mountinfo"))) {
@@ -75,14 +77,16 @@ final class RootFileSystemSensor implements Sensor {
   /** The options are those of the superblock, which the daemon's sandbox does not change. */
   private Optional<String> faultOf(MountEntry mount) {
     if (mount.options().contains("emergency_ro") || mount.options().contains("shutdown")) {
-      return Optional.of("it refuses writes after an error");
+      return Optional.of(SensorTexts.REFUSES_WRITES.text());
     }
     if (!mount.options().contains("ro")) {
       writable.set(Set.of(mount.number()));
     } else if (writable.get().contains(mount.number())) {
-      return Optional.of("it has become read-only");
+      return Optional.of(SensorTexts.READ_ONLY.text());
     }
-    return hasNewErrors(mount) ? Optional.of("it has had errors since boot") : Optional.empty();
+    return hasNewErrors(mount)
+        ? Optional.of(SensorTexts.ERRORS_SINCE_BOOT.text())
+        : Optional.empty();
   }
 
   /**

@@ -17,6 +17,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.model.kernel.Sysfs;
 import org.quorate.model.process.Program;
 import tools.jackson.core.JacksonException;
@@ -107,7 +108,7 @@ final class SmartSensor implements Sensor {
             .toList();
     disks.keySet().retainAll(present);
     if (!present.isEmpty() && !Files.isExecutable(smartctl)) {
-      throw new IOException("install the package smartmontools");
+      throw new IOException(SensorTexts.INSTALL.text("smartmontools"));
     }
     Map<Facility, String> faults = new HashMap<>();
     List<String> silent = new ArrayList<>();
@@ -120,20 +121,15 @@ final class SmartSensor implements Sensor {
       }
       if (status.failed()) {
         faults.put(
-            new Facility(ImpairmentKind.HARDWARE, PREFIX + disk),
-            "its SMART health check has failed");
+            new Facility(ImpairmentKind.HARDWARE, PREFIX + disk), SensorTexts.SMART_FAILED.text());
       } else if (status.worn()) {
-        notes.add(SensorNote.wornOut("disk " + disk + " has reached its rated endurance"));
+        notes.add(SensorNote.wornOut(SensorTexts.ENDURANCE.text(disk)));
       } else if (status.silent()) {
         silent.add(disk);
       }
     }
     if (!silent.isEmpty()) {
-      notes.add(
-          SensorNote.unmonitored(
-              "no SMART status for "
-                  + String.join(", ", silent)
-                  + ": check 'smartctl --health', or use the RAID controller's monitoring"));
+      notes.add(SensorNote.unmonitored(SensorTexts.NO_SMART.text(String.join(", ", silent))));
     }
     return new SensorReading(faults, Set.of(), Set.of(), false, notes);
   }

@@ -20,6 +20,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.ha.impairment.UplinkProbe;
 import org.quorate.model.io.ErrorText;
 
@@ -47,7 +48,7 @@ final class UplinkProbeSensor implements Sensor {
 
   @Override
   public String name() {
-    return "uplink probes";
+    return SensorTexts.UPLINK_PROBES.text();
   }
 
   @Override
@@ -93,11 +94,11 @@ final class UplinkProbeSensor implements Sensor {
         } else if (known.contains(probe.text())) {
           faults.compute(
               uplink,
-              (_, text) -> (text == null ? "no answer from " : text + ", ") + probe.address());
+              (_, text) ->
+                  (text == null ? SensorTexts.NO_ANSWER.text("") : text + ", ") + probe.address());
         } else {
           notes.add(
-              SensorNote.unmonitored(
-                  withoutEffect(probe, "it has not answered yet; check the address")));
+              SensorNote.unmonitored(withoutEffect(probe, SensorTexts.NEVER_ANSWERED.text())));
         }
       } catch (ExecutionException failed) {
         notes.add(
@@ -133,6 +134,6 @@ final class UplinkProbeSensor implements Sensor {
   }
 
   private static String withoutEffect(UplinkProbe probe, String why) {
-    return "uplink probe " + probe.text() + " has no effect: " + why;
+    return SensorTexts.PROBE_WITHOUT_EFFECT.text(probe.text(), why);
   }
 }

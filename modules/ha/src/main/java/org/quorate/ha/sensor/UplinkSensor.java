@@ -19,6 +19,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.ha.impairment.UplinkProbe;
 
 /**
@@ -85,13 +86,13 @@ final class UplinkSensor implements Sensor {
       BridgeUplinks.Uplink uplink = uplinks.get(bridge);
       Facility facility = Facility.uplink(bridge);
       if (uplink == null) {
-        faults.put(facility, "the bridge does not exist");
+        faults.put(facility, SensorTexts.NO_BRIDGE.text());
       } else if (uplink.works()) {
         working.add(facility);
       } else {
         faults.put(
             facility,
-            uplink.exists() ? String.join(", ", uplink.faults()) : "its uplink port was removed");
+            uplink.exists() ? String.join(", ", uplink.faults()) : SensorTexts.PORT_REMOVED.text());
       }
     }
     return new SensorReading(
@@ -153,21 +154,13 @@ final class UplinkSensor implements Sensor {
             .filter(bridge -> !probed.contains(bridge))
             .toList();
     if (!tunneled.isEmpty()) {
-      notes.add(
-          SensorNote.unmonitored(
-              "uplinks through tunnels are not monitored: set uplink-probes for "
-                  + String.join(", ", tunneled)));
+      notes.add(SensorNote.unmonitored(SensorTexts.TUNNELS.text(String.join(", ", tunneled))));
     }
     if (host.hasOpenVswitch() && uplinks.keySet().containsAll(probed)) {
-      notes.add(
-          SensorNote.unmonitored(
-              "the uplinks of Open vSwitch bridges are not monitored: set uplink-probes for them"));
+      notes.add(SensorNote.unmonitored(SensorTexts.OPEN_VSWITCH.text()));
     }
     if (reload == ReloadWatch.State.OVERDUE) {
-      notes.add(
-          SensorNote.unmonitored(
-              "a network reload has not finished, and no longer delays HA's actions:"
-                  + " check ifreload and quorate-api"));
+      notes.add(SensorNote.unmonitored(SensorTexts.RELOAD_STUCK.text()));
     }
     return notes;
   }

@@ -23,6 +23,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.Values;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -67,7 +68,7 @@ public record Situation(
       boolean fenceable,
       @Nullable Long memoryBytes,
       long fenceDelayMs,
-      List<String> fenceWarnings) {
+      List<Message> fenceWarnings) {
     public Member {
       fenceWarnings = List.copyOf(fenceWarnings);
     }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.config.Section;
@@ -37,7 +38,8 @@ public final class StorageText {
     StorageId id = new StorageId(section.id());
     if (StorageTrait.HOST_DIRECTORY.appliesTo(section.type())
         && !section.get("path").orElse("").startsWith("/")) {
-      throw new InvalidInput("storage '" + id + "' has no absolute path");
+      throw new InvalidInput(
+          Message.of("ha.storage-without-path", "storage '{storage}' has no absolute path", id));
     }
     Set<NodeName> nodes = new HashSet<>();
     section.get("nodes").stream()

@@ -2,6 +2,7 @@ package org.quorate.ha.status;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -32,7 +33,10 @@ public record Disarm(Mode mode, Phase phase) {
         case "ignore" -> IGNORE;
         default ->
             throw new InvalidInput(
-                "'" + Quoted.of(text) + "' is not a disarm mode; use freeze or ignore");
+                Message.of(
+                    "ha.invalid-disarm-mode",
+                    "'{value}' is not a disarm mode; use freeze or ignore",
+                    Quoted.of(text)));
       };
     }
   }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -28,8 +29,7 @@ public record Displacement(
   /** Marks a started service that needs the memory of guests that are still shutting down. */
   public static final String AWAITS_MEMORY = "quorate_awaits_memory";
 
-  public static final String SHUT_DOWN = "was shut down to make room for ";
-  public static final String WAITS = "waits for memory";
+  public static final Message WAITS = Message.of("downtime.memory", "waits for memory");
 
   /** The time before a hard stop. It is short, because a more important guest is down meanwhile. */
   public static final int SHUTDOWN_SECONDS = 30;
@@ -96,13 +96,17 @@ public record Displacement(
   }
 
   /** Why memory keeps a guest from running, as a phrase whose subject is the guest. */
-  public static Optional<String> whyDown(ManagerStatus status, ServiceId sid) {
+  public static Optional<Message> whyDown(ManagerStatus status, ServiceId sid) {
     ServiceRecord record = status.services().get(sid);
     if (record != null && record.isMarked(AWAITS_MEMORY) && !record.running()) {
-      return Optional.of(WAITS + ": expendable guests are shutting down on " + record.node());
+      return Optional.of(
+          Message.of(
+              "downtime.preempting",
+              "waits for memory: expendable guests are shutting down on {node}",
+              record.node()));
     }
     return waiting(status, sid)
-        .map(one -> one.roomFor.map(other -> SHUT_DOWN + other).orElse(WAITS));
+        .map(one -> one.roomFor.map(other -> shutDownFor(other.toString())).orElse(WAITS));
   }
 
   /** False if the guest has been started or has failed since. */
@@ -127,5 +131,9 @@ public record Displacement(
 
   public Displacement started() {
     return new Displacement(false, origin, originBytes, roomFor, sinceSeconds);
+  }
+
+  public static Message shutDownFor(String sid) {
+    return Message.of("downtime.preempted", "was shut down to make room for {sid}", sid);
   }
 }

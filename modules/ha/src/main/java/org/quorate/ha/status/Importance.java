@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -22,7 +23,9 @@ public record Importance(int priority, boolean expendable) {
 
   public Importance {
     if (priority < 0 || priority > PRIORITY_MAX) {
-      throw new InvalidInput("'priority' must be a number from 0 to " + PRIORITY_MAX);
+      throw new InvalidInput(
+          Message.of(
+              "ha.invalid-priority", "'priority' must be a number from 0 to {max}", PRIORITY_MAX));
     }
   }
 

@@ -2,6 +2,7 @@ package org.quorate.ha.status;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The mode of a local resource manager, which determines how the master handles its services. */
@@ -28,6 +29,10 @@ public enum LrmMode {
         return value;
       }
     }
-    throw new InvalidInput("'" + Quoted.of(text) + "' is not a mode of the local resource manager");
+    throw new InvalidInput(
+        Message.of(
+            "ha.invalid-lrm-mode",
+            "'{value}' is not a mode of the local resource manager",
+            Quoted.of(text)));
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.ha.status;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** State of a node's local resource manager; {@link org.quorate.ha.lrm.Lrm} has the transitions. */
@@ -28,6 +29,9 @@ public enum LrmState {
       }
     }
     throw new InvalidInput(
-        "'" + Quoted.of(text) + "' is not a state of the local resource manager");
+        Message.of(
+            "ha.invalid-lrm-state",
+            "'{value}' is not a state of the local resource manager",
+            Quoted.of(text)));
   }
 }

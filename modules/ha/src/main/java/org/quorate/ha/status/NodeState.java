@@ -2,6 +2,7 @@ package org.quorate.ha.status;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The master's view of a node's state. A node without an entry counts as unknown. */
@@ -36,6 +37,10 @@ public enum NodeState {
         return value;
       }
     }
-    throw new InvalidInput("'" + Quoted.of(text) + "' is not a node state of the HA manager");
+    throw new InvalidInput(
+        Message.of(
+            "ha.invalid-node-state",
+            "'{value}' is not a node state of the HA manager",
+            Quoted.of(text)));
   }
 }

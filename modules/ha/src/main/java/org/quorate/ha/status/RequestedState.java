@@ -2,6 +2,7 @@ package org.quorate.ha.status;
 
 import java.util.Locale;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** The state that the administrator requests for a service (resources.cfg). */
@@ -31,8 +32,9 @@ public enum RequestedState {
       }
     }
     throw new InvalidInput(
-        "'"
-            + Quoted.of(text)
-            + "' is not a requested state; use started, stopped, disabled or ignored");
+        Message.of(
+            "ha.invalid-requested-state",
+            "'{value}' is not a requested state; use started, stopped, disabled or ignored",
+            Quoted.of(text)));
   }
 }

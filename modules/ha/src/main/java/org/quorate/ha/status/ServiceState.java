@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -55,7 +56,11 @@ public enum ServiceState {
   public static ServiceState parse(String text) {
     ServiceState state = BY_TEXT.get(text);
     if (state == null) {
-      throw new InvalidInput("'" + Quoted.of(text) + "' is not a service state of the HA manager");
+      throw new InvalidInput(
+          Message.of(
+              "ha.invalid-service-state",
+              "'{value}' is not a service state of the HA manager",
+              Quoted.of(text)));
     }
     return state;
   }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.ResetTexts;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -126,7 +127,7 @@ public record BlockedGuests(
     if (verdict instanceof NodeReset.AfterMigrations(var targets)) {
       for (ServiceId sid : targets.keySet()) {
         if (nowMs - migrated.getOrDefault(sid, nowMs) >= COMMAND_MS) {
-          return new NodeReset.Forbidden(sid + " did not migrate away");
+          return new NodeReset.Forbidden(ResetTexts.NOT_MIGRATED.text(sid));
         }
       }
     }
@@ -134,15 +135,10 @@ public record BlockedGuests(
   }
 
   private static String note(NodeReset.Verdict verdict) {
-    return "the node may hold queued writes"
-        + switch (verdict) {
-          case NodeReset.Allowed _ -> ", and is about to be reset for a failover";
-          case NodeReset.AfterMigrations _ ->
-              ", and is reset for a failover once its other guests have migrated";
-          case NodeReset.Forbidden(String reason) ->
-              ", and is not reset: "
-                  + reason
-                  + ". Restore its access to the storage, or move its other guests and reset the node";
-        };
+    return switch (verdict) {
+      case NodeReset.Allowed _ -> ResetTexts.IMMINENT.text();
+      case NodeReset.AfterMigrations _ -> ResetTexts.AFTER_MIGRATIONS.text();
+      case NodeReset.Forbidden(String reason) -> ResetTexts.FORBIDDEN.text(reason);
+    };
   }
 }

@@ -58,9 +58,9 @@ public final class ImpairedServices {
                 new StorageWatch.Impaired(
                     placement.impairments().policy(sid),
                     cause.fault(),
-                    cause.phrase(),
+                    cause.phrase().text(),
                     verdict instanceof EvacuationVerdict.Stay stay
-                        ? Optional.of(stay.reason().text())
+                        ? Optional.of(stay.reason().message().text())
                         : Optional.empty()));
           }
         });

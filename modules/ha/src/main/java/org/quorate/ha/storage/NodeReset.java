@@ -23,6 +23,7 @@ import org.quorate.ha.impairment.ImpairmentOption;
 import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.Impairments;
+import org.quorate.ha.impairment.ResetTexts;
 import org.quorate.ha.placement.Preference;
 import org.quorate.ha.shutdown.ShutdownView;
 import org.quorate.ha.status.ManagerStatus;
@@ -77,20 +78,20 @@ public record NodeReset(
   /** Decides from the current state; nothing is remembered. */
   public Verdict decide() {
     if (placement.impairments().settings().number(ImpairmentOption.STORAGE_RESET) == 0) {
-      return new Forbidden("the option storage-reset is off");
+      return new Forbidden(ResetTexts.DISABLED.text());
     }
     if (!hasLease) {
-      return new Forbidden("it has no watchdog with a lease");
+      return new Forbidden(ResetTexts.NO_LEASE.text());
     }
     if (workload.slowStorage()) {
-      return new Forbidden("its storage is slow, but completes requests");
+      return new Forbidden(ResetTexts.SLOW_STORAGE.text());
     }
     if (workload.server().isPresent()) {
-      return new Forbidden("it may serve storage (" + workload.server().get() + ")");
+      return new Forbidden(ResetTexts.STORAGE_SERVER.text(workload.server().get()));
     }
     Map<ServiceId, EvacuationVerdict> plan = EvacuationPlan.of(emptying(), status, configs);
     if (!withoutImpairedNodes(plan).isDispensable()) {
-      return new Forbidden("the cluster could lose quorum");
+      return new Forbidden(ResetTexts.QUORUM_AT_RISK.text());
     }
     SortedSet<ServiceId> working = new TreeSet<>(workload.guests());
     status
@@ -113,7 +114,7 @@ public record NodeReset(
       }
     }
     return working.stream()
-        .flatMap(sid -> obstacle(sid, plan.get(sid), targets).map(why -> sid + " " + why).stream())
+        .flatMap(sid -> obstacle(sid, plan.get(sid), targets).stream())
         .findFirst()
         .<Verdict>map(Forbidden::new)
         .orElse(working.isEmpty() ? new Allowed() : new AfterMigrations(targets));
@@ -133,18 +134,18 @@ public record NodeReset(
       ServiceId sid, @Nullable EvacuationVerdict verdict, Map<ServiceId, NodeName> targets) {
     ServiceRecord record = status.services().get(sid);
     if (record == null) {
-      return Optional.of("runs on it outside HA");
+      return Optional.of(ResetTexts.UNMANAGED_GUEST.text(sid));
     }
     if (record.target() != null || !record.command().isEmpty()) {
       return Optional.empty();
     }
     if (verdict instanceof EvacuationVerdict.Stay stay) {
-      return Optional.of("cannot leave: " + stay.reason().text());
+      return Optional.of(ResetTexts.GUEST_STAYS.text(sid, stay.reason().message()));
     }
     if (!targets.containsKey(sid) || !GuestType.VM.matches(sid)) {
-      return Optional.of("cannot migrate live");
+      return Optional.of(ResetTexts.NOT_LIVE.text(sid));
     }
-    return failsBack(sid, targets) ? Optional.of("would fail back to it") : Optional.empty();
+    return failsBack(sid, targets) ? Optional.of(ResetTexts.FAILBACK.text(sid)) : Optional.empty();
   }
 
   private boolean failsBack(ServiceId sid, Map<ServiceId, NodeName> targets) {

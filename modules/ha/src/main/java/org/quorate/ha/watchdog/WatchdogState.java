@@ -1,9 +1,11 @@
 package org.quorate.ha.watchdog;
 
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
+import org.quorate.ha.text.Wording;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 
 /**
  * The state of a node's watchdog, for display.
@@ -16,9 +18,9 @@ public record WatchdogState(
   /** The key under which each node publishes the state as text. */
   public static final String KEY = "ha-watchdog";
 
-  private static final String EXPIRING = "no longer fed, this node will be reset, ";
+  private static final String EXPIRING = WatchdogTexts.EXPIRING.text("");
 
-  private static final String UNUSED = "not in use";
+  private static final String UNUSED = WatchdogTexts.UNUSED.text();
 
   /** Whether a published {@link #text} says that no driver has been chosen yet. */
   public static boolean isUnused(String text) {
@@ -48,14 +50,19 @@ public record WatchdogState(
       return EXPIRING + driver;
     }
     if (!armed) {
-      return "standby, " + driver;
+      return WatchdogTexts.STANDBY.text(driver);
     }
     String by = String.join(" and ", holders.stream().sorted().map(Holder::name).toList());
-    return String.format(
-        Locale.ROOT,
-        "armed by %s, %d s left, %s",
-        by.isEmpty() ? "nobody" : by,
-        leftMs.orElse(0) / 1_000,
-        driver);
+    return WatchdogTexts.ARMED.text(by.isEmpty() ? "nobody" : by, leftMs.orElse(0) / 1_000, driver);
+  }
+
+  /** The line of HA's status for what a node has published under {@link #KEY}. */
+  public static Message line(NodeName node, String published) {
+    String[] parts = published.split("; profile ", 2);
+    Message state = WatchdogTexts.parse(parts[0]);
+    return parts.length == 1
+        ? Wording.remark(node, state)
+        : Message.of(
+            "ha-status.watchdog", "{node} ({state}; profile {profile})", node, state, parts[1]);
   }
 }

@@ -20,6 +20,7 @@ import org.quorate.ha.impairment.ImpairmentReport;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.ha.situation.GuestText;
+import org.quorate.model.Message;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -73,7 +74,7 @@ class ImpairmentFormatsTest {
     String value =
         "{\"impaired\":{\"uplink\":[[%1$s,%1$s,%2$d,%1$s],%2$d],\"storage\":%1$s},\"working\":%2$d,\"notes\":[{},%1$s]}";
     assertThat(parse(value.formatted(quoted, number)).impairments())
-        .allSatisfy(one -> assertThat(one.phrase()).doesNotContain("\n"));
+        .allSatisfy(one -> assertThat(one.phrase().text()).doesNotContain("\n"));
     for (ImpairmentOption option : ImpairmentOption.values()) {
       var settings =
           ImpairmentSettings.parse("%s=%d,%1$s=%3$s".formatted(option.key(), number, text));
@@ -87,9 +88,12 @@ class ImpairmentFormatsTest {
         ImpairmentSettings.parse("Uplink = Migrate , storage=move,uplink-grace=0,what,\r");
     assertThat(settings.values()).containsExactly(Map.entry(ImpairmentOption.UPLINK, "migrate"));
     assertThat(settings.problems())
+        .map(Message::text)
         .hasSize(3)
         .contains("'move' is not a valid value for storage: use report or relocate");
-    assertThat(ImpairmentSettings.parse(ImpairmentSettings.RECOMMENDED).problems()).isEmpty();
+    assertThat(ImpairmentSettings.parse(ImpairmentSettings.RECOMMENDED).problems())
+        .map(Message::text)
+        .isEmpty();
   }
 
   @Test

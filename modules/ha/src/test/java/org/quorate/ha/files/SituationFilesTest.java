@@ -120,7 +120,7 @@ class SituationFilesTest {
   void theSurvivorOfTwoNodesGoesOnWhereCorosyncLetsIt() throws IOException {
     corosync("two_node: 1", "alpha", "beta");
     assertThat(losingAlpha().restarts()).hasSize(2);
-    assertThat(Capacity.of(situation(), 2).sentence())
+    assertThat(Capacity.of(situation(), 2).sentence().text())
         .startsWith("the cluster tolerates 1 node failure");
     corosync("", "alpha", "beta");
     Forecast without = losingAlpha();

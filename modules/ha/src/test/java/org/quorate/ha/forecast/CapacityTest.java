@@ -10,6 +10,7 @@ import org.quorate.ha.situation.Cluster;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Importance;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -25,7 +26,7 @@ class CapacityTest {
   @Test
   void moreNodesThanAskedForAreNotTried() {
     Capacity capacity = Capacity.of(Cluster.of(7, 64).guests(7, 7, 1).now(), 2);
-    assertThat(capacity.sentence())
+    assertThat(capacity.sentence().text())
         .isEqualTo("the cluster tolerates at least 2 node failures with all HA guests recovered");
   }
 
@@ -34,7 +35,7 @@ class CapacityTest {
     Capacity capacity = of(Cluster.of(3, 16).guests(6, 3, 1).now());
     assertThat(capacity.nodes()).isEqualTo(1);
     assertThat(capacity.exact()).isTrue();
-    assertThat(capacity.sentence())
+    assertThat(capacity.sentence().text())
         .isEqualTo(
             "the cluster tolerates 1 node failure with all HA guests recovered; without node1"
                 + " and node2 there is no quorum");
@@ -49,7 +50,7 @@ class CapacityTest {
   void fullNodesBearNoneAndTheGuestIsNamed() {
     Capacity capacity = of(Cluster.of(3, 9).guests(3, 3, 6).now());
     assertThat(capacity.nodes()).isZero();
-    assertThat(capacity.sentence())
+    assertThat(capacity.sentence().text())
         .startsWith("the cluster cannot tolerate a node failure; without node1, vm:100")
         .contains("not enough memory: it needs 6.0 GiB");
   }
@@ -59,7 +60,8 @@ class CapacityTest {
     Capacity capacity = of(Cluster.of(13, 64).guests(26, 13, 1).now());
     assertThat(capacity.nodes()).isEqualTo(6);
     assertThat(capacity.exact()).isFalse();
-    assertThat(capacity.sentence()).startsWith("the cluster probably tolerates 6 node failures");
+    assertThat(capacity.sentence().text())
+        .startsWith("the cluster probably tolerates 6 node failures");
   }
 
   @Test
@@ -71,6 +73,7 @@ class CapacityTest {
     assertThat(promise.isKeptBy(of(cluster.now()))).isTrue();
     Cluster full = Cluster.of(3, 9).guests(6, 3, 3).plain(200, 1, 2, "shared");
     assertThat(promise.objection(vm(200), of(full.now().starting(vm(200), Importance.DEFAULT))))
+        .map(Message::text)
         .hasValueSatisfying(
             sentence ->
                 assertThat(sentence)

@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Generator;
@@ -80,9 +81,13 @@ class ProbesFileTest {
             \tcheck tcp:10.0.0.7:80
             """);
     assertThat(file.checks()).containsOnlyKeys(ServiceId.parse("vm:6"));
-    assertThat(file.problem("vm:1")).contains("option 'check' is missing; add it");
-    assertThat(file.problem("vm:3")).contains("'strikes' is 1: use a value from 2 to 20");
-    assertThat(file.problem("vm:5")).contains("unknown type 'watch': use probe");
+    assertThat(file.problem("vm:1"))
+        .map(Message::text)
+        .contains("option 'check' is missing; add it");
+    assertThat(file.problem("vm:3"))
+        .map(Message::text)
+        .contains("'strikes' is 1: use a value from 2 to 20");
+    assertThat(file.problem("vm:5")).map(Message::text).contains("unknown type 'watch': use probe");
     assertThat(file.problems())
         .hasSize(6)
         .allMatch(p -> p.toString().matches("ha/quorate-probes.cfg line [0-9]+: '.*"));
@@ -108,6 +113,7 @@ class ProbesFileTest {
         ProbesFile.parse("probe: 100\n\tcheck agent\n\nprobe: vm:100\n\tcheck agent\n");
     assertThat(file.checks()).containsOnlyKeys(VM);
     assertThat(file.problem("vm:100"))
+        .map(Message::text)
         .contains("vm:100 already has a probe: remove one of the two");
   }
 

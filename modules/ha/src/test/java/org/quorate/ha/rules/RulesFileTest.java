@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
@@ -97,8 +98,10 @@ class RulesFileTest {
             "ha/rules.cfg line 19: '1st' has no effect: '1st' is not a valid name: use a letter,"
                 + " then letters, digits, '-' and '_'");
     assertThat(file.section("bad-word")).isPresent();
-    assertThat(file.problem("no-nodes")).contains("option 'nodes' is missing; add it");
-    assertThat(file.problem("good")).isEmpty();
+    assertThat(file.problem("no-nodes"))
+        .map(Message::text)
+        .contains("option 'nodes' is missing; add it");
+    assertThat(file.problem("good")).map(Message::text).isEmpty();
   }
 
   @Test

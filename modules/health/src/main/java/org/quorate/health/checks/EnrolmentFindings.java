@@ -41,7 +41,7 @@ public record EnrolmentFindings(ClusterFacts cluster) {
                 "finding.failover.default",
                 "HA by default cannot add {sid}: {reason}",
                 guest.sid(),
-                Message.verbatim(guest.reason())),
+                guest.reason()),
             Message.of(
                 "remedy.failover.default",
                 "Remove the cause, or exclude the guest with 'ha-manager default exclude {sid}'.",

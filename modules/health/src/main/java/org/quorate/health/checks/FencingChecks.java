@@ -81,19 +81,15 @@ public record FencingChecks(ClusterFacts cluster) {
       for (FenceStates.Checked device : states.of(node)) {
         count++;
         device
-            .warning()
+            .trouble()
             .ifPresent(
-                warning -> {
-                  int remedy = warning.lastIndexOf(": ");
+                trouble -> {
                   findings.add(
                       Finding.of(
                               device.isDefective() ? HealthStatus.CRITICAL : HealthStatus.WARNING,
                               "fence-devices/" + node + ":" + device.name(),
-                              Message.of(
-                                  "finding.fence-devices",
-                                  "{problem}",
-                                  Message.verbatim(warning.substring(0, remedy))),
-                              Message.verbatim(Words.sentence(warning.substring(remedy + 2))))
+                              Message.of("finding.fence-devices", "{problem}", trouble.problem()),
+                              Words.asSentence(trouble.remedy()))
                           .about(Finding.NODE, node)
                           .causedBy(QuorumChecks.offline(node))
                           .notifiedAfter(

@@ -13,6 +13,7 @@ import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentAction;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentSettings;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.ha.manage.report.HaImpairments;
 import org.quorate.ha.manage.report.ImpairmentOverview;
 import org.quorate.ha.manage.report.ImpairmentOverview.Fault;
@@ -49,7 +50,7 @@ public record ImpairmentCheck(ClusterFacts cluster) {
               Message.of(
                   "finding.impairments.settings",
                   "a setting for impairments is ignored: {reason}",
-                  Message.verbatim(overview.problems().getFirst())),
+                  overview.problems().getFirst()),
               Message.of(
                   "remedy.impairments.settings",
                   "Correct or delete it with 'ha-manager impairments options'.")));
@@ -102,13 +103,13 @@ public record ImpairmentCheck(ClusterFacts cluster) {
             "finding.impairments.fault",
             "node {node} {fault}",
             node,
-            Message.verbatim(one.fault()).then(": ", Message.verbatim(one.detail())));
+            one.faultMessage().then(": ", SensorTexts.parse(one.detail())));
     Message remedy =
         Message.of(
             "health.impairments.remedy",
             "{repair}. {effect} Run 'ha-manager impairments' for details.",
             repair(node, one.kind()),
-            Message.verbatim(Words.sentence(fault.effect())));
+            Words.asSentence(fault.effect()));
     Finding finding =
         switch (one.kind()) {
           case UPLINK ->
@@ -127,7 +128,7 @@ public record ImpairmentCheck(ClusterFacts cluster) {
                           "finding.impairments.fault.quarantine",
                           "node {node} {quarantine}",
                           node,
-                          Message.verbatim(fault.text())),
+                          fault.text()),
                       remedy)
                   .notNotified();
           case STORAGE ->
@@ -219,6 +220,6 @@ public record ImpairmentCheck(ClusterFacts cluster) {
     }
     return one.kind() == ImpairmentKind.STORAGE
         ? Message.of("health.impairments.storage", "cannot reach a storage")
-        : Message.verbatim(one.fault());
+        : one.faultMessage();
   }
 }

@@ -90,7 +90,7 @@ final class ImpairmentIncidents {
         open(
             node.value(),
             one.fault(),
-            ImpairmentText.effect(facts.impairments(), one, facts.status(), false),
+            ImpairmentText.effect(facts.impairments(), one, facts.status(), false).text(),
             beganMs);
       }
     }

@@ -102,6 +102,10 @@ public final class Section {
     return new FileNotice(file, line, reason);
   }
 
+  public FileNotice notice(String file, Message reason) {
+    return new FileNotice(file, line, reason);
+  }
+
   /** In lower case. */
   public String type() {
     return type;

@@ -128,7 +128,7 @@ final class Destinations {
     Map<String, Message> held = new HashMap<>();
     context.evacuation().left(new NodeName(node)).stream()
         .filter(guest -> guest.managed() && guest.stays())
-        .forEach(guest -> held.put(guest.sid().name(), Message.verbatim(guest.why())));
+        .forEach(guest -> held.put(guest.sid().name(), guest.why()));
     LiveImpairments impairments = new LiveImpairments(cluster.ha(), cluster.view());
     List<Placement.Candidate> candidates = new ArrayList<>();
     for (Map<String, Object> row : cluster.resources().guestRows()) {
@@ -174,7 +174,7 @@ final class Destinations {
               .orElse(null);
       if (objection != null && objection.barred()) {
         targets.remove(target);
-        obstacle = Message.verbatim(objection.text());
+        obstacle = objection.text();
       } else if (objection != null && objection.avoided()) {
         avoided.add(target);
       }

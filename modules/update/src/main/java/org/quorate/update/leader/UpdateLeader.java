@@ -129,7 +129,7 @@ public final class UpdateLeader {
         .objection(type.service(new VmId(vmid)), new NodeName(to))
         .filter(LiveImpairments.Objection::barred)
         .ifPresentOrElse(
-            objection -> actions.refuse(vmid, from, Message.verbatim(objection.text())),
+            objection -> actions.refuse(vmid, from, objection.text()),
             () -> actions.migrate(type, vmid, from, to));
   }
 

@@ -13,6 +13,7 @@ import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ProfileFiles;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -126,6 +127,7 @@ public final class DeviceChecker {
       log.accept(
           checked
               .warning()
+              .map(Message::text)
               .orElse("fence device '%s' of %s is verified".formatted(one.name(), node)));
     }
     return checked;

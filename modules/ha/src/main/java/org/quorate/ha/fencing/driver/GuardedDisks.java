@@ -16,6 +16,7 @@ import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.ServiceId;
@@ -85,19 +86,26 @@ public final class GuardedDisks {
   }
 
   private static InvalidInput unreservable(List<Section> sections, String id) {
-    String why =
+    Message why =
         sections.stream()
             .filter(section -> section.id().equals(id))
             .findFirst()
             .map(
                 section ->
                     StorageTrait.DIRECT_LUNS.appliesTo(section.type())
-                        ? "whose LUNs QEMU opens directly, so the host cannot reserve them: use type iscsi"
-                            + " with open-iscsi, or a fence device"
-                        : "which is not a shared SAN storage: use storages of type lvm with 'shared 1', or iscsi")
-            .orElse("which is not defined in storage.cfg");
+                        ? Message.of(
+                            "ha.reservation-direct",
+                            "whose LUNs QEMU opens directly, so the host cannot reserve them: use type iscsi with open-iscsi, or a fence device")
+                        : Message.of(
+                            "ha.reservation-not-san",
+                            "which is not a shared SAN storage: use storages of type lvm with 'shared 1', or iscsi"))
+            .orElse(Message.of("ha.reservation-undefined", "which is not defined in storage.cfg"));
     return new InvalidInput(
-        "option 'reservations' of 'ha' in quorate.cfg lists '" + Quoted.of(id) + "', " + why);
+        Message.of(
+            "ha.invalid-reservation",
+            "option 'reservations' of 'ha' in quorate.cfg lists '{storage}', {why}",
+            Quoted.of(id),
+            why));
   }
 
   private static Optional<String> disks(List<Section> sections, String id) {

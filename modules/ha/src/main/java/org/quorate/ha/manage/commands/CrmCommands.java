@@ -1,7 +1,5 @@
 package org.quorate.ha.manage.commands;
 
-import static java.util.stream.Collectors.joining;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +26,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -95,22 +94,24 @@ public final class CrmCommands implements HaRequests {
   }
 
   @Override
-  public Optional<String> obstacle(ServiceId sid) throws IOException {
+  public Optional<Message> obstacle(ServiceId sid) throws IOException {
     if (!managed(sid)) {
       return Optional.empty();
     }
     NodeName self = cluster.info().node();
     if (!cluster.info().quorate()) {
-      return Optional.of("node '" + self + "' has no quorum: see 'pvecm status'");
+      return Optional.of(
+          Message.of(
+              "ha.node-without-quorum", "node '{node}' has no quorum: see 'pvecm status'", self));
     }
     boolean known = resources.files().lrmStatus(self).filter(LrmStatus::unguarded).isPresent();
     return known
         ? Optional.empty()
         : Optional.of(
-            "HA is disarmed, and quorate-ha on node '"
-                + self
-                + "' has not yet notified the cluster that this node may run guests: see 'systemctl"
-                + " status quorate-ha', and try again");
+            Message.of(
+                "ha.disarm-not-announced",
+                "HA is disarmed, and quorate-ha on node '{node}' has not yet notified the cluster that this node may run guests: see 'systemctl status quorate-ha', and try again",
+                self));
   }
 
   @Override
@@ -161,17 +162,17 @@ public final class CrmCommands implements HaRequests {
   }
 
   @Override
-  public Optional<String> warning(NodeName target) throws IOException {
+  public Optional<Message> warning(NodeName target) throws IOException {
     ManagerStatus status = resources.files().managerStatus();
     boolean emptied =
         status.node(target) == NodeState.MAINTENANCE
             || status.maintenanceRequests().contains(target);
     return emptied
         ? Optional.of(
-            "node '"
-                + target
-                + "' is in maintenance mode, and guests that are not managed by HA are not migrated"
-                + " automatically: migrate this guest before the node goes down")
+            Message.of(
+                "ha.unmanaged-to-maintenance",
+                "node '{target}' is in maintenance mode, and guests that are not managed by HA are not migrated automatically: migrate this guest before the node goes down",
+                target))
         : Optional.empty();
   }
 
@@ -186,12 +187,20 @@ public final class CrmCommands implements HaRequests {
     resources.refuseUnknown(node, "node");
     LiveImpairments now = new LiveImpairments(resources.files(), cluster);
     if (!now.ofNodes().quarantined().contains(node)) {
-      throw new Refused("node '" + node + "' is not quarantined: see 'ha-manager impairments'");
+      throw new Refused(
+          Message.of(
+              "ha.not-quarantined",
+              "node '{node}' is not quarantined: see 'ha-manager impairments'",
+              node));
     }
-    Optional<String> older = ImpairmentText.olderMaster(now.ofNodes(), now.status());
+    Optional<Message> older = ImpairmentText.olderMaster(now.ofNodes(), now.status());
     if (older.isPresent()) {
       throw new Refused(
-          "cannot release node '%s': %s. Update the master first".formatted(node, older.get()));
+          Message.of(
+              "ha.cannot-release",
+              "cannot release node '{node}': {why}. Update the master first",
+              node,
+              older.get()));
     }
     resources.edits().queue("release-node " + node);
   }
@@ -201,13 +210,12 @@ public final class CrmCommands implements HaRequests {
     MigrationImpact migration = order(sid, "migrate", target);
     if (!migration.isFree()) {
       throw new Refused(
-          "cannot migrate "
-              + sid
-              + " to '"
-              + target
-              + "': a negative affinity rule separates it from "
-              + migration.blockers().stream().map(ServiceId::toString).collect(joining(", "))
-              + " on that node");
+          Message.of(
+              "ha.kept-apart",
+              "cannot migrate {sid} to '{target}': a negative affinity rule separates it from {others} on that node",
+              sid,
+              target,
+              migration.blockers()));
     }
     return migration.followers();
   }
@@ -224,11 +232,9 @@ public final class CrmCommands implements HaRequests {
     refuseUnlessReady(status, target);
     MigrationImpact migration = MigrationImpact.of(sid, target, status, resources.rules());
     refuseUnlessReplicated(migration, how);
-    List<String> obstacles = evacuation.migrationObstacles(sid, target, how.equals("migrate"));
+    List<Message> obstacles = evacuation.migrationObstacles(sid, target, how.equals("migrate"));
     if (!obstacles.isEmpty()) {
-      throw new Refused(
-          "cannot %s %s to node '%s': %s"
-              .formatted(how, sid, target, String.join(", ", obstacles)));
+      throw cannotMove(how, sid, target, Message.joined(", ", obstacles));
     }
     if (migration.isFree()) {
       resources.edits().queue(how + " " + sid + " " + target);
@@ -262,11 +268,16 @@ public final class CrmCommands implements HaRequests {
     ManagerStatus status = resources.files().managerStatus();
     if (enable && status.disarm() != null) {
       throw new Refused(
-          "the HA manager is disarmed: run 'ha-manager crm-command arm-ha' before maintenance");
+          Message.of(
+              "ha.maintenance-while-disarmed",
+              "the HA manager is disarmed: run 'ha-manager crm-command arm-ha' before maintenance"));
     }
     if (enable && !isThere(node)) {
       throw new Refused(
-          "node '" + node + "' is not online: only an online node can enter maintenance mode");
+          Message.of(
+              "ha.maintenance-while-offline",
+              "node '{node}' is not online: only an online node can enter maintenance mode",
+              node));
     }
     List<Evacuation.Guest> staying =
         enable
@@ -285,9 +296,10 @@ public final class CrmCommands implements HaRequests {
     Disarm now = resources.files().managerStatus().disarm();
     if (now != null && now.mode() != mode) {
       throw new Refused(
-          "HA is already disarmed in mode "
-              + now.mode().text()
-              + ": run 'ha-manager crm-command arm-ha' before changing the mode");
+          Message.of(
+              "ha.already-disarmed",
+              "HA is already disarmed in mode {mode}: run 'ha-manager crm-command arm-ha' before changing the mode",
+              now.mode().text()));
     }
     // Done first, so that HA is never disarmed for longer than requested.
     if (wait.isPresent()) {
@@ -319,29 +331,27 @@ public final class CrmCommands implements HaRequests {
     ServiceRecord record = status.services().get(sid);
     if (status.leavesAlone() && !underWay(record)) {
       throw new Refused(
-          "'"
-              + sid
-              + "' is not under HA management while HA is disarmed in mode ignore: use '"
-              + (GuestType.CONTAINER.matches(sid) ? "pct" : "qm")
-              + "', or run"
-              + " 'ha-manager crm-command arm-ha' first");
+          Message.of(
+              "ha.ignored-while-disarmed",
+              "'{sid}' is not under HA management while HA is disarmed in mode ignore: use '{program}', or run 'ha-manager crm-command arm-ha' first",
+              sid,
+              (GuestType.CONTAINER.matches(sid) ? "pct" : "qm")));
     }
     if (status.disarm() != null) {
       throw new Refused(
-          "HA is disarmed in mode "
-              + status.disarm().mode().text()
-              + " and does not process commands: run 'ha-manager crm-command arm-ha' first");
+          Message.of(
+              "ha.disarmed",
+              "HA is disarmed in mode {mode} and does not process commands: run 'ha-manager crm-command arm-ha' first",
+              status.disarm().mode().text()));
     }
     resources.refuseInError(sid);
     if (record != null && (underWay(record) || record.state() == ServiceState.FREEZE)) {
       throw new Refused(
-          "'"
-              + sid
-              + "' is in the transient state "
-              + record.state().text()
-              + ": try again later, see 'ha-manager why "
-              + sid
-              + "'");
+          Message.of(
+              "ha.transient-state",
+              "'{sid}' is in the transient state {state}: try again later, see 'ha-manager why {sid}'",
+              sid,
+              record.state().text()));
     }
   }
 
@@ -352,7 +362,7 @@ public final class CrmCommands implements HaRequests {
   private void refuseUnlessReplicated(MigrationImpact migration, String how) throws IOException {
     ReplicaPlacement replicas = new ReplicaFiles(resources.files()).read();
     NodeName target = migration.target();
-    Optional<String> error = replicas.migrationError(migration.sid(), target);
+    Optional<Message> error = replicas.migrationError(migration.sid(), target);
     for (ServiceId follower : migration.followers()) {
       if (error.isEmpty()) {
         error =
@@ -360,15 +370,15 @@ public final class CrmCommands implements HaRequests {
                 .migrationError(follower, target)
                 .map(
                     why ->
-                        "a positive affinity rule ties it to "
-                            + follower
-                            + ", which cannot be migrated with it: "
-                            + why);
+                        Message.of(
+                            "ha.follower-stays",
+                            "a positive affinity rule ties it to {follower}, which cannot be migrated with it: {why}",
+                            follower,
+                            why));
       }
     }
     if (error.isPresent()) {
-      throw new Refused(
-          "cannot %s %s to node '%s': %s".formatted(how, migration.sid(), target, error.get()));
+      throw cannotMove(how, migration.sid(), target, error.get());
     }
   }
 
@@ -378,24 +388,48 @@ public final class CrmCommands implements HaRequests {
 
   private void refuseUnlessReady(ManagerStatus status, NodeName target) {
     if (!isThere(target)) {
-      throw new Refused("node '" + target + "' is not online: choose one that 'pvecm nodes' shows");
+      throw new Refused(
+          Message.of(
+              "ha.target-offline",
+              "node '{target}' is not online: choose one that 'pvecm nodes' shows",
+              target));
     }
     NodeState state = status.nodes().getOrDefault(target, NodeState.ONLINE);
     if (state == NodeState.MAINTENANCE || status.maintenanceRequests().contains(target)) {
       throw new Refused(
-          "node '"
-              + target
-              + "' is in maintenance mode: run 'ha-manager crm-command node-maintenance disable "
-              + target
-              + "' first");
+          Message.of(
+              "ha.target-in-maintenance",
+              "node '{target}' is in maintenance mode: run 'ha-manager crm-command node-maintenance disable {target}' first",
+              target));
     }
     if (state != NodeState.ONLINE) {
       throw new Refused(
-          "node '" + target + "' is in state " + state.text() + ": see 'ha-manager status'");
+          Message.of(
+              "ha.target-not-ready",
+              "node '{target}' is in state {state}: see 'ha-manager status'",
+              target,
+              state.text()));
     }
   }
 
   private boolean isThere(NodeName node) {
     return new LiveCluster(cluster).online(node).orElse(false);
+  }
+
+  private static Refused cannotMove(String how, ServiceId sid, NodeName target, Message why) {
+    return new Refused(
+        how.equals("migrate")
+            ? Message.of(
+                "ha.cannot-migrate",
+                "cannot migrate {sid} to node '{target}': {why}",
+                sid,
+                target,
+                why)
+            : Message.of(
+                "ha.cannot-relocate",
+                "cannot relocate {sid} to node '{target}': {why}",
+                sid,
+                target,
+                why));
   }
 }

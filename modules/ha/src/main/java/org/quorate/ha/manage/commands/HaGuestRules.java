@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -48,9 +49,14 @@ public final class HaGuestRules {
    * @throws Refused if there is an {@link HaRequests#obstacle}
    */
   public void requireMayStart(VmId vmid) throws IOException {
-    Optional<String> obstacle = ha.obstacle(type.service(vmid));
+    Optional<Message> obstacle = ha.obstacle(type.service(vmid));
     if (obstacle.isPresent()) {
-      throw new Refused("cannot start " + type.label(vmid) + ": " + obstacle.get());
+      throw new Refused(
+          Message.of(
+              "ha.cannot-start",
+              "cannot start {guest}: {obstacle}",
+              type.label(vmid),
+              obstacle.get()));
     }
   }
 
@@ -62,15 +68,21 @@ public final class HaGuestRules {
   public void requireMayStartHere(VmId vmid, Predicate<ServiceId> protectedHere)
       throws IOException {
     ServiceId sid = type.service(vmid);
-    String refusal = "cannot start " + type.label(vmid) + ": it is managed by HA, ";
+
     if (!ha.steered(sid)) {
       requireMayStart(vmid);
     } else if (!ha.wantsRunningHere(sid)) {
       throw new Refused(
-          refusal + "and not in state 'started' on this node: see 'ha-manager status'");
+          Message.of(
+              "ha.not-started-here",
+              "cannot start {guest}: it is managed by HA, and not in state 'started' on this node: see 'ha-manager status'",
+              type.label(vmid)));
     } else if (!protectedHere.test(sid) && ha.obstacle(sid).isPresent()) {
       throw new Refused(
-          refusal + "and this node has no lease or armed watchdog: see 'ha-manager status'");
+          Message.of(
+              "ha.not-protected-here",
+              "cannot start {guest}: it is managed by HA, and this node has no lease or armed watchdog: see 'ha-manager status'",
+              type.label(vmid)));
     }
   }
 
@@ -137,7 +149,7 @@ public final class HaGuestRules {
       throws IOException, InterruptedException {
     ServiceId sid = type.service(vmid);
     log.line("requesting HA to migrate " + sid + " to node '" + target + "'");
-    ha.objection(sid, target).ifPresent(objection -> log.warn(objection.warning()));
+    ha.objection(sid, target).ifPresent(objection -> log.warn(objection.warning().text()));
     ha.await(sid, new HaGoal.Settled(), Progress.SILENT);
     for (ServiceId other : ha.move(sid, target)) {
       log.line(other + " is also migrated, because of a positive affinity rule");
@@ -154,10 +166,11 @@ public final class HaGuestRules {
     ServiceId sid = type.service(vmid);
     if (ha.managed(sid) && !purge && !ha.isEnrolled(sid)) {
       throw new Refused(
-          type.label(vmid)
-              + " is managed by HA: remove it with 'ha-manager remove "
-              + sid
-              + "', or destroy it with --purge");
+          Message.of(
+              "ha.destroy-managed",
+              "{guest} is managed by HA: remove it with 'ha-manager remove {sid}', or destroy it with --purge",
+              type.label(vmid),
+              sid));
     }
   }
 

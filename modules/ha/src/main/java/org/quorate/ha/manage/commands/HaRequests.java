@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -64,7 +65,7 @@ public interface HaRequests {
    * may. No watchdog resets the node if it is lost, so the other nodes must know that guests may
    * run here.
    */
-  Optional<String> obstacle(ServiceId sid) throws IOException;
+  Optional<Message> obstacle(ServiceId sid) throws IOException;
 
   /**
    * Sets the requested state of a managed guest; the HA manager applies it.
@@ -107,7 +108,7 @@ public interface HaRequests {
   default void requireReady(ServiceId sid) throws IOException {}
 
   /** A warning about migrating a guest that HA does not control to that node; empty = none. */
-  default Optional<String> warning(NodeName target) throws IOException {
+  default Optional<Message> warning(NodeName target) throws IOException {
     return Optional.empty();
   }
 

@@ -1,13 +1,13 @@
 package org.quorate.ha.manage.commands;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.quorate.ha.rules.Compilation;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -43,20 +43,16 @@ public record MigrationImpact(
     return blockers.isEmpty();
   }
 
-  public Map<String, Object> data() {
-    Map<String, Object> data = new LinkedHashMap<>();
-    data.put("sid", sid.toString());
-    data.put("requested-node", target.value());
-    if (!followers.isEmpty()) {
-      data.put("comigrated-resources", followers.stream().map(ServiceId::toString).toList());
-    }
-    if (!blockers.isEmpty()) {
-      data.put(
-          "blocking-resources",
-          blockers.stream()
-              .map(other -> Map.of("sid", other.toString(), "cause", "resource-affinity"))
-              .toList());
-    }
-    return data;
+  public HaMoveResult result(Optional<Message> warning) {
+    return new HaMoveResult(
+        sid,
+        target,
+        followers.isEmpty() ? null : followers,
+        isFree()
+            ? null
+            : blockers.stream()
+                .map(other -> new HaMoveResult.HaMoveBlocker(other, "resource-affinity"))
+                .toList(),
+        warning.orElse(null));
   }
 }

@@ -8,6 +8,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -54,8 +55,10 @@ public record ServiceSuspension(HaFiles files, HaRequests requests) {
     ServiceRecord record = status.services().get(sid);
     if (status.disarm() != null || (record != null && record.state() == ServiceState.FREEZE)) {
       throw new Refused(
-          "HA has frozen %s: run 'ha-manager set %s --state ignored' first, or 'ha-manager crm-command arm-ha' if HA is disarmed"
-              .formatted(sid, sid));
+          Message.of(
+              "ha.frozen",
+              "HA has frozen {sid}: run 'ha-manager set {sid} --state ignored' first, or 'ha-manager crm-command arm-ha' if HA is disarmed",
+              sid));
     }
     boolean givenUp =
         record == null
@@ -64,8 +67,10 @@ public record ServiceSuspension(HaFiles files, HaRequests requests) {
             || (record.state() == ServiceState.STOPPED && requested == RequestedState.DISABLED);
     if (!online && !givenUp) {
       throw new Refused(
-          "HA fails %s over by itself once its node is fenced: see 'ha-manager why %s'"
-              .formatted(sid, sid));
+          Message.of(
+              "ha.fails-over-by-itself",
+              "HA fails {sid} over by itself once its node is fenced: see 'ha-manager why {sid}'",
+              sid));
     }
   }
 
@@ -81,8 +86,11 @@ public record ServiceSuspension(HaFiles files, HaRequests requests) {
       }
       if (System.nanoTime() - end > 0) {
         throw new Refused(
-            "the HA manager has not confirmed within %d minutes that %s is stopped: see 'ha-manager status'"
-                .formatted(LIMIT.toMinutes(), sid));
+            Message.of(
+                "ha.stop-unconfirmed",
+                "the HA manager has not confirmed within {minutes} minutes that {sid} is stopped: see 'ha-manager status'",
+                LIMIT.toMinutes(),
+                sid));
       }
       Thread.sleep(POLL);
     }

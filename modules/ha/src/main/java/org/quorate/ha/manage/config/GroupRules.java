@@ -13,6 +13,7 @@ import org.quorate.ha.rules.LegacyGroups;
 import org.quorate.ha.rules.NodeAffinityRule;
 import org.quorate.ha.rules.Rule;
 import org.quorate.ha.rules.RulesFile;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 
@@ -36,9 +37,13 @@ final class GroupRules {
       throw Refused.parameter(
           GROUP,
           resources.groupsAreRules()
-              ? "the HA groups have been migrated to rules: omit this option and use 'ha-manager"
-                  + " rules add node-affinity'"
-              : "HA group '" + group + "' does not exist: create it with 'ha-manager groupadd'");
+              ? Message.of(
+                  "ha-group.option-obsolete",
+                  "the HA groups have been migrated to rules: omit this option and use 'ha-manager rules add node-affinity'")
+              : Message.of(
+                  "ha-group.unknown",
+                  "HA group '{group}' does not exist: create it with 'ha-manager groupadd'",
+                  group));
     }
     Map<String, String> rest = new LinkedHashMap<>(properties);
     rest.remove(GROUP);

@@ -20,6 +20,7 @@ import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.NonStrictRules;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Sites;
@@ -172,14 +173,14 @@ public final class HaConfigEditor {
 
   <T> void locked(Callable<T> work) {
     if (!cluster.info().quorate()) {
-      throw new Refused("cluster not ready - no quorum?");
+      throw new Refused(Message.of("ha.no-quorum", "cluster not ready - no quorum?"));
     }
     try {
       lock.hold(cluster.info().nodeid(), work);
     } catch (InvalidInput | Refused refused) {
       throw refused;
     } catch (Exception failed) {
-      throw new Refused(ErrorText.describe(failed), failed);
+      throw new Refused(ErrorText.message(failed), failed);
     }
   }
 }

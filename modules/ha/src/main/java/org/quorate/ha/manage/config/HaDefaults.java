@@ -12,6 +12,7 @@ import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.files.DefaultsFile.Mark;
 import org.quorate.ha.files.PriorityFile;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Section;
@@ -53,8 +54,10 @@ public final class HaDefaults {
         () -> {
           if (resources.configured(sid)) {
             throw new Refused(
-                "cannot exclude '%s': it is an HA resource. Remove it with 'ha-manager remove %s'"
-                    .formatted(sid, sid));
+                Message.of(
+                    "enrolment.exclude-resource",
+                    "cannot exclude '{sid}': it is an HA resource. Remove it with 'ha-manager remove {sid}'",
+                    sid));
           }
           mark(List.of(sid.name()), Mark.EXCLUDED);
         });
@@ -73,7 +76,8 @@ public final class HaDefaults {
 
   private void requireGuest(ServiceId sid) throws IOException {
     if (!resources.files().homes().containsKey(sid)) {
-      throw Refused.missing("guest '" + sid + "' does not exist in this cluster");
+      throw Refused.missing(
+          Message.of("ha.unknown-guest", "guest '{sid}' does not exist in this cluster", sid));
     }
   }
 

@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.Lists;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.tree.TextDigest;
 
 /**
@@ -30,32 +32,29 @@ public final class HaGroups {
     this.resources = resources;
   }
 
-  public List<Map<String, Object>> list() throws IOException {
+  public List<HaGroupRow> list() throws IOException {
     SectionConfig config = resources.groupsConfig();
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<HaGroupRow> rows = new ArrayList<>();
     String digest = TextDigest.of(config.text());
     config.sections().forEach(section -> rows.add(row(section, digest)));
     return rows;
   }
 
-  public Map<String, Object> one(String id) throws IOException {
+  public HaGroupRow one(String id) throws IOException {
     SectionConfig config = resources.groupsConfig();
     return row(find(config, id), TextDigest.of(config.text()));
   }
 
-  private static Map<String, Object> row(Section section, String digest) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("group", section.id());
-    row.put("type", section.type());
+  private static HaGroupRow row(Section section, String digest) {
+    Map<String, OptionValue> settings = new LinkedHashMap<>();
     section
         .properties()
         .forEach(
             (key, value) ->
-                row.put(
-                    key,
-                    FLAGS.contains(key) ? (section.flag(key, false) ? 1 : 0) : (Object) value));
-    row.put("digest", digest);
-    return row;
+                settings.put(
+                    key, OptionValue.of(FLAGS.contains(key) ? section.flag(key, false) : value)));
+    settings.keySet().removeAll(Set.of("group", "type", "digest"));
+    return new HaGroupRow(section.id(), section.type(), settings, digest);
   }
 
   public void create(String id, Map<String, String> properties) {
@@ -67,7 +66,10 @@ public final class HaGroups {
               refuseOnceThereAreRules(id, properties.getOrDefault("nodes", "NODES"));
               if (config.section(id).isPresent()) {
                 throw new Refused(
-                    "HA group '" + id + "' already exists: use 'ha-manager groupset " + id + "'");
+                    Message.of(
+                        "ha-group.exists",
+                        "HA group '{id}' already exists: use 'ha-manager groupset {id}'",
+                        id));
               }
               return config.with(checked(with(Section.of(TYPE, id), properties)));
             });
@@ -84,7 +86,8 @@ public final class HaGroups {
               Section section = with(find(config, id), properties);
               for (String key : delete) {
                 if (properties.containsKey(key) || key.equals("nodes")) {
-                  throw Refused.parameter("delete", "'" + key + "' cannot be deleted");
+                  throw Refused.parameter(
+                      "delete", Message.of("ha.not-deletable", "'{key}' cannot be deleted", key));
                 }
                 section = section.without(key);
               }
@@ -106,13 +109,12 @@ public final class HaGroups {
                       .toList();
               if (!users.isEmpty()) {
                 throw new Refused(
-                    "HA group '"
-                        + id
-                        + "' is used by "
-                        + String.join(", ", users)
-                        + ": first remove each resource from the group, as with 'ha-manager set "
-                        + users.getFirst()
-                        + " --delete group'");
+                    Message.of(
+                        "ha-group.in-use",
+                        "HA group '{id}' is used by {resources}: first remove each resource from the group, as with 'ha-manager set {first} --delete group'",
+                        id,
+                        users,
+                        users.getFirst()));
               }
               return config.without(id);
             });
@@ -122,12 +124,11 @@ public final class HaGroups {
   private void refuseOnceThereAreRules(String id, String nodes) throws IOException {
     if (resources.groupsAreRules()) {
       throw new Refused(
-          "the HA groups of this cluster have been migrated to rules: use 'ha-manager rules add"
-              + " node-affinity "
-              + id
-              + " --resources vm:ID --nodes "
-              + nodes
-              + "'");
+          Message.of(
+              "ha-group.migrated",
+              "the HA groups of this cluster have been migrated to rules: use 'ha-manager rules add node-affinity {id} --resources vm:ID --nodes {nodes}'",
+              id,
+              nodes));
     }
   }
 
@@ -150,7 +151,7 @@ public final class HaGroups {
   private Section checked(Section section) {
     GroupsFile read = GroupsFile.parse(SectionConfig.empty().with(section).text());
     if (!read.problems().isEmpty()) {
-      throw Refused.parameter("nodes", read.problems().getFirst().reason());
+      throw Refused.parameter("nodes", read.problems().getFirst().message());
     }
     for (NodeName node : Lists.nodes(section.get("nodes").orElse("")).keySet()) {
       resources.refuseUnknown(node, "nodes");

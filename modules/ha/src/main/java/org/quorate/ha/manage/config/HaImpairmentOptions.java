@@ -10,6 +10,7 @@ import org.quorate.ha.files.ImpairmentLine;
 import org.quorate.ha.impairment.ImpairmentOption;
 import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.manage.live.LiveImpairments;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.tree.TextDigest;
@@ -28,7 +29,7 @@ public record HaImpairmentOptions(HaResources resources, ClusterView cluster) {
       String fallback,
       String recommended,
       List<String> choices,
-      String description) {}
+      Message description) {}
 
   /**
    * @param problems the entries that are ignored
@@ -36,8 +37,8 @@ public record HaImpairmentOptions(HaResources resources, ClusterView cluster) {
    */
   public record ImpairmentOptionList(
       List<ImpairmentOptionRow> options,
-      List<String> problems,
-      List<String> notes,
+      List<Message> problems,
+      List<Message> notes,
       String digest) {}
 
   public ImpairmentOptionList list() throws IOException {
@@ -73,12 +74,15 @@ public record HaImpairmentOptions(HaResources resources, ClusterView cluster) {
       Optional<String> digest) {
     values.forEach(
         (option, value) -> {
-          Optional<String> problem = option.problem(value);
+          Optional<Message> problem = option.problem(value);
           if (problem.isPresent()) {
             throw Refused.parameter(option.key(), problem.get());
           }
           if (deleted.contains(option.key())) {
-            throw Refused.parameter("delete", "cannot both set and delete '" + option.key() + "'");
+            throw Refused.parameter(
+                "delete",
+                Message.of(
+                    "ha.set-and-delete", "cannot both set and delete '{key}'", option.key()));
           }
         });
     resources
@@ -96,7 +100,8 @@ public record HaImpairmentOptions(HaResources resources, ClusterView cluster) {
     if (!keys.contains(key) && !line.entries().containsKey(key)) {
       throw Refused.parameter(
           "delete",
-          "unknown option '%s': use %s".formatted(Quoted.of(key), String.join(", ", keys)));
+          Message.of(
+              "ha.unknown-option", "unknown option '{key}': use {keys}", Quoted.of(key), keys));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.manage.live.ProbeResults;
@@ -15,10 +16,12 @@ import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.readiness.Probe;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.tree.TextDigest;
 
 /** Lets administrators read and edit {@code ha/quorate-probes.cfg}, and shows the probe results. */
@@ -34,18 +37,18 @@ public final class HaProbes {
   /**
    * @param mask hides what the caller may not see of a probe's URL
    */
-  public List<Map<String, Object>> list(UnaryOperator<String> mask) throws IOException {
+  public List<HaProbeConfig> list(UnaryOperator<String> mask) throws IOException {
     ProbesFile file = resources.files().probes();
     Map<String, ProbeResults.Observation> seen = seen();
     String digest = TextDigest.of(file.text());
-    List<Map<String, Object>> rows = new ArrayList<>();
+    List<HaProbeConfig> rows = new ArrayList<>();
     for (Section section : file.sections()) {
       rows.add(row(mask, section, file, digest, seen));
     }
     return rows;
   }
 
-  public Map<String, Object> one(UnaryOperator<String> mask, ServiceId sid) throws IOException {
+  public HaProbeConfig one(UnaryOperator<String> mask, ServiceId sid) throws IOException {
     ProbesFile file = resources.files().probes();
     return row(mask, find(file, sid), file, TextDigest.of(file.text()), seen());
   }
@@ -57,29 +60,31 @@ public final class HaProbes {
     return seen;
   }
 
-  private static Map<String, Object> row(
+  private static HaProbeConfig row(
       UnaryOperator<String> mask,
       Section section,
       ProbesFile file,
       String digest,
       Map<String, ProbeResults.Observation> seen) {
-    Map<String, Object> row = new LinkedHashMap<>();
-    row.put("sid", section.id());
-    row.put("type", section.type());
+    Map<String, OptionValue> settings = new LinkedHashMap<>();
     section
         .properties()
         .forEach(
             (key, value) ->
-                row.put(
-                    key, value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value)));
-    file.problem(section.id()).ifPresent(problem -> row.put("problem", problem));
+                settings.put(
+                    key,
+                    OptionValue.of(
+                        value.matches("[0-9]{1,9}") ? Integer.valueOf(value) : mask.apply(value))));
+    settings.keySet().removeAll(Set.of("sid", "type", "problem", "node", "health", "digest"));
     ProbeResults.Observation result = seen.get(section.id());
-    if (result != null) {
-      row.put("node", result.node().value());
-      row.put("health", result.guest().sentence(Instant.now().getEpochSecond()));
-    }
-    row.put("digest", digest);
-    return row;
+    return new HaProbeConfig(
+        section.id(),
+        section.type(),
+        settings,
+        file.problem(section.id()).orElse(null),
+        result == null ? null : result.node(),
+        result == null ? null : result.guest().sentence(Instant.now().getEpochSecond()),
+        digest);
   }
 
   public void add(ServiceId sid, Map<String, String> properties) {
@@ -90,7 +95,10 @@ public final class HaProbes {
             file -> {
               if (file.section(sid).isPresent()) {
                 throw new Refused(
-                    "'" + sid + "' already has a probe: use 'ha-manager probe set " + sid + "'");
+                    Message.of(
+                        "probe.exists",
+                        "'{sid}' already has a probe: use 'ha-manager probe set {sid}'",
+                        sid));
               }
               resources.refuseUnmanaged(sid);
               return with(file, sid, properties, List.of());
@@ -106,16 +114,19 @@ public final class HaProbes {
             file -> {
               Section section = find(file, sid);
               if (properties.isEmpty() && delete.isEmpty()) {
-                throw new Refused("nothing to change: specify a setting or 'delete'");
+                throw new Refused(
+                    Message.of(
+                        "probe.no-change", "nothing to change: specify a setting or 'delete'"));
               }
               for (String key : delete) {
                 if (section.get(key).isEmpty() && !ProbesFile.OPTIONAL.contains(key)) {
                   throw Refused.parameter(
                       "delete",
-                      "'"
-                          + key
-                          + "' cannot be deleted; valid settings: "
-                          + String.join(", ", ProbesFile.OPTIONAL));
+                      Message.of(
+                          "probe.not-deletable",
+                          "'{key}' cannot be deleted; valid settings: {valid}",
+                          key,
+                          ProbesFile.OPTIONAL));
                 }
               }
               return with(file, sid, properties, delete);
@@ -130,7 +141,7 @@ public final class HaProbes {
       }
       return file.with(sid, properties, delete);
     } catch (InvalidInput bad) {
-      throw new Refused(ErrorText.describe(bad));
+      throw new Refused(ErrorText.message(bad));
     }
   }
 
@@ -138,7 +149,10 @@ public final class HaProbes {
     if (probe instanceof Probe.Agent && GuestType.CONTAINER.matches(guest)) {
       throw Refused.parameter(
           parameter,
-          "'" + guest + "' is a container, which has no guest agent: use a TCP or HTTP probe");
+          Message.of(
+              "probe.container-without-agent",
+              "'{guest}' is a container, which has no guest agent: use a TCP or HTTP probe",
+              guest));
     }
   }
 
@@ -158,10 +172,9 @@ public final class HaProbes {
         .orElseThrow(
             () ->
                 Refused.missing(
-                    "probe '"
-                        + sid
-                        + "' does not exist: the guest has no probe. Add one with 'ha-manager probe add "
-                        + sid
-                        + "'"));
+                    Message.of(
+                        "probe.unknown",
+                        "probe '{sid}' does not exist: the guest has no probe. Add one with 'ha-manager probe add {sid}'",
+                        sid)));
   }
 }

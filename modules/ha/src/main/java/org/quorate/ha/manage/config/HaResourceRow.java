@@ -1,7 +1,9 @@
 package org.quorate.ha.manage.config;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import java.util.Map;
+import org.quorate.model.json.OptionValue;
 
 /**
  * An HA resource as it is configured.
@@ -13,5 +15,5 @@ public record HaResourceRow(
     String sid,
     String type,
     String state,
-    @JsonAnyGetter Map<String, Object> settings,
+    @JsonAnyGetter @JsonAnySetter Map<String, OptionValue> settings,
     String digest) {}

@@ -37,6 +37,7 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.tree.TextDigest;
 import org.quorate.model.tree.Tree;
 
@@ -162,7 +163,7 @@ public final class HaResources {
         section.type() + ":" + section.id(),
         section.type(),
         section.get(STATE).orElse("started"),
-        settings,
+        OptionValue.ofAll(settings),
         digest);
   }
 
@@ -192,7 +193,9 @@ public final class HaResources {
             ServiceLimit.refuseAnother(sid, config, members());
           }
           if (!files.homes().containsKey(sid)) {
-            throw new Refused("guest '" + sid + "' does not exist in this cluster");
+            throw new Refused(
+                Message.of(
+                    "ha.unknown-guest", "guest '{sid}' does not exist in this cluster", sid));
           }
           Section section =
               with(
@@ -221,7 +224,8 @@ public final class HaResources {
           Section section = with(find(before.resources(), sid), groups.written(properties));
           for (String key : delete) {
             if (properties.containsKey(key) || !DELETABLE.contains(key)) {
-              throw Refused.parameter("delete", "'" + key + "' cannot be deleted");
+              throw Refused.parameter(
+                  "delete", Message.of("ha.not-deletable", "'{key}' cannot be deleted", key));
             }
             section = section.without(key);
           }
@@ -238,7 +242,7 @@ public final class HaResources {
     try {
       return Displacement.waiting(files.managerStatus(), sid).isPresent();
     } catch (IOException unreadable) {
-      throw new Refused(ErrorText.describe(unreadable));
+      throw new Refused(ErrorText.message(unreadable));
     }
   }
 
@@ -247,7 +251,7 @@ public final class HaResources {
     try {
       admission.admit(sid, files.priorities().with(sid, properties, delete).of(sid));
     } catch (IOException unreadable) {
-      throw new Refused(ErrorText.describe(unreadable));
+      throw new Refused(ErrorText.message(unreadable));
     }
   }
 
@@ -262,13 +266,18 @@ public final class HaResources {
                   .isTemplate();
     } catch (IOException unreadable) {
       throw new Refused(
-          "cannot read the configuration of '" + sid + "': " + ErrorText.describe(unreadable));
+          Message.of(
+              "ha.unreadable-guest",
+              "cannot read the configuration of '{sid}': {cause}",
+              sid,
+              ErrorText.message(unreadable)));
     }
     if (template) {
       throw new Refused(
-          "'"
-              + sid
-              + "' is a template, which cannot be started: put a clone of it under HA management, or request the state 'stopped'");
+          Message.of(
+              "ha.template",
+              "'{sid}' is a template, which cannot be started: put a clone of it under HA management, or request the state 'stopped'",
+              sid));
     }
   }
 
@@ -286,20 +295,27 @@ public final class HaResources {
     if (!older.isEmpty()) {
       throw Refused.parameter(
           "sid",
-          "'%s' cannot be under HA management yet: the version of Quorate on %s does not support containers. Update all nodes first"
-              .formatted(sid, older));
+          Message.of(
+              "ha.containers-unsupported",
+              "'{sid}' cannot be under HA management yet: the version of Quorate on {nodes} does not support containers. Update all nodes first",
+              sid,
+              older));
     }
   }
 
   private static void refuseTaken(ServiceId sid, Section there) {
     String taken = there.type() + ":" + there.id();
     throw new Refused(
-        "resource '"
-            + taken
-            + "' already exists, so the guest is already under HA management: "
-            + (taken.equals(sid.toString())
-                ? "use 'ha-manager set " + sid + "'"
-                : "remove it with 'ha-manager remove " + taken + "' before adding '" + sid + "'"));
+        taken.equals(sid.toString())
+            ? Message.of(
+                "ha.resource-exists",
+                "resource '{sid}' already exists, so the guest is already under HA management: use 'ha-manager set {sid}'",
+                sid)
+            : Message.of(
+                "ha.id-taken",
+                "resource '{taken}' already exists, so the guest is already under HA management: remove it with 'ha-manager remove {taken}' before adding '{sid}'",
+                taken,
+                sid));
   }
 
   /** The state that an edit requests; deleting the property requests the default. */
@@ -336,7 +352,8 @@ public final class HaResources {
   /** Refuses a node that is not in the cluster. */
   public void refuseUnknown(NodeName node, String parameter) {
     if (cluster.info().node(node).isEmpty()) {
-      throw Refused.parameter(parameter, "node '" + node + "' is not in this cluster");
+      throw Refused.parameter(
+          parameter, Message.of("ha.unknown-node", "node '{node}' is not in this cluster", node));
     }
   }
 
@@ -408,7 +425,7 @@ public final class HaResources {
       ServiceConfig config = files.resources().managed().get(sid);
       return config != null && config.requested() == RequestedState.STARTED;
     } catch (IOException unreadable) {
-      throw new Refused(ErrorText.describe(unreadable));
+      throw new Refused(ErrorText.message(unreadable));
     }
   }
 
@@ -434,10 +451,11 @@ public final class HaResources {
           .filter(section -> section.type().equals(sid.type()));
     } catch (IOException unreadable) {
       throw new Refused(
-          "cannot determine whether "
-              + sid
-              + " is managed by HA: "
-              + ErrorText.describe(unreadable));
+          Message.of(
+              "ha.management-unknown",
+              "cannot determine whether {sid} is managed by HA: {cause}",
+              sid,
+              ErrorText.message(unreadable)));
     }
   }
 
@@ -450,19 +468,17 @@ public final class HaResources {
     Optional<Section> section = section(sid);
     if (section.isEmpty()) {
       throw Refused.missing(
-          "no such resource: '"
-              + sid
-              + "' is not under HA management: add it with 'ha-manager add "
-              + sid
-              + "'");
+          Message.of(
+              "ha.not-managed",
+              "no such resource: '{sid}' is not under HA management: add it with 'ha-manager add {sid}'",
+              sid));
     }
     if (isIgnored(section.get())) {
       throw new Refused(
-          "'"
-              + sid
-              + "' is not under HA management because its requested state is 'ignored': run 'ha-manager set "
-              + sid
-              + " --state started' to manage it again");
+          Message.of(
+              "ha.ignored",
+              "'{sid}' is not under HA management because its requested state is 'ignored': run 'ha-manager set {sid} --state started' to manage it again",
+              sid));
     }
   }
 
@@ -473,18 +489,19 @@ public final class HaResources {
         ServiceConfig config = files.resources().managed().get(sid);
         if (config != null && config.requested() == RequestedState.DISABLED) {
           throw new Refused(
-              "'"
-                  + sid
-                  + "' is in state error and already disabled: the HA manager clears the error at its"
-                  + " next check or, if HA is disarmed, after 'ha-manager crm-command arm-ha'");
+              Message.of(
+                  "ha.error-being-cleared",
+                  "'{sid}' is in state error and already disabled: the HA manager clears the error at its next check or, if HA is disarmed, after 'ha-manager crm-command arm-ha'",
+                  sid));
         }
         throw new Refused(
-            "'"
-                + sid
-                + "' is in state error: fix the cause, then set its state to disabled to clear the error");
+            Message.of(
+                "ha.in-error",
+                "'{sid}' is in state error: fix the cause, then set its state to disabled to clear the error",
+                sid));
       }
     } catch (IOException unreadable) {
-      throw new Refused(ErrorText.describe(unreadable));
+      throw new Refused(ErrorText.message(unreadable));
     }
   }
 

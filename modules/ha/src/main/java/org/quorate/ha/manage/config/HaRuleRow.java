@@ -1,8 +1,11 @@
 package org.quorate.ha.manage.config;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
+import org.quorate.model.json.OptionValue;
 
 /**
  * An HA rule as it is configured.
@@ -13,6 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record HaRuleRow(
     String rule,
     String type,
-    @JsonAnyGetter Map<String, Object> settings,
-    @Nullable String problem,
+    @JsonAnyGetter @JsonAnySetter Map<String, OptionValue> settings,
+    @Nullable Message problem,
     String digest) {}

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.rules.Affinity;
@@ -23,6 +22,7 @@ import org.quorate.ha.rules.ResourceAffinityRule;
 import org.quorate.ha.rules.Rule;
 import org.quorate.ha.rules.RulesFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
@@ -30,14 +30,13 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.OptionValue;
 import org.quorate.model.tree.TextDigest;
 
 /** Lets administrators read and edit the rules, strict or not. */
 public final class HaRules {
   /** Properties that are flags; returned as numbers. */
   private static final Set<String> FLAGS = Set.of("strict", "disable");
-
-  private static final String NOT_THIS_TYPE = "is not a property of rules of type ";
 
   private final HaResources resources;
 
@@ -52,7 +51,7 @@ public final class HaRules {
   public List<HaRuleRow> list(Optional<String> type, Optional<String> resource) throws IOException {
     RulesFile file = resources.rules();
     Optional<ServiceId> about = resource.map(ServiceId::parse);
-    Map<String, String> problems = problems(file);
+    Map<String, Message> problems = problems(file);
     String digest = TextDigest.of(file.combinedText());
     List<HaRuleRow> rows = new ArrayList<>();
     for (Section section : sections(file)) {
@@ -74,14 +73,14 @@ public final class HaRules {
   }
 
   /** Why rules have no effect, by rule. */
-  private Map<String, String> problems(RulesFile file) {
-    Map<String, String> problems = new LinkedHashMap<>();
+  private Map<String, Message> problems(RulesFile file) {
+    Map<String, Message> problems = new LinkedHashMap<>();
     file.sections()
         .forEach(
             section ->
                 file.problem(section.id()).ifPresent(why -> problems.put(section.id(), why)));
     infeasible(file, resources.members())
-        .forEach((rule, why) -> problems.merge(rule, why, (one, more) -> one + "; " + more));
+        .forEach((rule, why) -> problems.merge(rule, why, (one, more) -> one.then("; ", more)));
     CompiledRules strict = Compilation.of(file.rules(), resources.members()).compiled();
     for (Section section : file.nonStrict().sections()) {
       file.nonStrict()
@@ -91,7 +90,7 @@ public final class HaRules {
     return problems;
   }
 
-  private static HaRuleRow row(Section section, Map<String, String> problems, String digest) {
+  private static HaRuleRow row(Section section, Map<String, Message> problems, String digest) {
     Map<String, Object> settings = new LinkedHashMap<>();
 
     section
@@ -108,7 +107,11 @@ public final class HaRules {
     }
     settings.keySet().removeAll(Set.of("rule", "type", "problem", "digest"));
     return new HaRuleRow(
-        section.id(), section.type(), settings, problems.get(section.id()), digest);
+        section.id(),
+        section.type(),
+        OptionValue.ofAll(settings),
+        problems.get(section.id()),
+        digest);
   }
 
   public void create(String id, String type, Map<String, String> properties) {
@@ -121,7 +124,9 @@ public final class HaRules {
               if (section(file, id).isPresent()) {
                 throw Refused.parameter(
                     "rule",
-                    "a rule with this name already exists: choose another name or use 'rules set'");
+                    Message.of(
+                        "ha-rule.exists",
+                        "a rule with this name already exists: choose another name or use 'rules set'"));
               }
               return accepted(file, rule(id, type, null, properties), isStrict(properties, true));
             });
@@ -140,7 +145,9 @@ public final class HaRules {
             file -> {
               Section section = find(file, id);
               if (!section.type().equals(type)) {
-                throw Refused.parameter("type", "the rule is of type " + section.type());
+                throw Refused.parameter(
+                    "type",
+                    Message.of("ha-rule.other-type", "the rule is of type {type}", section.type()));
               }
               Section left = section;
               for (String key : delete) {
@@ -166,8 +173,9 @@ public final class HaRules {
   private void refuseWhileThereAreGroups() throws IOException {
     if (!resources.groupsConfig().sections().isEmpty()) {
       throw new Refused(
-          "some HA groups have not been migrated to rules yet: the HA manager migrates them"
-              + " automatically once all nodes are online and on version 9; see 'ha-manager groupconfig'");
+          Message.of(
+              "ha-group.not-migrated",
+              "some HA groups have not been migrated to rules yet: the HA manager migrates them automatically once all nodes are online and on version 9; see 'ha-manager groupconfig'"));
     }
   }
 
@@ -207,17 +215,19 @@ public final class HaRules {
     SortedSet<ServiceId> about = properties.required("resources", Lists::resources);
     return switch (type) {
       case NodeAffinityRule.TYPE -> {
-        properties.refuse("affinity", NOT_THIS_TYPE + type);
+        properties.refuse("affinity", foreignTo(type));
         SortedMap<NodeName, Integer> nodes = properties.required("nodes", Lists::nodes);
         boolean strict = properties.get("strict").flatMap(Flag::parse).orElse(false);
         yield new NodeAffinityRule(id, about, nodes, strict, disabled, comment);
       }
       case ResourceAffinityRule.TYPE -> {
-        properties.refuse("nodes", NOT_THIS_TYPE + type);
+        properties.refuse("nodes", foreignTo(type));
         Affinity affinity = properties.required("affinity", Affinity::parse);
         yield new ResourceAffinityRule(id, about, affinity, disabled, comment);
       }
-      default -> throw Refused.parameter("type", "use node-affinity or resource-affinity");
+      default ->
+          throw Refused.parameter(
+              "type", Message.of("ha-rule.types", "use node-affinity or resource-affinity"));
     };
   }
 
@@ -242,15 +252,20 @@ public final class HaRules {
       String text =
           get(key)
               .orElseThrow(
-                  () -> Refused.parameter(key, "property is missing and it is not optional"));
+                  () ->
+                      Refused.parameter(
+                          key,
+                          Message.of(
+                              "ha-rule.missing-property",
+                              "property is missing and it is not optional")));
       try {
         return read.apply(text);
       } catch (InvalidInput bad) {
-        throw Refused.parameter(key, ErrorText.describe(bad));
+        throw Refused.parameter(key, ErrorText.message(bad));
       }
     }
 
-    void refuse(String key, String why) {
+    void refuse(String key, Message why) {
       if (given.containsKey(key)) {
         throw Refused.parameter(key, why);
       }
@@ -277,7 +292,7 @@ public final class HaRules {
     }
     if (!strict && rule instanceof ResourceAffinityRule preference) {
       RulesFile relaxed = file.withNonStrict(preference);
-      String problem = problems(relaxed).get(rule.id());
+      Message problem = problems(relaxed).get(rule.id());
       if (problem != null) {
         throw Refused.parameter("resources", problem);
       }
@@ -292,25 +307,29 @@ public final class HaRules {
     if (resources.files().resources().managed().containsKey(sid)) {
       return;
     }
-    String why =
+    Message why =
         !resources.configured(sid)
-            ? "is not under HA management: add it with 'ha-manager add " + sid + "'"
+            ? Message.of(
+                "ha-rule.resource-not-managed",
+                "is not under HA management: add it with 'ha-manager add {sid}'",
+                sid)
             : resources.files().homes().containsKey(sid)
-                ? "has an invalid HA configuration: see 'ha-manager config' and correct it with"
-                    + " 'ha-manager set "
-                    + sid
-                    + "'"
-                : "is under HA management, but its guest no longer exists: remove it with 'ha-manager remove "
-                    + sid
-                    + "'";
-    throw Refused.parameter("resources", "'" + sid + "' " + why);
+                ? Message.of(
+                    "ha-rule.resource-invalid",
+                    "has an invalid HA configuration: see 'ha-manager config' and correct it with 'ha-manager set {sid}'",
+                    sid)
+                : Message.of(
+                    "ha-rule.resource-without-guest",
+                    "is under HA management, but its guest no longer exists: remove it with 'ha-manager remove {sid}'",
+                    sid);
+    throw Refused.parameter("resources", Message.of("ha-rule.resource", "'{sid}' {why}", sid, why));
   }
 
   /** Why rules are infeasible, by rule. */
-  static Map<String, String> infeasible(RulesFile file, Set<NodeName> members) {
-    Map<String, String> problems = new LinkedHashMap<>();
+  static Map<String, Message> infeasible(RulesFile file, Set<NodeName> members) {
+    Map<String, Message> problems = new LinkedHashMap<>();
     for (Finding finding : Compilation.of(file.rules(), members).dropped()) {
-      problems.merge(finding.rule(), finding.sentence(), (one, more) -> one + "; " + more);
+      problems.merge(finding.rule(), finding.sentence(), (one, more) -> one.then("; ", more));
     }
     return problems;
   }
@@ -322,13 +341,20 @@ public final class HaRules {
    */
   static void refuseInfeasible(
       String parameter, RulesFile after, Set<NodeName> members, Predicate<String> concerned) {
-    String findings =
-        infeasible(after, members).entrySet().stream()
-            .filter(problem -> concerned.test(problem.getKey()))
-            .map(Map.Entry::getValue)
-            .collect(Collectors.joining("; "));
+    Message findings =
+        Message.joined(
+            "; ",
+            infeasible(after, members).entrySet().stream()
+                .filter(problem -> concerned.test(problem.getKey()))
+                .map(Map.Entry::getValue)
+                .toList());
     if (!findings.isEmpty()) {
       throw Refused.parameter(parameter, findings);
     }
+  }
+
+  private static Message foreignTo(String type) {
+    return Message.of(
+        "ha-rule.foreign-property", "is not a property of rules of type {type}", type);
   }
 }

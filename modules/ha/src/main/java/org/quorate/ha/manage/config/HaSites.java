@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
@@ -21,7 +22,7 @@ public final class HaSites {
 
   /** A site with its comma-separated nodes, or else an invalid part of the file. */
   public record HaSiteRow(
-      @Nullable String site, @Nullable String nodes, @Nullable String problem) {}
+      @Nullable String site, @Nullable String nodes, @Nullable Message problem) {}
 
   public HaSites(HaResources resources) {
     this.resources = resources;
@@ -38,7 +39,7 @@ public final class HaSites {
               rows.add(new HaSiteRow(site, names, null));
             });
     for (FileNotice problem : sites.problems()) {
-      rows.add(new HaSiteRow(null, null, problem.toString()));
+      rows.add(new HaSiteRow(null, null, problem.located()));
     }
     return rows;
   }
@@ -57,12 +58,17 @@ public final class HaSites {
     for (String name : names) {
       NodeName node = new NodeName(name);
       if (!members.contains(node)) {
-        throw new InvalidInput("node '" + name + "' is not in this cluster");
+        throw new InvalidInput(
+            Message.of("ha.unknown-node", "node '{node}' is not in this cluster", name));
       }
       nodes.add(node);
     }
     if (NodeName.of(site).filter(members::contains).isPresent()) {
-      throw new InvalidInput("'" + site + "' is a node name: choose another name for the site");
+      throw new InvalidInput(
+          Message.of(
+              "ha.site-is-node",
+              "'{site}' is a node name: choose another name for the site",
+              site));
     }
     resources
         .edits()
@@ -71,8 +77,11 @@ public final class HaSites {
               if (sites.has(site) == fresh) {
                 throw new Refused(
                     fresh
-                        ? "site '" + site + "' already exists: change it with 'ha-manager site set'"
-                        : "site '" + site + "' does not exist");
+                        ? Message.of(
+                            "ha.site-exists",
+                            "site '{site}' already exists: change it with 'ha-manager site set'",
+                            site)
+                        : Message.of("ha.unknown-site", "site '{site}' does not exist", site));
               }
               return sites.with(site, nodes);
             });

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.ha.order.OrderRule;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
@@ -26,7 +27,7 @@ public final class HaStartOrder {
       String ready,
       int timeout,
       @Nullable String comment,
-      @Nullable String problem) {}
+      @Nullable Message problem) {}
 
   public HaStartOrder(HaResources resources) {
     this.resources = resources;
@@ -39,8 +40,10 @@ public final class HaStartOrder {
     OrderFile file = file();
     List<StartOrderRow> rows = new ArrayList<>();
     for (OrderRule rule : file.all()) {
-      String problem =
-          file.rules().contains(rule) ? null : rule.disabled() ? "disabled" : problems(file);
+      Message problem =
+          file.rules().contains(rule)
+              ? null
+              : rule.disabled() ? Message.of("start-order.disabled", "disabled") : problems(file);
       rows.add(
           new StartOrderRow(
               rule.id(),
@@ -54,8 +57,8 @@ public final class HaStartOrder {
     return rows;
   }
 
-  private static String problems(OrderFile file) {
-    return file.problems().stream().map(FileNotice::toString).collect(Collectors.joining("; "));
+  private static Message problems(OrderFile file) {
+    return Message.joined("; ", file.problems().stream().map(FileNotice::located).toList());
   }
 
   private static String text(Iterable<?> services) {
@@ -98,7 +101,10 @@ public final class HaStartOrder {
             file -> {
               if (file.all().stream().anyMatch(other -> other.id().equals(rule.id()))) {
                 throw new Refused(
-                    "start order rule '" + rule.id() + "' already exists: remove it first");
+                    Message.of(
+                        "start-order.exists",
+                        "start order rule '{id}' already exists: remove it first",
+                        rule.id()));
               }
               return file.with(rule);
             });

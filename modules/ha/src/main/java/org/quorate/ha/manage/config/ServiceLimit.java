@@ -1,6 +1,7 @@
 package org.quorate.ha.manage.config;
 
 import java.util.Collection;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -28,8 +29,11 @@ public final class ServiceLimit {
   static void refuseAnother(ServiceId sid, SectionConfig resources, Collection<NodeName> nodes) {
     if (isReached(resources, nodes)) {
       throw new Refused(
-          "cannot add '%s': HA has %d resources, and its status file has no room for more. Remove a resource with 'ha-manager remove' first"
-              .formatted(sid, resources.sections().size()));
+          Message.of(
+              "ha.resource-limit",
+              "cannot add '{sid}': HA has {count} resources, and its status file has no room for more. Remove a resource with 'ha-manager remove' first",
+              sid,
+              resources.sections().size()));
     }
   }
 

@@ -93,12 +93,20 @@ public final class EnrolmentSurvey {
           if (sid.type().equals(resourceTypes.get(sid.name()))) {
             if (covered || mark.isAutomatic()) {
               all.add(
-                  new Standing(sid, node, mark.isAutomatic() ? State.ENROLLED : State.MANUAL, ""));
+                  new Standing(
+                      sid,
+                      node,
+                      mark.isAutomatic() ? State.ENROLLED : State.MANUAL,
+                      Message.EMPTY));
             }
           } else if (mark == Mark.EXCLUDED || mark == Mark.ENROLLED) {
             all.add(
                 new Standing(
-                    sid, node, State.EXCLUDED, "it was excluded, or its resource was removed"));
+                    sid,
+                    node,
+                    State.EXCLUDED,
+                    Message.of(
+                        "enrolment.excluded", "it was excluded, or its resource was removed")));
           } else if (covered) {
             open.put(sid, ServiceConfig.of(RequestedState.STOPPED, node));
           }
@@ -122,9 +130,11 @@ public final class EnrolmentSurvey {
       if (config == null || config.isTemplate()) {
         continue;
       }
-      Optional<String> obstacle =
+      Optional<Message> obstacle =
           !containers && GuestType.CONTAINER.matches(sid)
-              ? Optional.of("not all nodes support containers")
+              ? Optional.of(
+                  Message.of(
+                      "enrolment.containers-unsupported", "not all nodes support containers"))
               : failoverObstacle(
                   sid, ties.getOrDefault(sid, new HostConstraints(node, List.of())), replicas);
       if (obstacle.isEmpty()) {
@@ -138,7 +148,9 @@ public final class EnrolmentSurvey {
                   node,
                   State.WAITING,
                   delay(sid, node, config, live.running(sid, node).orElse(false))
-                      .orElse("its node adds it when it has no task")));
+                      .orElse(
+                          Message.of(
+                              "enrolment.when-idle", "its node adds it when it has no task"))));
     }
     return all;
   }
@@ -147,15 +159,15 @@ public final class EnrolmentSurvey {
     return files.tree().read(HaFiles.guestPath(sid, node)).map(GuestConfig::parse);
   }
 
-  private Optional<String> failoverObstacle(
+  private Optional<Message> failoverObstacle(
       ServiceId sid, HostConstraints ties, ReplicaLookup lookup) throws IOException {
     List<NodeName> others = members.stream().filter(node -> !node.equals(ties.home())).toList();
     if (others.isEmpty()) {
-      return Optional.of("there is no other node");
+      return Optional.of(Message.of("placement.no-other-node", "there is no other node"));
     }
     List<NodeName> targets = others.stream().filter(node -> ties.barrier(node).isEmpty()).toList();
     if (targets.isEmpty()) {
-      return ties.barrier(others.getFirst()).map(Message::text);
+      return ties.barrier(others.getFirst());
     }
     VmId vmid = VmId.parse(sid.name());
     return lookup.jobs(vmid).isEmpty()
@@ -168,46 +180,62 @@ public final class EnrolmentSurvey {
                     targets.stream()
                         .flatMap(node -> replicas.on(node).stream())
                         .noneMatch(ReplicaState::canStart))
-            .map(_ -> "no other node has a complete replica of its disks");
+            .map(
+                _ ->
+                    Message.of(
+                        "enrolment.no-replica",
+                        "no other node has a complete replica of its disks"));
   }
 
   /** An HA guest on a node without a working LRM would get that node fenced. */
-  private Optional<String> managerObstacle(ServiceId sid, NodeName node) throws IOException {
+  private Optional<Message> managerObstacle(ServiceId sid, NodeName node) throws IOException {
     if (resourceTypes.containsKey(sid.name())) {
-      return Optional.of("an HA resource of another type has its ID");
+      return Optional.of(
+          Message.of("enrolment.id-taken", "an HA resource of another type has its ID"));
     }
     if (full) {
-      return Optional.of("HA has reached its limit of resources");
+      return Optional.of(
+          Message.of("enrolment.resource-limit", "HA has reached its limit of resources"));
     }
     if (status.disarm() != null) {
-      return Optional.of("HA is disarmed");
+      return Optional.of(Message.of("evacuation.disarmed", "HA is disarmed"));
     }
     if (!live.online(node).orElse(false)) {
-      return Optional.of("its node " + node + " is offline");
+      return Optional.of(Message.of("enrolment.node-offline", "its node {node} is offline", node));
     }
     if (downtimes.isSilent(node)
         || live.starts(node).filter(StartReport::withoutLock).isPresent()) {
-      return Optional.of("quorate-ha does not respond on node " + node);
+      return Optional.of(
+          Message.of("enrolment.node-silent", "quorate-ha does not respond on node {node}", node));
     }
     return cluster.published(node, KEY).isPresent()
         ? Optional.empty()
-        : Optional.of("node " + node + " runs a release without HA by default");
+        : Optional.of(
+            Message.of(
+                "enrolment.older-node", "node {node} runs a release without HA by default", node));
   }
 
   /** What a guest that can be enrolled has to wait for. */
-  Optional<String> delay(ServiceId sid, NodeName node, GuestConfig config, boolean running)
+  Optional<Message> delay(ServiceId sid, NodeName node, GuestConfig config, boolean running)
       throws IOException {
     ClusterInfo info = cluster.info();
     Optional<String> lock = config.get("lock");
     if (lock.isPresent()) {
-      return Optional.of("its configuration is locked (" + lock.get() + ")");
+      return Optional.of(
+          Message.of("enrolment.locked", "its configuration is locked ({lock})", lock.get()));
     }
     if (!running && config.flag("onboot")) {
-      return Optional.of("it is added when it runs, because HA would not start it at boot");
+      return Optional.of(
+          Message.of(
+              "enrolment.when-running",
+              "it is added when it runs, because HA would not start it at boot"));
     }
     // The state in a former resource's record would be applied to the guest.
     if (status.services().containsKey(sid)) {
-      return Optional.of("the HA manager has not dropped its former resource yet");
+      return Optional.of(
+          Message.of(
+              "enrolment.former-resource",
+              "the HA manager has not dropped its former resource yet"));
     }
     boolean ready =
         info.quorate()
@@ -217,6 +245,8 @@ public final class EnrolmentSurvey {
             && files.lrmStatus(node).filter(lrm -> lrm.mode() == LrmMode.ACTIVE).isPresent();
     return ready
         ? Optional.empty()
-        : Optional.of("node " + node + " is in maintenance or not ready");
+        : Optional.of(
+            Message.of(
+                "enrolment.node-not-ready", "node {node} is in maintenance or not ready", node));
   }
 }

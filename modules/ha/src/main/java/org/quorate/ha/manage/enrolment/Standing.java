@@ -1,6 +1,7 @@
 package org.quorate.ha.manage.enrolment;
 
 import java.util.Locale;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -9,7 +10,7 @@ import org.quorate.model.ServiceId;
  *
  * @param reason why it is not under HA; empty if it is
  */
-public record Standing(ServiceId sid, NodeName node, State state, String reason) {
+public record Standing(ServiceId sid, NodeName node, State state, Message reason) {
   /** The API shows these in lower case. */
   public enum State {
     /** Under HA, automatically. */

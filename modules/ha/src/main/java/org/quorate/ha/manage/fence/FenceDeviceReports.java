@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.fencing.agent.AgentResult;
 import org.quorate.fencing.agent.FenceConfig;
@@ -24,6 +23,7 @@ import org.quorate.ha.manage.fence.FenceSwitchReading.PowerAnswer;
 import org.quorate.ha.manage.fence.FenceSwitchRow.FenceDrillResult;
 import org.quorate.ha.manage.fence.FenceSwitchRow.FenceSettings;
 import org.quorate.ha.manage.fence.FenceSwitchRow.FenceSwitchState;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
@@ -97,10 +97,12 @@ public final class FenceDeviceReports {
         String name = connection.switchName(entry.name());
         if (connection.node().equals(node)
             && config.of(node).stream().noneMatch(one -> one.name().equals(name))) {
-          String warning =
-              ("fence device '%s' of %s is disabled by an error in ha/fence.cfg: 'ha-manager"
-                      + " status' shows the line")
-                  .formatted(name, node);
+          Message warning =
+              Message.of(
+                  "fence.disabled-by-error",
+                  "fence device '{device}' of {node} is disabled by an error in ha/fence.cfg: 'ha-manager status' shows the line",
+                  name,
+                  node);
           rows.add(FenceSwitchState.unusable(node, name, "disabled", warning));
         }
       }
@@ -112,14 +114,18 @@ public final class FenceDeviceReports {
   static List<FenceSwitch> switches(FenceConfig config, NodeName node) {
     if (config.of(node).isEmpty()) {
       throw new Refused(
-          "%s has no fence device in /etc/pve/ha/fence.cfg%s"
-              .formatted(
+          config.problems().isEmpty()
+              ? Message.of(
+                  "fence.no-device",
+                  "{node} has no fence device in /etc/pve/ha/fence.cfg: add one there or in the web console",
+                  node)
+              : Message.of(
+                  "fence.no-usable-device",
+                  "{node} has no fence device in /etc/pve/ha/fence.cfg that can be used: {problems}",
                   node,
-                  config.problems().isEmpty()
-                      ? ": add one there or in the web console"
-                      : config.problems().stream()
-                          .map(FenceConfig.Problem::toString)
-                          .collect(Collectors.joining("; ", " that can be used: ", ""))));
+                  Message.joined(
+                      "; ",
+                      config.problems().stream().map(FenceConfig.Problem::message).toList())));
     }
     return config.of(node);
   }
@@ -168,13 +174,19 @@ public final class FenceDeviceReports {
         one.isIpmi() && (!answered || !one.options().containsKey(CIPHER))
             ? workingCipher(one)
             : Optional.empty();
-    String hint = null;
+    Message hint = null;
     if (cipher.isPresent()) {
       hint =
-          "the BMC answers with 'lanplus=1 cipher=%s': set these options for device '%s' in ha/fence.cfg"
-              .formatted(cipher.get(), one.deviceName());
+          Message.of(
+              "fence.use-cipher",
+              "the BMC answers with 'lanplus=1 cipher={cipher}': set these options for device '{device}' in ha/fence.cfg",
+              cipher.get(),
+              one.deviceName());
     } else if (!answered && node.value().equals(control.membership().self())) {
-      hint = "many servers cannot reach their own BMC: run the test on another node";
+      hint =
+          Message.of(
+              "fence.own-bmc",
+              "many servers cannot reach their own BMC: run the test on another node");
     }
     return new FenceSwitchReading(
         node,

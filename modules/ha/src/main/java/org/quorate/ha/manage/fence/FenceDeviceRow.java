@@ -2,6 +2,7 @@ package org.quorate.ha.manage.fence;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 
 /**
  * A fence device as it is configured, without its secrets.
@@ -17,5 +18,5 @@ public record FenceDeviceRow(
     String options,
     List<String> nodes,
     @Nullable Integer priority,
-    @Nullable String problem,
-    List<String> warnings) {}
+    @Nullable Message problem,
+    List<Message> warnings) {}

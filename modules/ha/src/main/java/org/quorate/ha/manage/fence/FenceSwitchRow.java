@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.quorate.fencing.agent.FenceOptions;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -30,9 +31,9 @@ public record FenceSwitchRow(
       boolean usable,
       @Nullable Long checked,
       @Nullable String checkedBy,
-      @Nullable String warning) {
+      @Nullable Message warning) {
     static FenceSwitchState unusable(
-        NodeName node, String name, String state, @Nullable String warning) {
+        NodeName node, String name, String state, @Nullable Message warning) {
       return new FenceSwitchState(node, name, state, null, null, false, null, null, warning);
     }
   }

@@ -24,6 +24,7 @@ import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.config.HaResources;
 import org.quorate.ha.manage.fence.FenceSwitchRow.FenceSettings;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Refused;
@@ -106,10 +107,13 @@ public final class HaFenceDevices {
             .allMatch(
                 connection ->
                     config.of(connection.node()).stream().anyMatch(each -> isOf(each, entry)));
-    String problem =
+    Message problem =
         entry.connections().isEmpty()
-            ? "it is not connected to any node"
-            : used ? null : "it is disabled by an invalid line in ha/fence.cfg";
+            ? Message.of("fence.not-connected", "it is not connected to any node")
+            : used
+                ? null
+                : Message.of(
+                    "fence.invalid-line", "it is disabled by an invalid line in ha/fence.cfg");
     return new FenceDeviceRow(
         entry.name(),
         entry.agent(),
@@ -138,7 +142,8 @@ public final class HaFenceDevices {
         .fence(
             file -> {
               if (find(file, name).isPresent()) {
-                throw Refused.parameter("device", "'" + name + "' already exists");
+                throw Refused.parameter(
+                    "device", Message.of("fence.exists", "'{name}' already exists", name));
               }
               return with(
                   file, new FenceEntry(name, OptionalInt.empty(), "", Map.of(), List.of()), update);
@@ -252,7 +257,7 @@ public final class HaFenceDevices {
     try {
       return reading.get();
     } catch (InvalidInput bad) {
-      throw Refused.parameter(parameter, ErrorText.describe(bad));
+      throw Refused.parameter(parameter, ErrorText.message(bad));
     }
   }
 
@@ -297,7 +302,9 @@ public final class HaFenceDevices {
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw new Refused("the test of fence device '" + name + "' was interrupted");
+      throw new Refused(
+          Message.of(
+              "fence.test-interrupted", "the test of fence device '{name}' was interrupted", name));
     }
     return rows;
   }

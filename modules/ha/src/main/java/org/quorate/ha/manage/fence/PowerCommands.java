@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -24,10 +22,12 @@ import org.quorate.ha.files.FenceDrills;
 import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.watchdog.DrillRequests;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,13 +87,13 @@ public final class PowerCommands {
    * Powers a node on. This needs no quorum, which it may restore, and no verification, which an
    * outlet that is off cannot have.
    */
-  public Map<String, Object> on(NodeName node) throws IOException, InterruptedException {
+  public PowerResult on(NodeName node) throws IOException, InterruptedException {
     List<FenceSwitch> switches = FenceDeviceReports.switches(control.files().fence(), node);
-    switchOn(node, switches, "cannot power on " + node);
-    return answer(node, "on", switches);
+    switchOn(node, switches, Message.of("fence.cannot-power-on", "cannot power on {node}", node));
+    return new PowerResult(node, "on", names(switches), null, null, null, null);
   }
 
-  private void switchOn(NodeName node, List<FenceSwitch> switches, String failure)
+  private void switchOn(NodeName node, List<FenceSwitch> switches, Message failure)
       throws IOException, InterruptedException {
     boolean wasAbsent = !control.membership().isMember(node);
     List<NodePower.Answer> answers = awaitBmcs(node, control.power().on(switches, () -> false));
@@ -103,17 +103,25 @@ public final class PowerCommands {
       answers = answers.stream().filter(one -> !booting.contains(one.device())).toList();
     }
     if (!NodePower.allOn(answers)) {
-      throw new IOException(
-          answers.stream()
-              .map(
-                  one ->
-                      "'%s' %s"
-                          .formatted(
-                              one.device().name(),
-                              one.result().said() == AgentOutcome.ON
-                                  ? "is on"
-                                  : "failed: " + one.result().detail()))
-              .collect(Collectors.joining("; ", failure + ": ", "")));
+      throw new ExplainedIOException(
+          failure.then(
+              ": ",
+              Message.joined(
+                  "; ",
+                  answers.stream()
+                      .map(
+                          one ->
+                              Message.of(
+                                  "fence.switch",
+                                  "'{device}' {result}",
+                                  one.device().name(),
+                                  one.result().said() == AgentOutcome.ON
+                                      ? Message.of("fence.switch-on", "is on")
+                                      : Message.of(
+                                          "fence.switch-failed",
+                                          "failed: {detail}",
+                                          one.result().detail())))
+                      .toList())));
     }
     if (control.membership().isAbsent(node)) {
       control.ledger().add(node, Evidence.Kind.POWER_ON, NodePower.names(switches));
@@ -153,37 +161,45 @@ public final class PowerCommands {
         .toList();
   }
 
-  public Map<String, Object> off(NodeName node, UserId user, boolean force)
+  public PowerResult off(NodeName node, UserId user, boolean force)
       throws IOException, InterruptedException {
-    return answer(node, "off", cut(node, user, force, "power off " + node));
+    return answer(
+        node,
+        "off",
+        cut(node, user, force, Message.of("fence.power-off", "power off {node}", node)));
   }
 
-  public Map<String, Object> cycle(NodeName node, UserId user, boolean force)
+  public PowerResult cycle(NodeName node, UserId user, boolean force)
       throws IOException, InterruptedException {
-    return restore(node, cut(node, user, force, "power-cycle " + node));
+    return restore(
+        node, cut(node, user, force, Message.of("fence.power-cycle", "power-cycle {node}", node)));
   }
 
-  private Map<String, Object> restore(NodeName node, NodePower.Off off)
+  private PowerResult restore(NodeName node, NodePower.Off off)
       throws IOException, InterruptedException {
     Thread.sleep(waits.offTime());
-    switchOn(node, off.switches(), node + " is off and could not be powered on again");
+    switchOn(
+        node,
+        off.switches(),
+        Message.of("fence.stays-off", "{node} is off and could not be powered on again", node));
     return answer(node, "on", off);
   }
 
   /** Tries one priority after the other, as fencing does. */
-  private NodePower.Off cut(NodeName node, UserId user, boolean force, String what)
+  private NodePower.Off cut(NodeName node, UserId user, boolean force, Message what)
       throws IOException, InterruptedException {
-    admit(node, what, force, ". Add --force to do it anyway");
-    List<String> failures = new ArrayList<>();
+    admit(node, what, force, Message.of("fence.use-force", "Add --force to do it anyway"));
+    List<Message> failures = new ArrayList<>();
     for (List<FenceSwitch> level : levels(control.files().fence(), node)) {
       try {
         requireVerified(node, level);
         return control.power().off(node, level, user.toString());
       } catch (IOException failed) {
-        failures.add(ErrorText.describe(failed));
+        failures.add(ErrorText.message(failed));
       }
     }
-    throw new IOException("cannot " + what + ": " + String.join("; ", failures));
+    throw new ExplainedIOException(
+        Message.of("fence.refused", "cannot {what}: {why}", what, Message.joined("; ", failures)));
   }
 
   private static List<List<FenceSwitch>> levels(FenceConfig config, NodeName node) {
@@ -204,41 +220,59 @@ public final class PowerCommands {
                 ? control.checker().check(node, known.device()).record()
                 : known;
         if (!now.check().verified()) {
-          throw new IOException(now.warning().orElseThrow());
+          throw new ExplainedIOException(now.warning().orElseThrow());
         }
       }
     }
   }
 
-  private void admit(NodeName node, String what, boolean force, String remedy) throws IOException {
+  private void admit(NodeName node, Message what, boolean force, Message remedy)
+      throws IOException {
     ClusterInfo info = quorate(what);
     if (info.node().equals(node)) {
       throw new Refused(
-          "cannot " + what + " from that node itself: run the command on another node");
+          Message.of(
+              "fence.own-node",
+              "cannot {what} from that node itself: run the command on another node",
+              what));
     }
-    List<String> objections = force ? List.of() : rules.objections(info, node);
+    List<Message> objections = force ? List.of() : rules.objections(info, node);
     if (!objections.isEmpty()) {
-      throw new Refused("cannot " + what + ": " + String.join("; ", objections) + remedy);
+      throw new Refused(
+          Message.of(
+              "fence.refused",
+              "cannot {what}: {why}",
+              what,
+              Message.joined("; ", objections).then(". ", remedy)));
     }
   }
 
-  private ClusterInfo quorate(String what) {
+  private ClusterInfo quorate(Message what) {
     return control
         .membership()
         .info()
         .filter(ClusterInfo::quorate)
         .orElseThrow(
-            () -> new Refused("cannot " + what + ": this node has no quorum; see 'pvecm status'"));
+            () ->
+                new Refused(
+                    Message.of(
+                        "fence.no-quorum",
+                        "cannot {what}: this node has no quorum; see 'pvecm status'",
+                        what)));
   }
 
-  public Map<String, Object> confirm(NodeName node, UserId user)
+  public FenceConfirmation confirm(NodeName node, UserId user)
       throws IOException, InterruptedException {
-    String what = "confirm that " + node + " is off";
+    Message what = Message.of("fence.confirm", "confirm that {node} is off", node);
     if (quorate(what).node(node).filter(one -> one.member() || one.online()).isPresent()) {
-      throw new Refused("cannot " + what + ": it is a cluster member, so it is running");
+      throw new Refused(
+          Message.of(
+              "fence.still-member",
+              "cannot {what}: it is a cluster member, so it is running",
+              what));
     }
     control.power().confirm(node, user.toString());
-    return Map.of("node", node.value(), "confirmed", 1);
+    return new FenceConfirmation(node, true);
   }
 
   /**
@@ -247,7 +281,7 @@ public final class PowerCommands {
    * @param watchdog test the watchdog even if the node has a fence device
    * @param device test the priority that this device belongs to
    */
-  public Map<String, Object> drill(
+  public PowerResult drill(
       NodeName node,
       UserId user,
       boolean watchdog,
@@ -255,13 +289,13 @@ public final class PowerCommands {
       WatchdogTrigger watchdogs)
       throws IOException, InterruptedException {
     try {
-      Map<String, Object> answer = fire(node, user, watchdog, device, watchdogs);
+      PowerResult answer = fire(node, user, watchdog, device, watchdogs);
       recordDrill(
           node,
           true,
-          answer.get("switches") instanceof List<?> used
-              ? used.stream().map(String::valueOf).collect(Collectors.joining(", "))
-              : String.valueOf(answer.get("watchdog")));
+          answer.switches() != null
+              ? String.join(", ", answer.switches())
+              : String.valueOf(answer.watchdog()));
       return answer;
     } catch (IOException failed) {
       recordDrill(node, false, ErrorText.describe(failed));
@@ -278,22 +312,25 @@ public final class PowerCommands {
     }
   }
 
-  private Map<String, Object> fire(
+  private PowerResult fire(
       NodeName node,
       UserId user,
       boolean watchdog,
       Optional<String> device,
       WatchdogTrigger watchdogs)
       throws IOException, InterruptedException {
-    String what = "drill " + node;
+    Message what = Message.of("fence.drill", "drill {node}", node);
 
     if (watchdog && device.isPresent()) {
-      throw Refused.parameter("device", "specify either 'device' or 'watchdog', not both");
+      throw Refused.parameter(
+          "device",
+          Message.of(
+              "fence.device-or-watchdog", "specify either 'device' or 'watchdog', not both"));
     }
     if (control.membership().isAbsent(node)) {
-      throw new Refused("cannot " + what + ": it is offline");
+      throw new Refused(Message.of("fence.offline", "cannot {what}: it is offline", what));
     }
-    admit(node, what, false, "");
+    admit(node, what, false, Message.EMPTY);
     FenceConfig config = control.files().fence();
     if (watchdog
         || (device.isEmpty() && config.of(node).isEmpty() && config.problems().isEmpty())) {
@@ -304,18 +341,25 @@ public final class PowerCommands {
             .filter(
                 all -> device.isEmpty() || all.stream().anyMatch(one -> isNamed(one, device.get())))
             .findFirst()
-            .orElseThrow(() -> Refused.parameter("device", "not a fence device of " + node));
+            .orElseThrow(
+                () ->
+                    Refused.parameter(
+                        "device",
+                        Message.of("fence.not-its-device", "not a fence device of {node}", node)));
     for (FenceSwitch one : level) {
       DeviceChecker.Outcome outcome = control.checker().check(node, one);
       if (outcome.answer().said() != AgentOutcome.ON) {
         throw new Refused(
-            "cannot %s: %s"
-                .formatted(what, outcome.record().warning().orElse(outcome.answer().detail())));
+            Message.of(
+                "fence.refused",
+                "cannot {what}: {why}",
+                what,
+                outcome.record().warning().orElse(Message.verbatim(outcome.answer().detail()))));
       }
     }
-    admit(node, what, false, ""); // slow devices leave time for a guest to start
+    admit(node, what, false, Message.EMPTY); // slow devices leave time for a guest to start
     if (!control.membership().isMember(node)) {
-      throw new Refused("cannot " + what + ": it went offline");
+      throw new Refused(Message.of("fence.went-offline", "cannot {what}: it went offline", what));
     }
     return restore(node, control.power().off(node, level, user.toString()));
   }
@@ -324,12 +368,15 @@ public final class PowerCommands {
     return one.deviceName().equals(name) || one.name().equals(name);
   }
 
-  private Map<String, Object> drillWatchdog(NodeName node, WatchdogTrigger watchdogs)
+  private PowerResult drillWatchdog(NodeName node, WatchdogTrigger watchdogs)
       throws IOException, InterruptedException {
     DrillRequests.Armed armed = watchdogs.trigger(node).orElse(null);
     if (armed == null) {
-      throw new IOException(
-          node + " did not report when its watchdog expires: watch 'pvecm status'");
+      throw new ExplainedIOException(
+          Message.of(
+              "fence.drill-unanswered",
+              "{node} did not report when its watchdog expires: watch 'pvecm status'",
+              node));
     }
     long beganNs = System.nanoTime();
     Duration within = Duration.ofMillis(armed.resetWithinMs());
@@ -337,40 +384,52 @@ public final class PowerCommands {
     Duration margin = waits.watchdogMargin();
     Duration limit = within.plus(detection.compareTo(margin) > 0 ? detection : margin);
     if (control.membership().staysMember(node, limit)) {
-      List<String> objections = rules.objections(quorate("drill " + node), node);
+      List<Message> objections =
+          rules.objections(quorate(Message.of("fence.drill", "drill {node}", node)), node);
       if (!objections.isEmpty()) {
-        throw new IOException(
-            ("%s was not reset, so the watchdog drill has no result. It may have been"
-                    + " cancelled because %s. See 'pvesh get /cluster/log'")
-                .formatted(node, String.join("; ", objections)));
+        throw new ExplainedIOException(
+            Message.of(
+                "fence.drill-cancelled",
+                "{node} was not reset, so the watchdog drill has no result. It may have been cancelled because {objections}. See 'pvesh get /cluster/log'",
+                node,
+                Message.joined("; ", objections)));
       }
-      throw new IOException(
-          "the watchdog %s did not reset %s within %d s: do not run HA guests there until another watchdog passes the drill"
-              .formatted(armed.watchdog(), node, limit.toSeconds()));
+      throw new ExplainedIOException(
+          Message.of(
+              "fence.drill-failed",
+              "the watchdog {watchdog} did not reset {node} within {seconds} s: do not run HA guests there until another watchdog passes the drill",
+              armed.watchdog(),
+              node,
+              limit.toSeconds()));
     }
     if (!control.membership().isAbsent(node)) {
-      throw new IOException("this node lost quorum, so the result of the drill is unknown");
+      throw new ExplainedIOException(
+          Message.of(
+              "fence.drill-unknown",
+              "this node lost quorum, so the result of the drill is unknown"));
     }
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("node", node.value());
-    answer.put("watchdog", armed.watchdog());
-    answer.put("timeout-seconds", seconds(within));
-    answer.put("left-seconds", seconds(Duration.ofNanos(System.nanoTime() - beganNs)));
-    return answer;
+    return new PowerResult(
+        node,
+        null,
+        null,
+        armed.watchdog(),
+        seconds(within),
+        null,
+        seconds(Duration.ofNanos(System.nanoTime() - beganNs)));
   }
 
-  private static Map<String, Object> answer(NodeName node, String power, NodePower.Off off) {
-    Map<String, Object> answer = answer(node, power, off.switches());
-    answer.put("off-seconds", seconds(off.proof()));
-    off.left().ifPresent(left -> answer.put("left-seconds", seconds(left)));
-    return answer;
+  private static PowerResult answer(NodeName node, String power, NodePower.Off off) {
+    return new PowerResult(
+        node,
+        power,
+        names(off.switches()),
+        null,
+        null,
+        seconds(off.proof()),
+        off.left().map(PowerCommands::seconds).orElse(null));
   }
 
-  private static Map<String, Object> answer(NodeName node, String power, List<FenceSwitch> used) {
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("node", node.value());
-    answer.put("power", power);
-    answer.put("switches", used.stream().map(FenceSwitch::name).toList());
-    return answer;
+  private static List<String> names(List<FenceSwitch> used) {
+    return used.stream().map(FenceSwitch::name).toList();
   }
 }

@@ -18,7 +18,9 @@ import org.quorate.corosync.conf.Votes;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Flag;
@@ -50,15 +52,15 @@ final class PowerOffRules {
   }
 
   /** One sentence for each objection. */
-  List<String> objections(ClusterInfo info, NodeName node) throws IOException {
-    List<String> objections = new ArrayList<>(guests(info, node));
+  List<Message> objections(ClusterInfo info, NodeName node) throws IOException {
+    List<Message> objections = new ArrayList<>(guests(info, node));
     if (losesQuorum(info, node)) {
-      objections.add("the cluster would lose quorum");
+      objections.add(Message.of("fence.quorum-at-risk", "the cluster would lose quorum"));
     }
     return objections;
   }
 
-  private List<String> guests(ClusterInfo info, NodeName node) throws IOException {
+  private List<Message> guests(ClusterInfo info, NodeName node) throws IOException {
     boolean online = info.node(node).filter(one -> one.member() && one.online()).isPresent();
     boolean reports = online && cluster.current(node, PublishedStatus.GUESTS).isPresent();
     boolean containers = PublishedStatus.current(cluster).reports(node, GuestType.CONTAINER);
@@ -90,19 +92,22 @@ final class PowerOffRules {
       }
     }
     unknown.removeAll(running);
-    List<String> objections = new ArrayList<>();
+    List<Message> objections = new ArrayList<>();
     if (!running.isEmpty()) {
-      objections.add("guests are running on it (" + names(running) + "): migrate or stop them");
+      objections.add(
+          Message.of(
+              "fence.guests-running",
+              "guests are running on it ({guests}): migrate or stop them",
+              Wording.some(running, NAMED_MAX)));
     }
     if (!unknown.isEmpty()) {
-      objections.add("the state of its guests is unknown (" + names(unknown) + ")");
+      objections.add(
+          Message.of(
+              "fence.guests-unknown",
+              "the state of its guests is unknown ({guests})",
+              Wording.some(unknown, NAMED_MAX)));
     }
     return objections;
-  }
-
-  private static String names(Set<String> vmids) {
-    return vmids.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-        + (vmids.size() > NAMED_MAX ? " and " + (vmids.size() - NAMED_MAX) + " more" : "");
   }
 
   private boolean losesQuorum(ClusterInfo info, NodeName node) throws IOException {

@@ -46,7 +46,8 @@ public final class AdmissionControl {
   /** Limits the computation to one part in this many of a CPU's time. */
   private static final int SHARE = 20;
 
-  private static final String WITHOUT_QUORUM = "unknown without quorum";
+  private static final Message WITHOUT_QUORUM =
+      Message.of("capacity.without-quorum", "unknown without quorum");
 
   private record Known(Capacity capacity, long atNs, long tookNs) {
     boolean isOld(long nowNs) {
@@ -104,11 +105,14 @@ public final class AdmissionControl {
     return Optional.ofNullable(known);
   }
 
-  private String age(Known answer) {
+  private Message age(Known answer) {
     long nowNs = nanos.getAsLong();
     return answer.isOld(nowNs)
-        ? " (as of " + Duration.ofNanos(nowNs - answer.atNs()).toSeconds() + " s ago)"
-        : "";
+        ? Message.of(
+            "capacity.age",
+            "(as of {seconds} s ago)",
+            Duration.ofNanos(nowNs - answer.atNs()).toSeconds())
+        : Message.EMPTY;
   }
 
   private synchronized void findOut() {
@@ -145,7 +149,7 @@ public final class AdmissionControl {
    *     refused
    */
   public void admit(ServiceId sid, Importance importance) {
-    Optional<String> objection;
+    Optional<Message> objection;
     FailoverTarget promise;
     try {
       promise = files.promise();
@@ -182,33 +186,33 @@ public final class AdmissionControl {
         promise.nodes(),
         promise.refuse() ? "refuse" : "warn",
         promise.isKeptBy(capacity),
-        Message.verbatim(cluster.info().quorate() ? sentence(capacity, promise) : WITHOUT_QUORUM),
+        cluster.info().quorate() ? sentence(capacity, promise) : WITHOUT_QUORUM,
         broken == null ? null : ForecastData.of(broken));
   }
 
   /** The capacity for display, followed by the configured requirement and whether it is met. */
-  static String sentence(Capacity capacity, FailoverTarget promise) {
-    String promised =
+  static Message sentence(Capacity capacity, FailoverTarget promise) {
+    Message promised =
         promise.nodes() == 0
-            ? ""
+            ? Message.EMPTY
             : promise.isKeptBy(capacity)
-                ? " (promised: " + promise.nodes() + ")"
-                : " (required: " + promise.nodes() + ", not met)";
-    return capacity.sentence() + promised;
+                ? Message.of("capacity.kept", "(promised: {count})", promise.nodes())
+                : Message.of("capacity.not-met", "(required: {count}, not met)", promise.nodes());
+    return capacity.sentence().then(" ", promised);
   }
 
   /** The capacity for a status list, which must not block. */
-  public String status() throws InterruptedException {
+  public Message status() throws InterruptedException {
     if (!cluster.info().quorate()) {
       return WITHOUT_QUORUM;
     }
     try {
       FailoverTarget promise = files.promise();
       return capacity()
-          .map(answer -> sentence(answer.capacity(), promise) + age(answer))
-          .orElse("being computed");
+          .map(answer -> sentence(answer.capacity(), promise).then(" ", age(answer)))
+          .orElse(Message.of("capacity.computing", "being computed"));
     } catch (IOException | InvalidInput unknown) {
-      return "unknown: " + ErrorText.describe(unknown);
+      return Message.of("capacity.unknown", "unknown: {cause}", ErrorText.message(unknown));
     }
   }
 }

@@ -42,15 +42,16 @@ public final class Evacuation {
      *
      * @param config the text of its configuration
      */
-    List<String> of(ServiceId sid, String config, NodeName target) throws IOException;
+    List<Message> of(ServiceId sid, String config, NodeName target) throws IOException;
 
     /** As {@link #of}, for a guest that is stopped when it moves: its devices do not matter. */
-    default List<String> offline(ServiceId sid, String config, NodeName target) throws IOException {
+    default List<Message> offline(ServiceId sid, String config, NodeName target)
+        throws IOException {
       return List.of();
     }
 
     /** Why the target's QEMU cannot take a VM as it runs on its node. */
-    default Optional<String> machineType(ServiceId sid, NodeName home, NodeName target) {
+    default Optional<Message> machineType(ServiceId sid, NodeName home, NodeName target) {
       return Optional.empty();
     }
   }
@@ -62,10 +63,10 @@ public final class Evacuation {
    * @param stays it does not leave automatically
    * @param managed it is under HA management
    */
-  public record Guest(ServiceId sid, String why, boolean stays, boolean managed) {
+  public record Guest(ServiceId sid, Message why, boolean stays, boolean managed) {
     /** The guest and its reason, as a list item. */
-    String phrase() {
-      return sid.name() + (why.startsWith("is ") ? " " : ": ") + why;
+    Message phrase() {
+      return Message.verbatim(sid.name()).then(why.text().startsWith("is ") ? " " : ": ", why);
     }
 
     public RemainingGuest data() {
@@ -74,7 +75,7 @@ public final class Evacuation {
   }
 
   /** A {@link Guest} in an answer. */
-  public record RemainingGuest(ServiceId sid, String reason, boolean stays) {}
+  public record RemainingGuest(ServiceId sid, Message reason, boolean stays) {}
 
   public Evacuation(HaFiles files, ClusterView cluster, Obstacles obstacles) {
     this.files = files;
@@ -108,7 +109,7 @@ public final class Evacuation {
    *
    * @param live whether a running VM keeps running
    */
-  public List<String> migrationObstacles(ServiceId sid, NodeName target, boolean live)
+  public List<Message> migrationObstacles(ServiceId sid, NodeName target, boolean live)
       throws IOException {
     NodeName home = files.homes().get(sid);
     if (home == null || home.equals(target)) {
@@ -122,10 +123,9 @@ public final class Evacuation {
       if (running) {
         return obstacles(situation, sid, text, home, target);
       }
-      Optional<String> tie =
+      Optional<Message> tie =
           Optional.ofNullable(situation.placement().starts().ties().get(sid))
-              .flatMap(ties -> ties.barrier(target))
-              .map(Message::text);
+              .flatMap(ties -> ties.barrier(target));
       return tie.isPresent() ? List.of(tie.get()) : obstacles.of(sid, text, target);
     }
     if (running && live) {
@@ -138,19 +138,19 @@ public final class Evacuation {
   }
 
   /** A container is restarted on the target, so it must also be able to start there. */
-  private List<String> obstacles(
+  private List<Message> obstacles(
       Situation situation, ServiceId sid, String text, NodeName home, NodeName target)
       throws IOException {
-    Optional<String> refusal =
+    Optional<Message> refusal =
         GuestType.CONTAINER.matches(sid)
-            ? situation.placement().starts().refusal(sid, target).map(Message::text)
+            ? situation.placement().starts().refusal(sid, target)
             : Optional.empty();
     return refusal.isPresent() ? List.of(refusal.get()) : whileRunning(sid, text, home, target);
   }
 
-  private List<String> whileRunning(ServiceId sid, String text, NodeName home, NodeName target)
+  private List<Message> whileRunning(ServiceId sid, String text, NodeName home, NodeName target)
       throws IOException {
-    List<String> found = new ArrayList<>(obstacles.of(sid, text, target));
+    List<Message> found = new ArrayList<>(obstacles.of(sid, text, target));
     obstacles.machineType(sid, home, target).ifPresent(found::add);
     return found;
   }
@@ -168,13 +168,14 @@ public final class Evacuation {
       @Nullable ServiceRecord record)
       throws IOException {
     if (config == null || config.requested() == RequestedState.IGNORED) {
-      return new Guest(sid, "is not managed by HA", true, false);
+      return new Guest(
+          sid, Message.of("maintenance.not-managed", "is not managed by HA"), true, false);
     }
     if (record != null && record.state() == ServiceState.ERROR) {
-      return new Guest(sid, "is in state error", true, true);
+      return new Guest(sid, Message.of("maintenance.in-error", "is in state error"), true, true);
     }
     if (config.requested() != RequestedState.STARTED) {
-      return new Guest(sid, "is being stopped", false, true);
+      return new Guest(sid, Message.of("maintenance.stopping", "is being stopped"), false, true);
     }
     String lock = GuestText.lock(text);
     if (!lock.isEmpty() && !lock.equals("migrate")) {
@@ -182,41 +183,54 @@ public final class Evacuation {
           new LiveCluster(cluster).state(sid, node).flatMap(GuestState::lockTask);
       if (task.isPresent()) {
         return new Guest(
-            sid, "is locked (%s) by the task '%s'".formatted(lock, task.get()), true, true);
+            sid,
+            Message.of(
+                "maintenance.locked-by-task",
+                "is locked ({lock}) by the task '{task}'",
+                lock,
+                task.get()),
+            true,
+            true);
       }
       return new Guest(
           sid,
-          "is locked (%s): run '%s unlock' if no task is using it"
-              .formatted(lock, GuestType.CONTAINER.matches(sid) ? "pct" : "qm"),
+          Message.of(
+              "maintenance.locked",
+              "is locked ({lock}): run '{program} unlock' if no task is using it",
+              lock,
+              GuestType.CONTAINER.matches(sid) ? "pct" : "qm"),
           true,
           true);
     }
-    String why = held(emptying, node, sid, text);
+    Message why = held(emptying, node, sid, text);
     return why.isEmpty()
-        ? new Guest(sid, "is about to migrate", false, true)
+        ? new Guest(sid, Message.of("maintenance.migrates", "is about to migrate"), false, true)
         : new Guest(sid, why, true, true);
   }
 
   /** What prevents its migration to every other node; empty if some node can take it. */
-  private String held(Situation situation, NodeName node, ServiceId sid, String text)
+  private Message held(Situation situation, NodeName node, ServiceId sid, String text)
       throws IOException {
     SortedSet<NodeName> others = new TreeSet<>(situation.online());
     others.removeIf(other -> situation.status().node(other) == NodeState.MAINTENANCE);
     others.remove(node);
     if (others.isEmpty()) {
-      return "no other node is available";
+      return Message.of("maintenance.no-other-node", "no other node is available");
     }
-    String first = "";
+    Message first = Message.EMPTY;
     for (NodeName other : others) {
-      Optional<String> error = situation.placement().replicas().migrationError(sid, other);
-      List<String> found =
+      Optional<Message> error = situation.placement().replicas().migrationError(sid, other);
+      List<Message> found =
           error.isPresent() ? List.of(error.get()) : obstacles(situation, sid, text, node, other);
       if (found.isEmpty()) {
         return NodeText.mayMove(situation, sid)
-            ? ""
-            : "no other node is eligible, see 'ha-manager why " + sid + "'";
+            ? Message.EMPTY
+            : Message.of(
+                "maintenance.no-eligible-node",
+                "no other node is eligible, see 'ha-manager why {sid}'",
+                sid);
       }
-      first = first.isEmpty() ? String.join(", ", found) : first;
+      first = first.isEmpty() ? Message.joined(", ", found) : first;
     }
     return first;
   }
@@ -243,17 +257,20 @@ public final class Evacuation {
    * The progress as shown by {@code ha-manager status}: the node is in maintenance once no HA
    * service runs on it.
    */
-  public static String words(List<Guest> left) {
-    String state =
-        left.stream().anyMatch(Guest::managed) ? "entering maintenance" : "maintenance mode";
+  public static Message words(List<Guest> left) {
+    Message state =
+        left.stream().anyMatch(Guest::managed)
+            ? Message.of("maintenance.entering", "entering maintenance")
+            : Message.of("maintenance.active", "maintenance mode");
     if (left.isEmpty()) {
       return state;
     }
-    List<String> staying = left.stream().filter(Guest::stays).map(Guest::phrase).toList();
-    return state
-        + ", "
-        + left.size()
-        + (left.size() == 1 ? " guest left" : " guests left")
-        + (staying.isEmpty() ? "" : ": " + String.join(", ", staying));
+    List<Message> staying = left.stream().filter(Guest::stays).map(Guest::phrase).toList();
+    return Message.of(
+            "maintenance.guests-left",
+            "{state}, {count} {count|guest|guests} left",
+            state,
+            left.size())
+        .then(": ", Message.joined(", ", staying));
   }
 }

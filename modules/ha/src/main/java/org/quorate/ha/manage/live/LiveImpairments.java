@@ -30,6 +30,7 @@ import org.quorate.ha.scheduling.SchedulerSettings;
 import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -41,10 +42,10 @@ public final class LiveImpairments {
    * @param barred the guest would lose a storage or its network there
    * @param avoided HA would choose the node only if no other will do
    */
-  public record Objection(String text, boolean barred, boolean avoided) {
+  public record Objection(Message text, boolean barred, boolean avoided) {
     /** For a migration that an administrator has asked for. */
-    public String warning() {
-      return text + ": see 'ha-manager impairments'";
+    public Message warning() {
+      return Message.of("impairment.warning", "{fault}: see 'ha-manager impairments'", text);
     }
   }
 
@@ -118,22 +119,30 @@ public final class LiveImpairments {
         .map(
             one ->
                 new Objection(
-                    "node " + target + " " + (one.isActive() ? one.fault() : one.phrase()),
+                    Message.of(
+                        "impairment.of-node",
+                        "node {node} {fault}",
+                        target,
+                        one.isActive() ? one.faultMessage() : one.phrase()),
                     loss.isPresent(),
                     avoided));
   }
 
   /** Why settings have no effect, or not on all nodes. */
-  public List<String> limits() throws IOException {
-    List<String> notes = new ArrayList<>();
+  public List<Message> limits() throws IOException {
+    List<Message> notes = new ArrayList<>();
     if (files.isBesideProxmoxVe()) {
       notes.add(
-          "beside Proxmox VE, the nodes report no impairments, so only the quarantine has an effect");
+          Message.of(
+              "impairment.beside-proxmox-ve",
+              "beside Proxmox VE, the nodes report no impairments, so only the quarantine has an effect"));
     }
     if (impairments.settings().action(ImpairmentKind.PRESSURE) != ImpairmentAction.REPORT
         && !rebalances()) {
       notes.add(
-          "'pressure=migrate' has no effect without automatic rebalancing: set 'ha-auto-rebalance=1' and 'ha=static' or 'ha=dynamic' in the datacenter option 'crs'");
+          Message.of(
+              "impairment.needs-rebalancing",
+              "'pressure=migrate' has no effect without automatic rebalancing: set 'ha-auto-rebalance=1' and 'ha=static' or 'ha=dynamic' in the datacenter option 'crs'"));
     }
     ImpairmentText.olderMaster(impairments, status).ifPresent(notes::add);
     new TreeMap<>(impairments.reports())
@@ -141,8 +150,10 @@ public final class LiveImpairments {
             (node, report) -> {
               if (report.storagesOnly()) {
                 notes.add(
-                    "node %s runs Quorate 0.3.0 or older, which ignores these settings"
-                        .formatted(node));
+                    Message.of(
+                        "impairment.older-node",
+                        "node {node} runs Quorate 0.3.0 or older, which ignores these settings",
+                        node));
               }
             });
     return notes;

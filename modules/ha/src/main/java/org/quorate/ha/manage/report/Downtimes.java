@@ -69,7 +69,7 @@ public final class Downtimes {
     // A node knows its own guests even without Corosync.
     if (hold.isPresent()
         && (node.equals(cluster.info().node()) || live.online(node).orElse(false))) {
-      return Optional.of(new Downtime(Downtime.HELD, "is " + hold.get()));
+      return Optional.of(new Downtime(Downtime.HELD, Downtime.is(hold.get())));
     }
     Downtime.Observed observed =
         new Downtime.Observed(

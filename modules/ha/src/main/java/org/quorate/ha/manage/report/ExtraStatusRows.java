@@ -9,6 +9,7 @@ import org.quorate.ha.manage.report.HaStatusRow.HaLine;
 import org.quorate.ha.manage.report.HaStatusRow.HaOrderRow;
 import org.quorate.ha.manage.report.HaStatusRow.HaProbeRow;
 import org.quorate.ha.order.StartWait;
+import org.quorate.ha.probe.ProbeReasons;
 import org.quorate.ha.probe.PublishedHealth;
 import org.quorate.ha.readiness.ProbeUrls;
 import org.quorate.ha.status.ManagerStatus;
@@ -43,7 +44,7 @@ final class ExtraStatusRows {
     ServiceId sid = wait.service();
     String text = "%s (%s, waits for %s)".formatted(sid, node, wait.sentence(now.toEpochMilli()));
     return new HaOrderRow(
-        new HaLine("order", "order:" + sid, node, text),
+        HaLine.plain("order", "order:" + sid, node, text),
         sid,
         wait.rule(),
         List.copyOf(wait.after()),
@@ -62,7 +63,7 @@ final class ExtraStatusRows {
   private HaStatusRow probe(NodeName node, PublishedHealth guest) {
     String text = "%s (%s, %s)".formatted(guest.sid(), node, guest.sentence(now.getEpochSecond()));
     return new HaProbeRow(
-        new HaLine("probe", "probe:" + guest.sid(), node, text),
+        HaLine.plain("probe", "probe:" + guest.sid(), node, text),
         guest.sid(),
         guest.state(),
         guest.isHealthy(),
@@ -70,7 +71,7 @@ final class ExtraStatusRows {
         ProbeUrls.maskedSentence(guest.check()),
         guest.sinceSeconds(),
         guest.dueSeconds(),
-        guest.reason().isEmpty() ? null : guest.reason(),
+        guest.reason().isEmpty() ? null : ProbeReasons.parse(guest.reason()),
         guest.failed().map(PublishedHealth.Failure::wallSeconds),
         guest.failed().map(PublishedHealth.Failure::why));
   }

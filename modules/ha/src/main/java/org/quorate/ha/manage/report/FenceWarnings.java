@@ -8,6 +8,8 @@ import org.quorate.ha.files.FenceStates;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.manage.report.HaStatusRow.HaFenceDeviceRow;
 import org.quorate.ha.manage.report.HaStatusRow.HaLine;
+import org.quorate.ha.text.Wording;
+import org.quorate.model.Message;
 
 /** The rows of the HA status about fence devices. */
 final class FenceWarnings {
@@ -23,18 +25,21 @@ final class FenceWarnings {
         .toList();
   }
 
-  private static Optional<String> warning(FenceStates.Checked one, ClusterInfo cluster) {
+  private static Optional<Message> warning(FenceStates.Checked one, ClusterInfo cluster) {
     return cluster.node(one.node()).isPresent()
         ? one.warning()
         : Optional.of(
-            "fence device '%s' is connected to '%s', which is not in this cluster: correct ha/fence.cfg, or a node may be fenced with one power supply still on"
-                .formatted(one.device().name(), one.node()));
+            Message.of(
+                "fence.foreign-node",
+                "fence device '{device}' is connected to '{node}', which is not in this cluster: correct ha/fence.cfg, or a node may be fenced with one power supply still on",
+                one.device().name(),
+                one.node()));
   }
 
-  private static HaStatusRow statusRow(FenceStates.Checked one, String warning) {
+  private static HaStatusRow statusRow(FenceStates.Checked one, Message warning) {
     String id = "fence-device:" + one.node() + ":" + one.device().name();
     return new HaFenceDeviceRow(
-        new HaLine("fence-device", id, one.node(), one.node() + " (" + warning + ")"),
+        new HaLine("fence-device", id, one.node(), Wording.remark(one.node(), warning)),
         one.check().state().label(),
         warning);
   }

@@ -31,6 +31,7 @@ import org.quorate.ha.manage.report.ImpairmentOverview.GuestEntry;
 import org.quorate.ha.manage.report.ImpairmentOverview.NodeEntry;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.text.Wording;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -90,7 +91,7 @@ public final class HaImpairments {
                 "impairment",
                 id,
                 new NodeName(node.node()),
-                "%s (%s; %s)".formatted(node.node(), one.text(), one.effect())));
+                Wording.remark(node.node(), one.text().then("; ", one.effect()))));
       }
     }
     return rows;
@@ -123,7 +124,7 @@ public final class HaImpairments {
           "unknown",
           0,
           faults,
-          List.of("no report is current: see 'pvecm status'"),
+          List.of(Message.of("impairment.outdated", "no report is current: see 'pvecm status'")),
           List.of());
     }
     if (!members.online(node).orElse(false)) {
@@ -146,18 +147,24 @@ public final class HaImpairments {
     return known.stream().anyMatch(Impairment::isActive) ? "impaired" : "recovering";
   }
 
-  private List<String> notes(@Nullable ImpairmentReport report) {
+  private List<Message> notes(@Nullable ImpairmentReport report) {
     if (report == null) {
       return files.isBesideProxmoxVe()
           ? List.of()
-          : List.of("the node reports nothing: run 'systemctl status quorate-ha' there");
+          : List.of(
+              Message.of(
+                  "impairment.no-report",
+                  "the node reports nothing: run 'systemctl status quorate-ha' there"));
     }
-    List<String> notes = new ArrayList<>(report.notes().stream().map(SensorNote::line).toList());
+    List<Message> notes = new ArrayList<>(report.notes().stream().map(SensorNote::line).toList());
     if (report.storagesOnly()) {
-      notes.add("the node runs Quorate 0.3.0 or older, which reports only unreachable storages");
+      notes.add(
+          Message.of(
+              "impairment.storages-only",
+              "the node runs Quorate 0.3.0 or older, which reports only unreachable storages"));
     }
     if (report.reloading()) {
-      notes.add(EvacuationVerdict.Reason.RELOADING.text());
+      notes.add(EvacuationVerdict.Reason.RELOADING.message());
     }
     return notes;
   }
@@ -197,22 +204,24 @@ public final class HaImpairments {
   private static GuestEntry guest(ServiceId sid, Plan plan) {
     ServiceRecord record = plan.situation().status().services().get(sid);
     if (record == null) {
-      return new GuestEntry(sid.toString(), "it stays, because HA does not manage it", "");
+      return new GuestEntry(
+          sid.toString(),
+          Message.of("evacuation.not-managed", "it stays, because HA does not manage it"),
+          Message.EMPTY);
     }
     EvacuationVerdict verdict = plan.verdicts().get(sid);
     if (verdict == null) {
       return new GuestEntry(
           sid.toString(),
           record.target() == null
-              ? "it is in HA state '%s'".formatted(record.state().text())
-              : "it is being moved to " + record.target(),
-          "");
+              ? Message.of(
+                  "evacuation.in-state", "it is in HA state '{state}'", record.state().text())
+              : Message.of("evacuation.moving", "it is being moved to {target}", record.target()),
+          Message.EMPTY);
     }
     EvacuationText text = new EvacuationText(plan.situation(), sid, record);
     return new GuestEntry(
-        sid.toString(),
-        text.outcome(verdict).text(),
-        text.remedy(verdict).map(Message::text).orElse(""));
+        sid.toString(), text.outcome(verdict), text.remedy(verdict).orElse(Message.EMPTY));
   }
 
   private Plan plan() throws IOException {

@@ -43,6 +43,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.watch.Heartbeat;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
@@ -99,7 +100,7 @@ public final class HaInsights {
     return PlacementReport.of(explanation, FailoverLimits.reason(situation, sid));
   }
 
-  private static List<String> obstacles(Evacuation evacuation, ServiceId sid, NodeName target) {
+  private static List<Message> obstacles(Evacuation evacuation, ServiceId sid, NodeName target) {
     try {
       return evacuation.migrationObstacles(sid, target, true);
     } catch (IOException unreadable) {
@@ -194,7 +195,7 @@ public final class HaInsights {
     try {
       named = lose.stream().map(Components.of(infrastructure)::named).distinct().toList();
     } catch (InvalidInput bad) {
-      throw Refused.parameter("lose", ErrorText.describe(bad));
+      throw Refused.parameter("lose", ErrorText.message(bad));
     }
     Situation situation = situation();
     if (!named.stream().allMatch(Component::isNodes)) {

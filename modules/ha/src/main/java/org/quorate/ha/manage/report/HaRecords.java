@@ -39,12 +39,12 @@ public final class HaRecords {
   }
 
   /** The ledgers of the nodes that are or were lost. */
-  public static List<Object> ledgers(HaFiles files, ClusterInfo cluster) throws IOException {
-    List<Object> rows = new ArrayList<>();
+  public static List<LedgerRow> ledgers(HaFiles files, ClusterInfo cluster) throws IOException {
+    List<LedgerRow> rows = new ArrayList<>();
     for (ClusterNode node : cluster.nodes()) {
       LedgerFile file = files.ledger(node.name());
       if (!file.open().isEmpty() || !file.history().isEmpty()) {
-        rows.add(ledger(file, node.member()));
+        rows.add(LedgerRow.of(file, node.member()));
       }
     }
     return rows;
@@ -61,40 +61,5 @@ public final class HaRecords {
   /** Uses the file's own text, so that no field can be omitted. */
   private static Map<String, Object> data(String text) {
     return JsonMapper.shared().readValue(text, new TypeReference<>() {});
-  }
-
-  private static Map<String, Object> ledger(LedgerFile file, boolean member) {
-    Map<String, Object> data = new LinkedHashMap<>();
-    data.put("node", file.node().value());
-    data.put("member", member ? 1 : 0);
-    data.put("evidence", entries(file.open()));
-    LedgerFile.Proven proven = file.proven();
-    if (proven != null) {
-      data.put(
-          "proven",
-          Map.of(
-              "proof", proven.proof(),
-              "at_ms", proven.wallMs(),
-              "since_loss_ms", proven.sinceLossMs(),
-              "by", proven.by()));
-    }
-    List<Object> history = new ArrayList<>();
-    file.history().forEach(loss -> history.add(entries(loss)));
-    data.put("history", history);
-    return data;
-  }
-
-  private static List<Object> entries(List<LedgerFile.Entry> entries) {
-    List<Object> rows = new ArrayList<>();
-    for (LedgerFile.Entry entry : entries) {
-      Map<String, Object> row = new LinkedHashMap<>();
-      row.put("kind", entry.kind());
-      row.put("at_ms", entry.wallMs());
-      row.put("since_loss_ms", entry.sinceLossMs());
-      row.put("by", entry.by());
-      row.put("detail", entry.detail());
-      rows.add(row);
-    }
-    return rows;
   }
 }

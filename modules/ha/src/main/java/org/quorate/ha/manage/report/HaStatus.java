@@ -47,6 +47,7 @@ import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.watch.Heartbeat;
 import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
@@ -64,8 +65,10 @@ public final class HaStatus {
   /** The state of a manager whose node has left the cluster since its last, recent status. */
   private static final String OFFLINE = "offline";
 
-  static final String OUTDATED =
-      "this node is not in sync with the others, so what it shows may be outdated: see 'pvecm status'";
+  static final Message OUTDATED =
+      Message.of(
+          "ha-status.outdated",
+          "this node is not in sync with the others, so what it shows may be outdated: see 'pvecm status'");
 
   private static final String STALE = "old timestamp - dead?";
 
@@ -153,10 +156,10 @@ public final class HaStatus {
   private HaStatusRow notice(FileNotice notice) {
     String id = "notice:" + notice.file() + ":" + notice.line();
     return new HaNoticeRow(
-        new HaLine("notice", id, cluster.node(), notice.toString()),
+        new HaLine("notice", id, cluster.node(), notice.located()),
         notice.file(),
         notice.line(),
-        notice.reason());
+        notice.message());
   }
 
   private Map<NodeName, LrmStatus> lrms() throws IOException {
@@ -178,7 +181,9 @@ public final class HaStatus {
             "quorum",
             "quorum",
             cluster.node(),
-            cluster.quorate() ? "OK" : "No quorum on this node!"),
+            cluster.quorate()
+                ? Message.verbatim("OK")
+                : Message.of("ha-status.no-quorum", "No quorum on this node!")),
         cluster.quorate());
   }
 
@@ -186,7 +191,7 @@ public final class HaStatus {
     long seen = seen(Heartbeat.MANAGER, master, status.timestampSeconds());
     String state = isIdle(status) ? "idle" : age(seen).orElse(hasLeft(master) ? OFFLINE : "active");
     return new HaDaemonRow(
-        new HaLine("master", "master", master, master + " (" + state + ", " + time(seen) + ")"),
+        new HaLine("master", "master", master, daemon(master, stateText(state), seen)),
         seen,
         daemonState(state),
         null);
@@ -198,6 +203,23 @@ public final class HaStatus {
       case STALE -> "unresponsive";
       case DRIFT -> "time-drift";
       default -> shown;
+    };
+  }
+
+  private Message daemon(NodeName node, Message state, long seen) {
+    return Message.of("ha-status.daemon", "{node} ({state}, {time})", node, state, time(seen));
+  }
+
+  private static Message stateText(String shown) {
+    return switch (shown) {
+      case STALE -> Message.of("ha-status.unresponsive", "old timestamp - dead?");
+      case DRIFT -> Message.of("ha-status.time-drift", "detected time drift!");
+      case OFFLINE -> Message.of("ha-status.offline", "offline");
+      case "active" -> Message.of("ha-status.active", "active");
+      case "idle" -> Message.of("ha-status.idle", "idle");
+      case "wait_for_agent_lock" -> Message.of("ha-status.awaits-lock", "wait_for_agent_lock");
+      case "lost_agent_lock" -> Message.of("ha-status.lost-lock", "lost_agent_lock");
+      default -> Message.verbatim(shown);
     };
   }
 
@@ -220,13 +242,26 @@ public final class HaStatus {
     Disarm disarm = status.disarm();
     boolean standby = master == null || isIdle(status);
     String state = disarm != null ? disarm.phase().text() : standby ? "standby" : "armed";
-    String text =
+    Message text =
         switch (state) {
           case "armed" ->
-              hasFenceDevice() ? "armed (watchdog and fence devices)" : "armed (watchdog)";
+              hasFenceDevice()
+                  ? Message.of("ha-status.armed-with-devices", "armed (watchdog and fence devices)")
+                  : Message.of("ha-status.armed", "armed (watchdog)");
           case "standby" ->
-              master == null ? "standby (no master)" : "standby (no guest is under HA)";
-          default -> state + " (resources: " + Objects.requireNonNull(disarm).mode().text() + ")";
+              master == null
+                  ? Message.of("ha-status.no-master", "standby (no master)")
+                  : Message.of("ha-status.no-resources", "standby (no guest is under HA)");
+          case "disarming" ->
+              Message.of(
+                  "ha-status.disarming",
+                  "disarming (resources: {mode})",
+                  Objects.requireNonNull(disarm).mode().text());
+          default ->
+              Message.of(
+                  "ha-status.disarmed",
+                  "disarmed (resources: {mode})",
+                  Objects.requireNonNull(disarm).mode().text());
         };
     return new HaArmingRow(
         new HaLine("fencing", "fencing", cluster.node(), text),
@@ -238,18 +273,26 @@ public final class HaStatus {
   private HaStatusRow lrm(NodeName node, @Nullable LrmStatus lrm, ManagerStatus status)
       throws IOException {
     if (lrm == null) {
-      return new HaLine("lrm", "lrm:" + node, node, node + " (unable to read lrm status)");
+      return new HaLine(
+          "lrm",
+          "lrm:" + node,
+          node,
+          Message.of("ha-status.lrm-unreadable", "{node} (unable to read lrm status)", node));
     }
     long seen = seen(Heartbeat.AGENT, node, lrm.timestampSeconds());
     boolean emptied =
         lrm.mode() == LrmMode.MAINTENANCE || status.maintenanceRequests().contains(node);
     List<Evacuation.Guest> left = emptied ? evacuation.left(node) : List.of();
-    String state =
-        age(seen).orElseGet(() -> emptied ? Evacuation.words(left) : word(node, lrm, status));
+    String state = age(seen).orElseGet(() -> word(node, lrm, status));
+    boolean inMaintenance = emptied && age(seen).isEmpty();
     return new HaDaemonRow(
-        new HaLine("lrm", "lrm:" + node, node, node + " (" + state + ", " + time(seen) + ")"),
+        new HaLine(
+            "lrm",
+            "lrm:" + node,
+            node,
+            daemon(node, inMaintenance ? Evacuation.words(left) : stateText(state), seen)),
         seen,
-        emptied && age(seen).isEmpty() ? "maintenance" : daemonState(state),
+        inMaintenance ? "maintenance" : daemonState(state),
         emptied ? left.stream().map(Evacuation.Guest::data).toList() : null);
   }
 
@@ -265,7 +308,7 @@ public final class HaStatus {
                     "watchdog",
                     "watchdog:" + node.name(),
                     node.name(),
-                    node.name() + " (" + text + ")"));
+                    WatchdogState.line(node.name(), text)));
   }
 
   private String word(NodeName node, LrmStatus lrm, ManagerStatus status) {
@@ -328,7 +371,7 @@ public final class HaStatus {
   /** A separate row, so that the service's row keeps its format. */
   private static HaStatusRow down(ServiceId sid, NodeName node, Downtime downtime) {
     return new HaDownRow(
-        new HaLine("down", "down:" + sid, node, sid + " (" + node + ", " + downtime.why() + ")"),
+        HaLine.plain("down", "down:" + sid, node, sid + " (" + node + ", " + downtime.why() + ")"),
         sid,
         downtime.state(),
         downtime.why());
@@ -369,7 +412,7 @@ public final class HaStatus {
     String text =
         "%s (%s, %s%s)".formatted(sid, node, state, lack.map(kind -> ", no " + kind).orElse(""));
     return new HaServiceRow(
-        new HaLine("service", "service:" + sid, node, text),
+        HaLine.plain("service", "service:" + sid, node, text),
         sid,
         state,
         record == null ? null : record.state().text(),
@@ -435,7 +478,7 @@ public final class HaStatus {
             ? "not proven off"
             : held ? "its HA guests are proven held" : "proven off by " + proven.proof();
     return Optional.of(
-        new HaLine(
+        HaLine.plain(
             "ledger",
             "ledger:" + node,
             node,

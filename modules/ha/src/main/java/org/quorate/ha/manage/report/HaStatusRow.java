@@ -7,13 +7,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.status.ServiceConfig;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
 /** A row of {@code ha-manager status}. Times are in seconds since 1970. */
 public sealed interface HaStatusRow {
   /** What all rows have, and all that some have; {@code type} tells which row it is. */
-  record HaLine(String type, String id, NodeName node, String status) implements HaStatusRow {}
+  record HaLine(String type, String id, NodeName node, Message status) implements HaStatusRow {
+    /** A line that only commands print: the console shows the other components of its row. */
+    static HaLine plain(String type, String id, NodeName node, String status) {
+      return new HaLine(type, id, node, Message.verbatim(status));
+    }
+  }
 
   record HaQuorumRow(@JsonUnwrapped HaLine head, boolean quorate) implements HaStatusRow {}
 
@@ -60,7 +66,7 @@ public sealed interface HaStatusRow {
   }
 
   /** A guest that should run, but does not or may not. */
-  record HaDownRow(@JsonUnwrapped HaLine head, ServiceId sid, String state, String reason)
+  record HaDownRow(@JsonUnwrapped HaLine head, ServiceId sid, String state, Message reason)
       implements HaStatusRow {}
 
   /** A start that waits for other guests. */
@@ -84,14 +90,14 @@ public sealed interface HaStatusRow {
       String check,
       long since,
       long nextLook,
-      @Nullable String reason,
+      @Nullable Message reason,
       Optional<Long> failed,
       Optional<String> failure)
       implements HaStatusRow {}
 
-  record HaFenceDeviceRow(@JsonUnwrapped HaLine head, String state, String warning)
+  record HaFenceDeviceRow(@JsonUnwrapped HaLine head, String state, Message warning)
       implements HaStatusRow {}
 
-  record HaNoticeRow(@JsonUnwrapped HaLine head, String file, int line, String reason)
+  record HaNoticeRow(@JsonUnwrapped HaLine head, String file, int line, Message reason)
       implements HaStatusRow {}
 }

@@ -5,6 +5,7 @@ import java.util.Locale;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.model.Message;
 
 /**
  * The answer of {@code ha-manager impairments}.
@@ -12,7 +13,8 @@ import org.quorate.ha.impairment.ImpairmentKind;
  * @param problems the settings that are ignored
  * @param notes why valid settings have no effect
  */
-public record ImpairmentOverview(List<NodeEntry> nodes, List<String> problems, List<String> notes) {
+public record ImpairmentOverview(
+    List<NodeEntry> nodes, List<Message> problems, List<Message> notes) {
   /**
    * @param state {@code healthy}, {@code impaired}, {@code recovering}, {@code unknown} or {@code
    *     offline}
@@ -25,7 +27,7 @@ public record ImpairmentOverview(List<NodeEntry> nodes, List<String> problems, L
       String state,
       int monitored,
       List<Fault> impairments,
-      List<String> notes,
+      List<Message> notes,
       List<String> worn) {}
 
   /**
@@ -44,9 +46,9 @@ public record ImpairmentOverview(List<NodeEntry> nodes, List<String> problems, L
       long seconds,
       String evidence,
       long remaining,
-      String text,
+      Message text,
       String action,
-      String effect,
+      Message effect,
       List<GuestEntry> guests) {
     public Impairment impairment() {
       return new Impairment(
@@ -60,5 +62,5 @@ public record ImpairmentOverview(List<NodeEntry> nodes, List<String> problems, L
   /**
    * @param remedy may be empty
    */
-  public record GuestEntry(String sid, String outcome, String remedy) {}
+  public record GuestEntry(String sid, Message outcome, Message remedy) {}
 }

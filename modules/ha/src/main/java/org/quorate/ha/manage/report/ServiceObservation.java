@@ -115,7 +115,7 @@ public record ServiceObservation(
         StartWaits.seen(cluster, status).stream()
             .map(StartWaits.Observation::start)
             .filter(wait -> wait.service().equals(sid))
-            .map(wait -> wait.sentence(now.toEpochMilli()))
+            .map(wait -> wait.sentence(now.toEpochMilli()).text())
             .findFirst(),
         Optional.ofNullable(starts.obstacles().get(sid))
             .filter(_ -> starts.waiting().contains(sid))
