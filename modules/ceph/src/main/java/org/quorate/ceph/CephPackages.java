@@ -97,7 +97,8 @@ public final class CephPackages {
       }
     }
     progress.line("installing Ceph " + name + " (" + number(version) + ")");
-    Program.Result result = Program.run(argv, LIMIT);
+    // A killed dpkg would leave packages half installed.
+    Program.Result result = Program.of(argv).spareDescendants().run(LIMIT);
     result.output().lines().forEach(progress::line);
     if (result.exitCode() != 0) {
       throw new IOException("apt-get could not install Ceph: " + result.errors());

@@ -3,6 +3,7 @@ package org.quorate.guest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.HoldRecords.Hold;
 import org.quorate.model.hold.HoldText;
@@ -28,7 +29,7 @@ public record GuestStatus(
     int cpus,
     long maxMemoryBytes,
     long maxDiskBytes,
-    Optional<String> reason,
+    Optional<Message> reason,
     Optional<Duration> held) {
   /** Of a guest that is not held. */
   public GuestStatus(
@@ -42,7 +43,7 @@ public record GuestStatus(
       int cpus,
       long maxMemoryBytes,
       long maxDiskBytes,
-      Optional<String> reason) {
+      Optional<Message> reason) {
     this(
         vmid,
         name,
@@ -115,7 +116,7 @@ public record GuestStatus(
   }
 
   /** A copy with the guest's current state. */
-  public GuestStatus with(Optional<Run> now, Optional<String> why) {
+  public GuestStatus with(Optional<Run> now, Optional<Message> why) {
     return new GuestStatus(
         vmid, name, now, lock, tags, template, agent, cpus, maxMemoryBytes, maxDiskBytes, why);
   }

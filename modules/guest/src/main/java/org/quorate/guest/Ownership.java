@@ -84,7 +84,7 @@ public final class Ownership {
 
   /** Waits without a timeout. */
   public void await(Consumer<String> told) throws InterruptedException {
-    String because = "";
+    Message because = Message.EMPTY;
     for (Quorum.View view = quorum.look();
         view.state() != Quorum.State.PRESENT;
         view = quorum.look()) {
@@ -136,6 +136,6 @@ public final class Ownership {
   }
 
   private static Refused refusal(Message undone, Quorum.View view) {
-    return new Refused(undone.then(": ", Message.verbatim(view.because())));
+    return new Refused(undone.then(": ", view.because()));
   }
 }

@@ -22,6 +22,7 @@ import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.migration.nodes.Cluster;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -77,9 +78,9 @@ class OwnershipTest {
   private Quorum.View look() {
     if (says.size() == 1) {
       atTheEnd.run();
-      return new Quorum.View(says.getFirst(), "the nodes are apart");
+      return new Quorum.View(says.getFirst(), Message.verbatim("the nodes are apart"));
     }
-    return new Quorum.View(says.removeFirst(), "the nodes are apart");
+    return new Quorum.View(says.removeFirst(), Message.verbatim("the nodes are apart"));
   }
 
   private void says(State... states) {

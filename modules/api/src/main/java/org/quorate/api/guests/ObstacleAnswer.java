@@ -36,10 +36,7 @@ public record ObstacleAnswer(List<StartObstacleRow> obstacles, @Nullable Long ti
   public static ObstacleAnswer of(StartCheck.Result result) {
     return new ObstacleAnswer(
         result.obstacles().stream()
-            .map(
-                one ->
-                    new StartObstacleRow(
-                        one.kind().word(), one.name(), one.message()))
+            .map(one -> new StartObstacleRow(one.kind().word(), one.name(), one.message()))
             .toList(),
         result.timeout().toSeconds());
   }

@@ -111,7 +111,7 @@ public record StatusRow(
         disks.readBytes(),
         disks.writtenBytes(),
         run.pressure().percentages(),
-        guest.reason().map(Message::verbatim),
+        guest.reason(),
         guest.held().map(Duration::toSeconds),
         runState,
         guest.run().filter(_ -> misplaced.isEmpty()).map(GuestStatus.Run::pid),

@@ -38,7 +38,8 @@ record OptionRights(Call call, VmId vmid, String path) {
       "the [privileges that container options require](permissions.md#container-options)";
 
   private static final String UNPRIVILEGED = "unprivileged";
-  private static final Message PRIVILEGED = Message.of("ct.root-only.privilege", "a privileged container");
+  private static final Message PRIVILEGED =
+      Message.of("ct.root-only.privilege", "a privileged container");
 
   /** For the existing container that the call names. */
   static OptionRights of(Call call) {

@@ -145,8 +145,7 @@ final class MachineMethods {
   private QemuCommandAnswer command(Call call) throws IOException, InterruptedException {
     CommandPreview preview = guests.launchPlanner().preview(call.vmid());
     return call.flag("missing", false)
-        ? new QemuCommandAnswer.CheckedQemuCommand(
-            preview.words(), preview.missing())
+        ? new QemuCommandAnswer.CheckedQemuCommand(preview.words(), preview.missing())
         : new QemuCommandAnswer.Arguments(preview.words());
   }
 

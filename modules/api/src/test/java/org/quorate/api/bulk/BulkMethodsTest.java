@@ -102,7 +102,9 @@ class BulkMethodsTest {
             settings,
             new Storages(dir.resolve("pve/storage.cfg"), NODE),
             new Others(),
-            () -> new Quorum.View(quorum, quorum == Quorum.State.PRESENT ? "" : "no quorum"));
+            () ->
+                new Quorum.View(
+                    quorum, Message.verbatim(quorum == Quorum.State.PRESENT ? "" : "no quorum")));
     all = actions(() -> false, () -> "max_workers: 2\n");
     table = new MethodTable(List.of(new BulkMethods(all, guests)));
   }

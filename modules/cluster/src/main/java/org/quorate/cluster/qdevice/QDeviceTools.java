@@ -9,7 +9,7 @@ import org.quorate.model.process.Program;
 @FunctionalInterface
 public interface QDeviceTools {
   /** Some are scripts: a child that outlived a timeout would write to the next attempt's keys. */
-  QDeviceTools INSTALLED = (argv, limit) -> Program.of(argv).killDescendants().run(limit);
+  QDeviceTools INSTALLED = Program::run;
 
   Program.Result run(List<String> argv, Duration limit) throws IOException, InterruptedException;
 }

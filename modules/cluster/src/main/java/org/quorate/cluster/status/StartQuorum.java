@@ -13,6 +13,7 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -26,24 +27,34 @@ import org.quorate.model.tree.Tree;
  * It queries quorate-clusterfs without caching.
  */
 public final class StartQuorum implements Quorum {
-  private static final String NO_QUORUM =
-      "cluster not ready - no quorum? The VM may be running on another node, and a second"
-          + " instance would corrupt its disks. 'pvecm status' shows which nodes are missing; in"
-          + " an emergency, if they are certain to be off and to stay off, 'pvecm expected 1'"
-          + " makes this node quorate on its own";
+  private static final Message NO_QUORUM =
+      Message.of(
+          "start.quorum.missing",
+          "cluster not ready - no quorum? The VM may be running on another node, and a second"
+              + " instance would corrupt its disks. 'pvecm status' shows which nodes are missing; in"
+              + " an emergency, if they are certain to be off and to stay off, 'pvecm expected 1'"
+              + " makes this node quorate on its own");
 
-  private static final String APART =
-      "quorate-clusterfs is running in local mode (--local, or not restarted since the"
-          + " node joined), so the VM may be running on another node: stop that process and run"
-          + " 'systemctl start quorate-clusterfs'";
+  private static final Message APART =
+      Message.of(
+          "start.quorum.local-mode",
+          "quorate-clusterfs is running in local mode (--local, or not restarted since the"
+              + " node joined), so the VM may be running on another node: stop that process and run"
+              + " 'systemctl start quorate-clusterfs'");
 
-  private static final String SETTLING =
-      "the cluster membership is still forming, try again: see 'quorate clusterfs status'";
+  private static final Message SETTLING =
+      Message.of(
+          "start.quorum.settling",
+          "the cluster membership is still forming, try again: see 'quorate clusterfs status'");
 
-  private static final View PRESENT = new View(State.PRESENT, "");
+  private static final View PRESENT = new View(State.PRESENT, Message.EMPTY);
 
   private static final View NOT_MOUNTED =
-      new View(State.SETTLING, "/etc/pve is not mounted: see 'systemctl status quorate-clusterfs'");
+      new View(
+          State.SETTLING,
+          Message.of(
+              "start.quorum.not-mounted",
+              "/etc/pve is not mounted: see 'systemctl status quorate-clusterfs'"));
 
   private final ClusterFsClient client;
   private final Path etcPve;
@@ -67,7 +78,7 @@ public final class StartQuorum implements Quorum {
           ? view(info, durability, Files.exists(etcPve.resolve("corosync.conf")))
           : NOT_MOUNTED;
     } catch (IOException silent) {
-      return new View(State.SETTLING, ErrorText.describe(silent));
+      return new View(State.SETTLING, ErrorText.message(silent));
     }
   }
 
@@ -123,6 +134,6 @@ public final class StartQuorum implements Quorum {
       return PRESENT;
     }
     boolean known = !durability.writable() && !durability.because().isEmpty();
-    return new View(State.SETTLING, known ? durability.because() : SETTLING);
+    return new View(State.SETTLING, known ? Message.verbatim(durability.because()) : SETTLING);
   }
 }

@@ -43,7 +43,7 @@ class StartQuorumTest {
   void withoutQuorumTheWayOutIsNamed() {
     var view = StartQuorum.view(info(true, false, true), OPEN, true);
     assertThat(view.state()).isEqualTo(State.MISSING);
-    assertThat(view.because()).contains("no quorum", "'pvecm status'", "'pvecm expected 1'");
+    assertThat(view.because().text()).contains("no quorum", "'pvecm status'", "'pvecm expected 1'");
   }
 
   @Test
@@ -62,7 +62,7 @@ class StartQuorumTest {
   @Test
   void whyNothingCanBeWrittenIsTold() {
     Durability full = new Durability(false, false, 0, List.of(), "its disk is full");
-    assertThat(StartQuorum.view(info(true, true, true), full, true).because())
+    assertThat(StartQuorum.view(info(true, true, true), full, true).because().text())
         .isEqualTo("its disk is full");
   }
 
@@ -72,7 +72,7 @@ class StartQuorumTest {
     assertThat(StartQuorum.view(alone, FINDING, false).state()).isEqualTo(State.PRESENT);
     var local = StartQuorum.view(alone, FINDING, true);
     assertThat(local.state()).isEqualTo(State.MISSING);
-    assertThat(local.because()).contains("--local");
+    assertThat(local.because().text()).contains("--local");
   }
 
   @Test
@@ -80,7 +80,7 @@ class StartQuorumTest {
     ClusterFsClient absent = new ClusterFsClient(dir.resolve("none.sock"), Duration.ofSeconds(1));
     var view = new StartQuorum(absent, new ClusterFsView(absent), dir).look();
     assertThat(view.state()).isEqualTo(State.SETTLING);
-    assertThat(view.because()).contains("cannot connect to quorate-clusterfs");
+    assertThat(view.because().text()).contains("cannot connect to quorate-clusterfs");
   }
 
   @Test

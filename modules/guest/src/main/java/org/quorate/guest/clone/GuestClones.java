@@ -163,7 +163,7 @@ public abstract class GuestClones<C extends EditableConfig<C>> {
     }
     Optional<Message> refusal = definition.refusal(request.target().get());
     if (refusal.isPresent()) {
-      throw new Refused(key + ": " + refusal.get());
+      throw new Refused(refusal.get().about(key));
     }
   }
 

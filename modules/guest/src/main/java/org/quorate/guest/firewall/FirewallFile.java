@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.quorate.model.Message;
 import org.quorate.model.config.Flag;
 
 /**
@@ -38,9 +39,10 @@ record FirewallFile(Optional<Boolean> enable, int rules) {
   }
 
   /** What it would filter by: the policies apply even without a rule. */
-  String filters() {
+  Message filters() {
     return rules == 0
-        ? "the default policies"
-        : rules + (rules == 1 ? " rule" : " rules") + " and the default policies";
+        ? Message.of("firewall.policies", "the default policies")
+        : Message.of(
+            "firewall.rules", "{count} {count|rule|rules} and the default policies", rules);
   }
 }

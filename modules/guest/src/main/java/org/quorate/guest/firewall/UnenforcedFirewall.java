@@ -67,7 +67,7 @@ public record UnenforcedFirewall(Path root) {
                         "the firewall of {guest} is not enforced: {devices} {devices|is|are} not filtered by {rules} of {file}",
                         type.label(vmid),
                         devices,
-                        Message.verbatim(file.filters()),
+                        file.filters(),
                         path),
                     Message.of(
                         "remedy.firewall.guest",
@@ -90,9 +90,10 @@ public record UnenforcedFirewall(Path root) {
                 "finding.firewall.host",
                 "the host firewall of node '{node}' is not enforced: it is not filtered by {rules} of {files}",
                 node,
-                Message.verbatim(both.filters()),
-                Message.verbatim(
-                    host.get().rules() == 0 ? DATACENTER : DATACENTER + " and " + path)),
+                both.filters(),
+                host.get().rules() == 0
+                    ? DATACENTER
+                    : Message.of("firewall.files", "{first} and {second}", DATACENTER, path)),
             Message.of(
                 "remedy.firewall.host",
                 "Quorate has no firewall: filter with nftables on the host, then set 'enable: 0' in the section [OPTIONS] of /etc/pve/{file}.",

@@ -115,7 +115,8 @@ public final class ClusterDefinitions {
         for (VmId other : processes.started()) {
           Optional<QemuProcess> process =
               other.equals(vmid) ? Optional.empty() : processes.find(other);
-          if (process.stream().flatMap(p -> p.argv().stream()).anyMatch(w -> w.startsWith(lent))) {
+          if (process.isPresent()
+              && process.get().argv().stream().anyMatch(w -> w.startsWith(lent))) {
             return false;
           }
         }

@@ -476,8 +476,11 @@ public final class GuestStart {
         argv.add(PAUSED);
       }
       before.run();
+      // Only undo() may kill the forked QEMU, because its open disks must be recorded first.
       Program.Result result =
-          Program.run(SystemdScope.argv(vmid, launch.beside().shares(), argv), limit);
+          Program.of(SystemdScope.argv(vmid, launch.beside().shares(), argv))
+              .spareDescendants()
+              .run(limit);
       if (result.exitCode() != 0) {
         String failed = "start failed: " + reason(result);
         throw LOCKED.matcher(failed).find() ? new ImageLocked(failed) : new IOException(failed);

@@ -46,7 +46,7 @@ record ShutdownRequest(
     try (QmpClient qmp = processes.qmp(vmid)) {
       String state = PauseTracker.state(qmp);
       if (PauseState.DEAD.contains(state)) {
-        return Optional.of(PauseState.of(vmid, state).reason());
+        return Optional.of(PauseState.of(vmid, state).reason().text());
       }
       // A lock or a migration may be the reason for the pause, and then it must last.
       boolean ours =

@@ -187,7 +187,7 @@ public final class StartCheck {
     for (var probed : storages.probe().probe(needed, LIMIT).entrySet()) {
       VolumeId volume = probed.getKey();
       String storage = volume.storage().toString();
-      Message text = Message.verbatim(probed.getValue().text());
+      Message text = probed.getValue().message();
       switch (probed.getValue().state()) {
         case USABLE -> {}
         case UNAVAILABLE -> found.add(new StartObstacle(StartObstacle.Kind.STORAGE, storage, text));

@@ -1,6 +1,7 @@
 package org.quorate.guest.monitor;
 
 import java.util.Set;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 
 /**
@@ -9,7 +10,7 @@ import org.quorate.model.VmId;
  * @param state QEMU's run state: {@code paused}, {@code io-error}, … (QMP reference, RunState)
  * @param reason a clause for the administrator, with the remedy
  */
-public record PauseState(String state, String reason) {
+public record PauseState(String state, Message reason) {
   static final String IO_ERROR = "io-error";
 
   /** States that only a reset or a stop ends. */
@@ -25,20 +26,35 @@ public record PauseState(String state, String reason) {
 
   /** Any state but {@code running} and {@link #IO_ERROR}, whose cause has to be looked up. */
   public static PauseState of(VmId vmid, String state) {
-    String resume = ": resume it with 'qm resume " + vmid + "'";
-    String restart = ": stop it and start it again";
+    Message resume = Message.of("guest.pause.resume", ": resume it with 'qm resume {vmid}'", vmid);
+    Message restart = Message.of("guest.pause.restart", ": stop it and start it again");
     return new PauseState(
         state,
         switch (state) {
-          case "paused" -> "paused" + resume;
-          case "prelaunch" -> "its vCPUs have not been started" + resume;
-          case "suspended" -> "the guest has suspended itself to RAM" + resume;
-          case "watchdog" -> "paused by its watchdog" + resume;
-          case "guest-panicked" -> "the guest's kernel has panicked" + restart;
-          case "internal-error" -> "QEMU has halted it after an internal error" + restart;
+          case "paused" -> Message.of("guest.pause.requested", "paused{remedy}", resume);
+          case "prelaunch" ->
+              Message.of(
+                  "guest.pause.prelaunch", "its vCPUs have not been started{remedy}", resume);
+          case "suspended" ->
+              Message.of(
+                  "guest.pause.suspended", "the guest has suspended itself to RAM{remedy}", resume);
+          case "watchdog" ->
+              Message.of("guest.pause.watchdog", "paused by its watchdog{remedy}", resume);
+          case "guest-panicked" ->
+              Message.of("guest.pause.panic", "the guest's kernel has panicked{remedy}", restart);
+          case "internal-error" ->
+              Message.of(
+                  "guest.pause.internal-error",
+                  "QEMU has halted it after an internal error{remedy}",
+                  restart);
           case "shutdown" ->
-              "the guest has shut down, but its QEMU process has not exited" + restart;
-          default -> "not executing, QEMU reports the state '" + state + "'";
+              Message.of(
+                  "guest.pause.shutdown",
+                  "the guest has shut down, but its QEMU process has not exited{remedy}",
+                  restart);
+          default ->
+              Message.of(
+                  "guest.pause.other", "not executing, QEMU reports the state '{state}'", state);
         });
   }
 }

@@ -27,6 +27,7 @@ import org.quorate.guest.qmp.QmpClient;
 import org.quorate.guest.runtime.QemuProcesses;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.storage.VolumeId;
@@ -247,7 +248,10 @@ public final class PauseTracker {
 
   private PauseState explain(VmId vmid, String state) {
     return state.equals("paused") && processes.blocks(vmid).hasInternalPause()
-        ? new PauseState(state, "paused by a disk operation, which resumes it")
+        ? new PauseState(
+            state,
+            Message.of(
+                "guest.pause.disk-operation", "paused by a disk operation, which resumes it"))
         : PauseState.of(vmid, state);
   }
 
@@ -262,7 +266,7 @@ public final class PauseTracker {
       throws IOException, InterruptedException {
     VmConfig config = store.read(vmid).orElse(VmConfig.empty());
     Map<VolumeId, VolumeProbe.Access> volumes = new HashMap<>();
-    List<String> causes = new ArrayList<>();
+    List<Message> causes = new ArrayList<>();
     failed.forEach(
         (key, full) -> {
           Optional<Drive> drive = config.get(key).flatMap(value -> Drive.of(key, value));
@@ -279,27 +283,50 @@ public final class PauseTracker {
         storages.probe().probe(volumes, LIMIT).values().stream()
             .allMatch(result -> result.state() == VolumeProbe.State.USABLE);
     boolean wanted = Files.exists(processes.pauseMark(vmid));
-    String reason =
-        "paused by an I/O error"
-            + (causes.isEmpty() ? "" : ": " + String.join(", ", causes))
-            + (wanted
-                ? "; it was also paused on request, and waits for 'qm resume " + vmid + "'"
-                : "; it resumes automatically when that is resolved");
+    Message reason =
+        Message.of(
+            "guest.pause.io-error",
+            "paused by an I/O error{causes}{next}",
+            causes.isEmpty() ? "" : Message.of("guest.pause.causes", ": {causes}", causes),
+            wanted
+                ? Message.of(
+                    "guest.pause.also-requested",
+                    "; it was also paused on request, and waits for 'qm resume {vmid}'",
+                    vmid)
+                : Message.of(
+                    "guest.pause.automatic", "; it resumes automatically when that is resolved"));
     return new Diagnosis(new PauseState(PauseState.IO_ERROR, reason), usable);
   }
 
-  private static String cause(String key, Optional<Drive> drive, boolean full) {
-    String place =
+  private static Message cause(String key, Optional<Drive> drive, boolean full) {
+    Message place =
         drive
             .flatMap(
                 one ->
                     one.discardsWrites() && full
-                        ? Optional.of("/var/tmp") // where QEMU keeps the writes of snapshot=1
+                        ? Optional.of(
+                            Message.verbatim(
+                                "/var/tmp")) // where QEMU keeps the writes of snapshot=1
                         : one.volume()
-                            .map(volume -> "storage '" + volume.storage() + "'")
-                            .or(() -> one.device().map(device -> "device '" + device + "'")))
-            .orElse("the storage");
-    return place + (full ? " is full" : " has I/O errors") + " (disk " + key + ")";
+                            .map(
+                                volume ->
+                                    Message.of(
+                                        "guest.pause.storage",
+                                        "storage '{storage}'",
+                                        volume.storage()))
+                            .or(
+                                () ->
+                                    one.device()
+                                        .map(
+                                            device ->
+                                                Message.of(
+                                                    "guest.pause.device",
+                                                    "device '{device}'",
+                                                    device))))
+            .orElse(Message.of("guest.pause.any-storage", "the storage"));
+    return full
+        ? Message.of("guest.pause.full", "{place} is full (disk {key})", place, key)
+        : Message.of("guest.pause.failing", "{place} has I/O errors (disk {key})", place, key);
   }
 
   /**

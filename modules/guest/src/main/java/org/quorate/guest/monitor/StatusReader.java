@@ -27,6 +27,7 @@ import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.hold.HoldRecords.Hold;
@@ -177,7 +178,9 @@ public final class StatusReader {
       throws IOException, InterruptedException {
     if (process.isEmpty()) {
       samples.remove(stopped.vmid());
-      return waiting.isEmpty() ? stopped : stopped.with(Optional.empty(), waiting);
+      return waiting.isEmpty()
+          ? stopped
+          : stopped.with(Optional.empty(), waiting.map(Message::verbatim));
     }
     Optional<PauseState> pause = standstills.known(stopped.vmid(), process.get());
     String state = pause.map(PauseState::state).orElse("");

@@ -30,9 +30,11 @@ public final class PidFile {
    * @return the terminating process; empty if it has already exited
    */
   public static Optional<ProcessHandle> end(Path file, String word) throws IOException {
-    Optional<ProcessHandle> process =
-        process(file).filter(named -> HostProcess.of(named.pid()).commandLine().contains(word));
-    process.ifPresent(ProcessHandle::destroy);
+    Optional<ProcessHandle> process = process(file);
+    if (process.isEmpty() || !HostProcess.of(process.get().pid()).commandLine().contains(word)) {
+      return Optional.empty();
+    }
+    process.get().destroy();
     return process;
   }
 }

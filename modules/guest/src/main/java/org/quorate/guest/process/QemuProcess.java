@@ -67,9 +67,7 @@ public final class QemuProcess {
         String file = pidFile(HostProcess.of(pid).commandLine());
         VmId vmid = missing.get(file);
         if (vmid != null) {
-          ProcessHandle.of(pid)
-              .flatMap(handle -> of(handle, Path.of(file)))
-              .ifPresent(process -> found.put(vmid, process));
+          of(ProcessHandle.of(pid), Path.of(file)).ifPresent(process -> found.put(vmid, process));
         }
       }
     }
@@ -97,7 +95,7 @@ public final class QemuProcess {
     // it.
     return named.isPresent() && HostProcess.of(named.get().pid()).hangsAtItsEnd()
         ? named.map(QemuProcess::new)
-        : named.flatMap(handle -> of(handle, pidFile));
+        : of(named, pidFile);
   }
 
   /** The file that a command line names; empty for a program that names none. */
@@ -106,7 +104,12 @@ public final class QemuProcess {
     return option >= 0 && option + 1 < argv.size() ? argv.get(option + 1) : "";
   }
 
-  private static Optional<QemuProcess> of(ProcessHandle handle, Path pidFile) {
+  private static Optional<QemuProcess> of(Optional<ProcessHandle> candidate, Path pidFile)
+      throws IOException {
+    if (candidate.isEmpty()) {
+      return Optional.empty();
+    }
+    ProcessHandle handle = candidate.get();
     HostProcess process = HostProcess.of(handle.pid());
     boolean its = pidFile(process.commandLine()).equals(pidFile.toString());
     // Alive after its command line was read: the command line was this process's own.
@@ -120,7 +123,7 @@ public final class QemuProcess {
   }
 
   /** Its command line, program first; empty when it ended. */
-  public List<String> argv() {
+  public List<String> argv() throws IOException {
     return HostProcess.of(handle.pid()).commandLine();
   }
 

@@ -450,7 +450,7 @@ class RunningDisksTest {
         .whilePaused(
             () -> {
               assertThat(state()).isEqualTo("paused");
-              assertThat(node.guests.driver().status(VM).reason().orElseThrow())
+              assertThat(node.guests.driver().status(VM).reason().orElseThrow().text())
                   .contains("paused by a disk operation");
               node.wiring().runtime.processes.blocks(VM).endPause();
               assertThat(state()).isEqualTo("running");

@@ -128,7 +128,7 @@ class HeldVmTest {
     hold();
     for (GuestStatus status : List.of(driver.status(VM), driver.list().getFirst())) {
       assertThat(status.run().orElseThrow().runState()).isEqualTo("paused");
-      assertThat(status.reason().orElseThrow()).startsWith("held since");
+      assertThat(status.reason().orElseThrow().text()).startsWith("held since");
       assertThat(status.held()).isPresent();
     }
     var machines = node.guests.machines();

@@ -134,7 +134,8 @@ class PendingWritesOfAVmTest {
             .hasMessageContainingAll("VM 100 has not ended", disk.toString(), "reset the node");
         assertThat(guests.config(VM).text()).isEqualTo(config);
       }
-      assertThat(guests.driver().status(VM).reason().orElseThrow()).contains("may be pending");
+      assertThat(guests.driver().status(VM).reason().orElseThrow().text())
+          .contains("may be pending");
       assertThat(guests.driver().list().getFirst().reason()).isPresent();
       assertThat(guests.driver().startObstacles(VM))
           .anyMatch(one -> one.kind().isTransient() && one.text().contains("may be pending"));

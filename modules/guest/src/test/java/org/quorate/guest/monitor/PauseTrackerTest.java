@@ -49,7 +49,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
 
   @Override
   public void failed(VmId vmid, PauseState standstill) {
-    heard.add(standstill.reason());
+    heard.add(standstill.reason().text());
   }
 
   @Override
@@ -121,7 +121,7 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void aFullStorageIsNamedAndTheGuestResumesWhenItHasRoom() throws Exception {
     pausedByAFullStorage();
     assertThat(polled()).isEqualTo("io-error");
-    assertThat(node.guests.driver().list().getFirst().reason().orElseThrow())
+    assertThat(node.guests.driver().list().getFirst().reason().orElseThrow().text())
         .contains("storage 'store' is full (disk virtio0)");
     assertThat(heard).singleElement().asString().contains("storage 'store' is full");
     Files.delete(dir.resolve("store/filler"));
@@ -136,7 +136,8 @@ class PauseTrackerTest implements PauseTracker.Listener {
     node.guests.machines().pause(VM, true, false);
     Files.delete(dir.resolve("store/filler"));
     assertThat(List.of(polled(), polled())).containsOnly("io-error");
-    assertThat(node.guests.driver().status(VM).reason().orElseThrow()).contains("qm resume 100");
+    assertThat(node.guests.driver().status(VM).reason().orElseThrow().text())
+        .contains("qm resume 100");
     node.guests.machines().pause(VM, false, false);
     assertThat(polled()).isEmpty();
   }
@@ -214,7 +215,8 @@ class PauseTrackerTest implements PauseTracker.Listener {
   void aPauseIsShownAtOnceAndIsNoFault() throws Exception {
     start("ebfe", Map.of());
     node.guests.machines().pause(VM, true, false);
-    assertThat(node.guests.driver().list().getFirst().reason().orElseThrow()).startsWith("paused");
+    assertThat(node.guests.driver().list().getFirst().reason().orElseThrow().text())
+        .startsWith("paused");
     assertThat(List.of(polled(), polled())).containsOnly("paused");
     assertThat(heard).isEmpty();
   }

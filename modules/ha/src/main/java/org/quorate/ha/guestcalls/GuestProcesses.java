@@ -1,8 +1,10 @@
 package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -238,13 +240,13 @@ public final class GuestProcesses implements AutoCloseable {
   }
 
   /** A QEMU that hangs while exiting no longer shows a command line. */
-  private Optional<Long> byFile(ServiceId guest) {
+  private Optional<Long> byFile(ServiceId guest) throws IOException {
     try {
       String pid = ReadLimit.DEFAULT.readString(run.resolve(guest.name() + ".pid")).strip();
       boolean hangs =
           pid.matches("[1-9][0-9]{0,9}") && new HostProcess(proc.resolve(pid)).hangsAtItsEnd();
       return hangs ? Optional.of(Long.parseLong(pid)) : Optional.empty();
-    } catch (IOException none) {
+    } catch (NoSuchFileException | CharacterCodingException none) {
       return Optional.empty();
     }
   }

@@ -1,9 +1,11 @@
 package org.quorate.ha.guestcalls;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -63,7 +65,12 @@ public final class RunningGuests {
   }
 
   private boolean hasQemu(ServiceId sid) {
-    return qemu(sid).isPresent();
+    try {
+      return qemu(sid).isPresent();
+    } catch (IOException unknown) {
+      LOG.warn("{}: counts as running: {}", sid, ErrorText.describe(unknown));
+      return true;
+    }
   }
 
   /**
@@ -75,11 +82,11 @@ public final class RunningGuests {
     if (vmid == null) {
       return false;
     }
-    Optional<Long> pid = qemu(sid);
-    if (pid.isEmpty()) {
-      return writes.of(vmid, PendingWrites.Scope.ALL).isPresent();
-    }
     try {
+      Optional<Long> pid = qemu(sid);
+      if (pid.isEmpty()) {
+        return writes.of(vmid, PendingWrites.Scope.ALL).isPresent();
+      }
       if (isNamedBy(sid, pid.get())) {
         recorder.refresh(vmid, pid.get());
       }
@@ -120,11 +127,16 @@ public final class RunningGuests {
   /** As {@link #awaitWrites(ServiceId)}, with another limit. */
   public Optional<String> awaitWrites(ServiceId sid, Duration limit) {
     VmId vmid = id(sid).orElse(null);
-    if (vmid == null || hasQemu(sid)) {
+    if (vmid == null) {
       return Optional.empty();
     }
     try {
-      return writes.await(vmid, PendingWrites.Scope.ALL, limit);
+      return qemu(sid).isPresent()
+          ? Optional.empty()
+          : writes.await(vmid, PendingWrites.Scope.ALL, limit);
+    } catch (IOException unknown) {
+      return Optional.of(
+          "cannot check whether its QEMU has exited: " + ErrorText.describe(unknown));
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       return writes.of(vmid, PendingWrites.Scope.ALL);
@@ -132,7 +144,7 @@ public final class RunningGuests {
   }
 
   /** A stale pid file may name another VM's QEMU, whose disks must not be recorded for this one. */
-  private boolean isNamedBy(ServiceId sid, long pid) {
+  private boolean isNamedBy(ServiceId sid, long pid) throws IOException {
     return new HostProcess(proc.resolve(Long.toString(pid)))
         .commandLine().stream().anyMatch(word -> word.endsWith("/" + sid.name() + ".pid"));
   }
@@ -144,12 +156,13 @@ public final class RunningGuests {
         : Optional.empty();
   }
 
-  private Optional<Long> qemu(ServiceId sid) {
+  private Optional<Long> qemu(ServiceId sid) throws IOException {
     if (!GuestType.VM.matches(sid)) {
       return Optional.empty();
     }
+    Path file = run.resolve(sid.name() + ".pid");
     try {
-      String pid = ReadLimit.DEFAULT.readString(run.resolve(sid.name() + ".pid")).strip();
+      String pid = ReadLimit.DEFAULT.readString(file).strip();
       if (!pid.matches("[1-9][0-9]{0,9}")) {
         return Optional.empty();
       }
@@ -160,8 +173,14 @@ public final class RunningGuests {
               ? process.hangsAtItsEnd()
               : words.getFirst().contains("qemu") || words.getFirst().contains("kvm");
       return its ? Optional.of(Long.valueOf(pid)) : Optional.empty();
-    } catch (IOException gone) {
+    } catch (NoSuchFileException | CharacterCodingException none) {
       return Optional.empty();
+    } catch (IOException failed) {
+      // Without a free descriptor, not even a missing file can be opened.
+      if (Files.notExists(file)) {
+        return Optional.empty();
+      }
+      throw failed;
     }
   }
 }

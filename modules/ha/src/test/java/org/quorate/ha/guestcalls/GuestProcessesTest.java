@@ -12,6 +12,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.ServiceId;
 import org.quorate.testing.Patience;
 import org.quorate.testing.property.ForAll;
@@ -122,5 +124,24 @@ class GuestProcessesTest {
         GuestProcesses.of(
             Path.of("/run/qemu-server"), new ContainerFence.Foreign(directory.resolve("lxc")));
     assertThat(processes.vmid(line).orElse("100")).matches("[1-9][0-9]{2,8}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"proc/42/cmdline", "proc/42/stat", "987654.pid"})
+  void aGuestIsNotProvenGoneWhileAFileCannotBeRead(String file) throws IOException {
+    Path proc = directory.resolve("proc");
+    Files.createDirectories(proc.resolve("42"));
+    Files.writeString(directory.resolve("987654.pid"), "42\n");
+    GuestProcesses processes =
+        new GuestProcesses(directory, proc, new ContainerFence.Foreign(directory.resolve("lxc")));
+    RunningGuests running = new RunningGuests(directory, proc);
+    assertThat(processes.stop(Set.of(VM), 0)).isTrue();
+    assertThat(running.mayWrite(VM)).isFalse();
+
+    Files.deleteIfExists(directory.resolve(file));
+    Files.createDirectory(directory.resolve(file));
+    assertThat(processes.stop(Set.of(VM), 0)).isFalse();
+    assertThat(running.mayWrite(VM)).isTrue();
+    assertThat(running.awaitWrites(VM)).isPresent();
   }
 }

@@ -3,7 +3,6 @@ package org.quorate.host.command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Program;
 
 /** The implementation that starts real processes. */
@@ -45,11 +44,11 @@ public final class HostPrograms implements HostCommands {
   private static Program.Result result(List<String> argv, Duration limit)
       throws IOException, InterruptedException {
     try {
-      return Program.run(argv, limit);
-    } catch (IOException failed) {
-      throw ErrorText.describe(failed).startsWith("Cannot run program")
-          ? new MissingProgram(argv.getFirst(), failed)
-          : failed;
+      Program program = Program.of(argv);
+      // The node's address may depend on a DHCP client that ifreload is waiting for.
+      return (argv.getFirst().equals("ifreload") ? program.spareDescendants() : program).run(limit);
+    } catch (Program.NotStarted failed) {
+      throw new MissingProgram(argv.getFirst(), failed);
     }
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.model.hold;
 
 import java.time.temporal.ChronoUnit;
+import org.quorate.model.Message;
 import org.quorate.model.hold.HoldRecords.Hold;
 
 /** The description of a hold, for status displays and refusals. */
@@ -8,14 +9,13 @@ public final class HoldText {
   /** The first word of {@link #of}, by which clients recognize a held guest. */
   public static final String HELD = "held";
 
-  private static final String EXPLANATION =
-      "because its node's HA lease has expired; it resumes automatically when the node has quorum"
-          + " and a new lease, unless another node has taken it over";
-
   private HoldText() {}
 
   /** It stays the same during a hold, so a repeated refusal is logged only once. */
-  public static String of(Hold hold) {
-    return HELD + " since " + hold.since().truncatedTo(ChronoUnit.SECONDS) + ", " + EXPLANATION;
+  public static Message of(Hold hold) {
+    return Message.of(
+        "hold.since",
+        "held since {time}, because its node's HA lease has expired; it resumes automatically when the node has quorum and a new lease, unless another node has taken it over",
+        hold.since().truncatedTo(ChronoUnit.SECONDS));
   }
 }

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.io.TooLargeException;
 
 /**
  * A process of this node, including all its threads. The kernel shows a process as a zombie without
@@ -64,10 +66,10 @@ public record HostProcess(Path directory) {
   /** The children of kthreadd; none in a PID namespace, or if the kernel does not list them. */
   private static Set<Long> startedByKernel() {
     HostProcess parent = of(KTHREADD);
-    if (stat(parent.directory).filter(HostProcess::isKernelThread).isEmpty()) {
-      return Set.of();
-    }
     try {
+      if (stat(parent.directory).filter(HostProcess::isKernelThread).isEmpty()) {
+        return Set.of();
+      }
       Path children = parent.directory.resolve("task/" + KTHREADD + "/children");
       return NUMBER
           .matcher(ReadLimit.DEFAULT.readString(children))
@@ -119,18 +121,35 @@ public record HostProcess(Path directory) {
   }
 
   /** The words of a stat file after the name in parentheses, which may hold blanks. */
-  private static Optional<String[]> stat(Path directory) {
+  private static Optional<String[]> stat(Path directory) throws IOException {
+    return read(directory, "stat")
+        .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
+        .map(stat -> stat.substring(stat.lastIndexOf(')') + 1).strip().split(" "));
+  }
+
+  /** Empty only if the process or thread is gone. */
+  private static Optional<byte[]> read(Path directory, String file) throws IOException {
     try {
-      String stat =
-          ReadLimit.DEFAULT.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
-      return Optional.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" "));
-    } catch (IOException gone) {
+      return Optional.of(ReadLimit.DEFAULT.readBytes(directory.resolve(file)));
+    } catch (IOException failed) {
+      requireGone(directory, failed);
       return Optional.empty();
     }
   }
 
-  /** Its command line, program first, from whichever thread still has it; empty when none has. */
-  public List<String> commandLine() {
+  /** A read fails with ESRCH if the process ends after the file was opened. */
+  private static void requireGone(Path directory, IOException failure) throws IOException {
+    if (!(failure instanceof NoSuchFileException) && Files.exists(directory)) {
+      throw failure;
+    }
+  }
+
+  /**
+   * Its command line, program first, from whichever thread still has it; empty when none has.
+   *
+   * @throws IOException if the process exists and cannot be read
+   */
+  public List<String> commandLine() throws IOException {
     List<String> words = words(directory);
     boolean firstEnded =
         words.isEmpty() && stat(directory).filter(stat -> stat[0].equals("Z")).isPresent();
@@ -144,19 +163,20 @@ public record HostProcess(Path directory) {
           return words;
         }
       }
-    } catch (IOException gone) {
-      // It ended meanwhile.
+    } catch (IOException failed) {
+      requireGone(directory, failed);
     }
     return List.of();
   }
 
-  private static List<String> words(Path directory) {
+  private static List<String> words(Path directory) throws IOException {
     try {
-      byte[] line = ReadLimit.DEFAULT.readBytes(directory.resolve("cmdline"));
+      byte[] line = read(directory, "cmdline").orElse(new byte[0]);
       return line.length == 0
           ? List.of()
           : List.of(new String(line, StandardCharsets.UTF_8).split("\0"));
-    } catch (IOException gone) {
+    } catch (TooLargeException rewritten) {
+      // More than execve(2) accepts: it is no program of this node, and must not fail every scan.
       return List.of();
     }
   }
@@ -179,7 +199,7 @@ public record HostProcess(Path directory) {
    * Whether it hangs while exiting: its command line is gone, so only its pid identifies it, but
    * one of its threads has not exited.
    */
-  public boolean hangsAtItsEnd() {
+  public boolean hangsAtItsEnd() throws IOException {
     return commandLine().isEmpty()
         && stat(directory).filter(stat -> stat.length > FLAGS && !isKernelThread(stat)).isPresent()
         && !ended();

@@ -12,14 +12,15 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.quorate.model.Quoted;
+import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.kernel.PosixSpawn;
 
 /**
  * Runs a program by argument vector, with a time limit and bounded output. No shell is involved.
- * The program gets {@code LC_ALL=C} and the OOM score 0. It is killed when the time limit expires
- * or the waiting thread is interrupted; see {@link Uninterruptible} for work that must not be
- * interrupted.
+ * The program gets {@code LC_ALL=C} and the OOM score 0. It is killed with its descendants when the
+ * time limit expires or the waiting thread is interrupted; see {@link Uninterruptible} for work
+ * that must not be interrupted.
  *
  * <p>The static {@code run} methods cover the usual case. {@link #of} offers more options.
  */
@@ -53,6 +54,15 @@ public final class Program {
     }
   }
 
+  /** The program could not be started, usually because it is not installed. */
+  public static final class NotStarted extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private NotStarted(IOException cause) {
+      super(ErrorText.describe(cause), cause);
+    }
+  }
+
   private final ProcessBuilder builder;
 
   // Options: the methods of the same names set them before the program runs.
@@ -60,7 +70,7 @@ public final class Program {
   private ReadLimit outputLimit = new ReadLimit(MAX_OUTPUT_BYTES);
   private boolean inheritOomScore;
   private boolean endWithDaemon;
-  private boolean killDescendants;
+  private boolean spareDescendants;
   private Optional<Consumer<String>> lines = Optional.empty();
 
   private Program(List<String> argv) {
@@ -111,9 +121,9 @@ public final class Program {
     return this;
   }
 
-  /** When the program has to be killed, kills its descendants too; for scripts. */
-  public Program killDescendants() {
-    killDescendants = true;
+  /** When the program has to be killed, lets its descendants run on. */
+  public Program spareDescendants() {
+    spareDescendants = true;
     return this;
   }
 
@@ -142,7 +152,8 @@ public final class Program {
    * Runs the program and waits for it to exit.
    *
    * @throws TimedOut if it does not exit within {@code limit}
-   * @throws IOException if it cannot be started, or its output exceeds the limit
+   * @throws NotStarted if it cannot be started; with {@link #endWithDaemon}, that is an exit code
+   * @throws IOException if its output exceeds the limit
    */
   public Result run(Duration limit) throws IOException, InterruptedException {
     String name = builder.command().getFirst();
@@ -178,11 +189,20 @@ public final class Program {
       String note = errors.truncated ? " [truncated]" : "";
       return new Result(process.exitValue(), output.text(), errors.text().strip() + note);
     } finally {
-      List<ProcessHandle> descendants =
-          killDescendants && process.isAlive() ? process.descendants().toList() : List.of();
-      process.destroyForcibly();
-      descendants.forEach(ProcessHandle::destroyForcibly);
+      kill(process);
     }
+  }
+
+  /** What a program leaves behind when it exits by itself, such as a daemon, is not affected. */
+  private void kill(Process process) {
+    List<ProcessHandle> descendants;
+    try {
+      descendants =
+          !spareDescendants && process.isAlive() ? process.descendants().toList() : List.of();
+    } finally {
+      process.destroyForcibly();
+    }
+    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 
   private Process start() throws IOException {
@@ -191,7 +211,12 @@ public final class Program {
     try {
       return PosixSpawn.start(builder.command(), environment, builder.redirectErrorStream());
     } catch (IOException notStarted) {
-      return builder.start(); // it also runs a script without "#!", and explains any other failure
+      try {
+        return builder
+            .start(); // it also runs a script without "#!", and explains any other failure
+      } catch (IOException failed) {
+        throw new NotStarted(failed);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package org.quorate.model.tree;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -14,8 +15,10 @@ public interface Quorum {
   static Quorum of(BooleanSupplier quorate) {
     return () ->
         quorate.getAsBoolean()
-            ? new View(State.PRESENT, "")
-            : new View(State.MISSING, "this node has no quorum, see 'pvecm status'");
+            ? new View(State.PRESENT, Message.EMPTY)
+            : new View(
+                State.MISSING,
+                Message.of("start.quorum.none", "this node has no quorum, see 'pvecm status'"));
   }
 
   /** Queries the current state; the result is never cached. */
@@ -41,5 +44,5 @@ public interface Quorum {
    *
    * @param because why the state is not {@link State#PRESENT}, with the remedy; otherwise empty
    */
-  record View(State state, String because) {}
+  record View(State state, Message because) {}
 }

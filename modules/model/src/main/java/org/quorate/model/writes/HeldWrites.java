@@ -206,7 +206,7 @@ public final class HeldWrites {
   }
 
   /** Other processes write to the file of an {@code ivshmem} device. */
-  private boolean isMemory(FileTarget file) {
+  private boolean isMemory(FileTarget file) throws IOException {
     return processes.qemuArguments().stream()
         .anyMatch(word -> (word + ",").contains("mem-path=" + file.path() + ","));
   }

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.LimitedCall;
@@ -28,7 +29,9 @@ import org.quorate.model.writes.WriteRecords.Entry;
  */
 public final class PendingWrites {
   /** What a message about pending writes tells the administrator to do. */
-  public static final String REMEDY = "Restore the node's access to the storage, or reset the node";
+  public static final Message REMEDY =
+      Message.of(
+          "hold.restore-storage", "Restore the node's access to the storage, or reset the node");
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(1);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);

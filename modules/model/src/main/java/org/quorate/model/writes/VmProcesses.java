@@ -96,14 +96,15 @@ public final class VmProcesses {
 
   private static Optional<Writer> named(Path pidFile, String argument) throws IOException {
     try {
-      return Writer.of(Long.parseLong(ReadLimit.DEFAULT.readString(pidFile).strip()))
-          .filter(process -> mentions(process, argument));
+      Optional<Writer> process =
+          Writer.of(Long.parseLong(ReadLimit.DEFAULT.readString(pidFile).strip()));
+      return process.isPresent() && mentions(process.get(), argument) ? process : Optional.empty();
     } catch (NoSuchFileException | NumberFormatException none) {
       return Optional.empty();
     }
   }
 
-  private static boolean mentions(Writer process, String file) {
+  private static boolean mentions(Writer process, String file) throws IOException {
     return process.commandLine().stream().anyMatch(word -> word.endsWith("/" + file));
   }
 
@@ -116,8 +117,9 @@ public final class VmProcesses {
   }
 
   /** Empty without a QEMU. */
-  public List<String> qemuArguments() {
-    return qemu().map(Writer::commandLine).orElse(List.of());
+  public List<String> qemuArguments() throws IOException {
+    Optional<Writer> qemu = qemu();
+    return qemu.isPresent() ? qemu.get().commandLine() : List.of();
   }
 
   /** Changes with each write that QEMU submits to a block device; empty if it is unknown. */

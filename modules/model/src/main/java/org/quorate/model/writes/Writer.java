@@ -50,7 +50,7 @@ record Writer(long pid, long startTicks) {
     return HostProcess.of(pid).directory();
   }
 
-  List<String> commandLine() {
+  List<String> commandLine() throws IOException {
     return HostProcess.of(pid).commandLine();
   }
 

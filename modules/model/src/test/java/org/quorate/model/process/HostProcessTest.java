@@ -1,6 +1,7 @@
 package org.quorate.model.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,5 +78,12 @@ class HostProcessTest {
     assertThat(process().inContainer()).isFalse();
     Files.writeString(proc.resolve("42/status"), "Name:\tqemu\nNSpid:\t42\t7\nNSsid:\t42\t7\n");
     assertThat(process().inContainer()).isTrue();
+  }
+
+  @Test
+  void aCommandLineThatCannotBeReadIsNotEmpty() throws IOException {
+    assertThat(process().commandLine()).as("there is none").isEmpty();
+    Files.createDirectories(proc.resolve("42/cmdline"));
+    assertThatThrownBy(() -> process().commandLine()).isInstanceOf(IOException.class);
   }
 }

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.quorate.model.io.ReadLimit;
 
 class ProgramTest {
@@ -97,5 +102,50 @@ class ProgramTest {
                 .children()
                 .filter(child -> child.info().commandLine().orElse("").endsWith("sleep 613")))
         .allSatisfy(child -> assertThat(child.onExit()).succeedsWithin(LIMIT));
+  }
+
+  /** The child of a script that was aborted while it waited for that child. */
+  private static ProcessHandle childOfAbortedScript(String child, UnaryOperator<Program> options) {
+    List<ProcessHandle> children = new ArrayList<>();
+    Program script =
+        Program.of(List.of("sh", "-c", child + " & echo $!; wait"))
+            .lines(
+                pid -> {
+                  children.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+                  Thread.currentThread().interrupt();
+                });
+    assertThatThrownBy(() -> options.apply(script).run(LIMIT))
+        .isInstanceOf(InterruptedException.class);
+    return children.getFirst();
+  }
+
+  @Test
+  @Timeout(30)
+  void aKilledProgramLeavesNoDescendants() throws InterruptedException {
+    HostProcess child = HostProcess.of(childOfAbortedScript("sleep 90", program -> program).pid());
+    while (!child.ended()) {
+      Thread.sleep(20);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void sparedDescendantsFinishTheirWork(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("work");
+    ProcessHandle child =
+        childOfAbortedScript(
+            "until rm '" + file + "' 2>/dev/null; do sleep 0.05; done", Program::spareDescendants);
+    Files.createFile(file);
+    while (!HostProcess.of(child.pid()).ended()) {
+      Thread.sleep(20);
+    }
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void aMissingProgramIsToldByItsType() {
+    assertThatThrownBy(() -> Program.run(List.of("/nonexistent/tool"), LIMIT))
+        .isInstanceOf(Program.NotStarted.class)
+        .hasMessageContaining("/nonexistent/tool");
   }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.ProgramRunner;
 
@@ -60,11 +60,9 @@ final class Subvolume implements VolumeSnapshots {
     }
     try {
       String said = ProgramRunner.REAL.runToEnd(argv);
-    } catch (IOException failed) {
-      throw ErrorText.describe(failed).startsWith("Cannot run program")
-          ? new IOException(
-              "'btrfs' is not installed on this node: install the package btrfs-progs", failed)
-          : failed;
+    } catch (Program.NotStarted failed) {
+      throw new IOException(
+          "'btrfs' is not installed on this node: install the package btrfs-progs", failed);
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.Program;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.block.ProgramRunner;
 import org.quorate.storage.image.IscsiUrl;
@@ -79,7 +80,7 @@ final class QemuInitiator implements Initiator {
       return programs.run(argv);
     } catch (IOException failed) {
       String why = ErrorText.describe(failed);
-      if (why.startsWith("Cannot run program") || why.contains("Unknown protocol")) {
+      if (failed instanceof Program.NotStarted || why.contains("Unknown protocol")) {
         throw new IOException(
             "this node cannot open iSCSI disks: install the packages qemu-block-extra and"
                 + " libiscsi-bin",

@@ -10,8 +10,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.process.Program;
 import org.quorate.storage.block.ProgramRunner;
 
 /** Scans the host and remote servers with their standard tools. Each result is a list of rows. */
@@ -76,7 +76,7 @@ public final class Scan {
   }
 
   private static boolean isMissing(IOException failed) {
-    return ErrorText.describe(failed).startsWith("Cannot run program");
+    return failed instanceof Program.NotStarted;
   }
 
   /** The exports of an NFS server: {@code path}, and the allowed clients as {@code options}. */

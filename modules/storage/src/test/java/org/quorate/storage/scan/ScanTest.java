@@ -3,7 +3,6 @@ package org.quorate.storage.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.json.JsonData;
+import org.quorate.storage.block.ProgramRunner;
 
 /** Tests scanning for storage candidates, from the programs' output. */
 class ScanTest {
@@ -23,7 +23,7 @@ class ScanTest {
             called.add(String.join(" ", argv));
             String answer = answers.get(argv.getFirst());
             if (answer == null) {
-              throw new IOException("Cannot run program \"" + argv.getFirst() + "\": error=2");
+              return ProgramRunner.REAL.run(List.of("/nonexistent/" + argv.getFirst()));
             }
             return answer;
           });

@@ -2,6 +2,7 @@ package org.quorate.bench.size;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,11 +89,7 @@ final class FullNode implements AutoCloseable {
     Optional<ProcessHandle> found =
         init.children()
             .flatMap(ProcessHandle::children)
-            .filter(
-                child ->
-                    HostProcess.of(child.pid())
-                        .commandLine()
-                        .contains("-Dquorate.program=" + daemon))
+            .filter(child -> runs(child, daemon))
             .findFirst();
     return found
         .orElseThrow(() -> new LabFailure(daemon + " has exited: " + endOfLog(daemon)))
@@ -124,5 +121,13 @@ final class FullNode implements AutoCloseable {
   public void close() {
     init.children().forEach(ProcessHandle::destroyForcibly);
     init.onExit().join();
+  }
+
+  private static boolean runs(ProcessHandle process, String daemon) {
+    try {
+      return HostProcess.of(process.pid()).commandLine().contains("-Dquorate.program=" + daemon);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 }

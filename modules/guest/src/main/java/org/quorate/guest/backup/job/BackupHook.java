@@ -113,8 +113,7 @@ record BackupHook(
     List<String> argv = new ArrayList<>(command());
     argv.add(phase.word());
     argv.addAll(arguments);
-    Program program =
-        Program.of(argv).mergeErrors().killDescendants().lines(line -> log.line("INFO: " + line));
+    Program program = Program.of(argv).mergeErrors().lines(line -> log.line("INFO: " + line));
     environment.forEach(program::environment);
     String failed = "hook script '" + Quoted.of(script) + "' failed in phase " + phase.word();
     Program.Result result;

@@ -22,6 +22,7 @@ import org.quorate.guest.network.Veths;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.container.ContainerCgroup;
 import org.quorate.model.hold.HoldRecords.Hold;
@@ -119,7 +120,11 @@ public final class ContainerStatusReader {
       return config.map(found -> stopped(vmid, version, found));
     } catch (IOException | InvalidInput unreadable) {
       GuestStatus guest = stopped(vmid, "", ContainerConfig.empty()).guest();
-      String reason = "cannot read its configuration: " + ErrorText.describe(unreadable);
+      Message reason =
+          Message.of(
+              "ct.status.unreadable",
+              "cannot read its configuration: {cause}",
+              ErrorText.message(unreadable));
       return Optional.of(
           new Stopped("", guest.with(Optional.empty(), Optional.of(reason)), 0, false));
     }
@@ -161,7 +166,10 @@ public final class ContainerStatusReader {
     GuestStatus guest = stopped.guest();
     if (!running) {
       return new ContainerStatus(
-          guest.with(Optional.empty(), waiting.or(guest::reason)), 0, 0, stopped.maxSwapBytes());
+          guest.with(Optional.empty(), waiting.map(Message::verbatim).or(guest::reason)),
+          0,
+          0,
+          stopped.maxSwapBytes());
     }
     VmId vmid = guest.vmid();
     ContainerCgroup cgroup = processes.cgroup(vmid);
@@ -188,7 +196,10 @@ public final class ContainerStatusReader {
     return new ContainerStatus(
         guest
             .with(
-                Optional.of(run), frozen ? Optional.of("its processes are frozen") : guest.reason())
+                Optional.of(run),
+                frozen
+                    ? Optional.of(Message.of("ct.status.frozen", "its processes are frozen"))
+                    : guest.reason())
             .during(hold),
         usedBytes,
         counters.swapBytes(),

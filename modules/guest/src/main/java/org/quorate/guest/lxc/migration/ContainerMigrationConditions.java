@@ -99,9 +99,7 @@ public record ContainerMigrationConditions(
             && !processes.isRunning(vmid)
             && cluster.migratesInSinglePass(request.target());
     List<Message> reasons =
-        movesFile
-            ? route.obstacles()
-            : verdict(vmid, config, request.target(), route).all();
+        movesFile ? route.obstacles() : verdict(vmid, config, request.target(), route).all();
     if (!reasons.isEmpty()) {
       throw new Refused(
           Message.of(
@@ -278,6 +276,4 @@ public record ContainerMigrationConditions(
                 "storage '{storage}' does not have content type 'rootdir'",
                 id));
   }
-
-  
 }

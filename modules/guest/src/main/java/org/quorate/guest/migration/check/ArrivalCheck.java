@@ -103,7 +103,8 @@ public record ArrivalCheck(
     for (VmId vmid : processes.started()) {
       if (processes.isRecorded(vmid)) {
         try {
-          List<String> argv = processes.find(vmid).map(QemuProcess::argv).orElse(List.of());
+          Optional<QemuProcess> process = processes.find(vmid);
+          List<String> argv = process.isPresent() ? process.get().argv() : List.of();
           running
               .computeIfAbsent(RunningHardware.of(argv).machine(), _ -> new ArrayList<>())
               .add(vmid.value());
@@ -120,10 +121,8 @@ public record ArrivalCheck(
       throws IOException, InterruptedException {
     List<Message> found =
         new ArrayList<>(
-            launches
-                .arrivalObstacles(
-                    vmid, arrival.hardware(), arrival.copied(), arrival.needsFreeMemory())
-                );
+            launches.arrivalObstacles(
+                vmid, arrival.hardware(), arrival.copied(), arrival.needsFreeMemory()));
     try {
       var unused = Cidr.localAddress(settings.node(), cluster, arrival.network());
     } catch (Refused | InvalidInput none) {

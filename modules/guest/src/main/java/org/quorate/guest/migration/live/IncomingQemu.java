@@ -254,7 +254,7 @@ public final class IncomingQemu {
             () -> {
               if (followed.remove(vmid)) {
                 new PostCopy(processes, vmid).awaitArrival(process);
-              } else if (RunningHardware.isEmulated(process.argv())) {
+              } else if (mayBeEmulated(process)) {
                 LockSupport.parkNanos(TRANSLATION.toNanos());
               }
               unlock(vmid);
@@ -331,6 +331,14 @@ public final class IncomingQemu {
     if (left.isPresent()) {
       throw new IOException(
           "the QEMU process of VM " + vmid + " (PID " + left.get().pid() + ") does not exit");
+    }
+  }
+
+  private static boolean mayBeEmulated(QemuProcess process) {
+    try {
+      return RunningHardware.isEmulated(process.argv());
+    } catch (IOException unknown) {
+      return true;
     }
   }
 }

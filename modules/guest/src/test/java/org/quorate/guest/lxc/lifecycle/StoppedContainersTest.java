@@ -71,7 +71,8 @@ class StoppedContainersTest {
 
     List<GuestStatus> list = driver.list();
     assertThat(list).extracting(GuestStatus::name).containsExactly("CT987000", "CT987001", "web");
-    assertThat(list.getFirst().reason().orElseThrow()).contains("cannot read its configuration");
+    assertThat(list.getFirst().reason().orElseThrow().text())
+        .contains("cannot read its configuration");
     assertThat(driver.status(new VmId(FIRST + 1))).isEqualTo(list.get(1));
   }
 

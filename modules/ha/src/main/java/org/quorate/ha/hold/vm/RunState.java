@@ -123,7 +123,7 @@ record RunState(Path run, VmId vmid, Path state) {
    * QEMU use the same monitor, so that a {@code stop} which timed out cannot follow the {@code
    * cont}.
    */
-  private Path socket(VmProcesses processes) {
+  private Path socket(VmProcesses processes) throws IOException {
     String own = VmProcesses.haMonitor(vmid);
     boolean has = processes.qemuArguments().stream().anyMatch(word -> word.contains("/" + own));
     return run.resolve(has ? own : vmid + ".qmp");
