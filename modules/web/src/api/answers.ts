@@ -8,6 +8,69 @@ export type AclRow = {
   propagate: 0 | 1;
 };
 
+export type AddedFactor = {
+  id?: string;
+  recovery?: string[];
+  challenge?: string;
+};
+
+export type AgentProcess = {
+  pid: number;
+};
+
+export type AgentResult = {
+  result: unknown;
+};
+
+export type ApiVersion = {
+  version: string;
+  release: string;
+  repoid: string;
+};
+
+export type AptFile = {
+  path: string;
+  'file-type': string;
+  repositories: AptRepository[];
+};
+
+export type AptOption = {
+  Key: string;
+  Values: string[];
+};
+
+export type AptPackage = {
+  Package: string;
+  Title: string;
+  Description: string;
+  OldVersion?: string;
+  Version: string;
+  Origin: string;
+  Arch: string;
+  Priority: string;
+  Section: string;
+  CurrentState?: string;
+  RunningKernel?: string;
+};
+
+export type AptRepositories = {
+  digest: string;
+  files: AptFile[];
+  errors: string[];
+  infos: string[];
+  'standard-repos': string[];
+};
+
+export type AptRepository = {
+  FileType: string;
+  Enabled: 0 | 1;
+  Types: string[];
+  URIs: string[];
+  Suites: string[];
+  Components: string[];
+  Options: AptOption[];
+};
+
 export type BackupGuestResult = {
   vmid: number;
   success?: number;
@@ -19,9 +82,35 @@ export type BackupGuestResult = {
   jobs: string[];
 };
 
+export type BackupJobContents = {
+  children: BackupJobGuest[];
+};
+
+export type BackupJobGuest = {
+  id: number;
+  name: string;
+  type: string;
+  children: BackupJobVolume[];
+};
+
 export type BackupJobResult = {
   id: string;
   nodes: BackupNodeResult[];
+};
+
+export type BackupJobRow = {
+  id: string;
+  type: string;
+  'next-run'?: number;
+} & { [key: string]: OptionValue };
+
+export type BackupJobVolume = {
+  id: string;
+  name: string;
+  included: 0 | 1;
+  reason: string;
+  'reason-coded'?: CodedMessage;
+  leaf: 0 | 1;
 };
 
 export type BackupNodeResult = {
@@ -167,12 +256,23 @@ export type CertificateRow = {
   pem: string;
 };
 
+export type ChangedStorage = {
+  storage: string;
+  type: string;
+};
+
 export type ChangedToken = {
   expire: number;
   privsep: 0 | 1;
   comment?: string;
   'full-tokenid'?: string;
   value?: string;
+};
+
+export type CheckedQemuCommand = {
+  words: string[];
+  missing: string[];
+  'missing-coded'?: CodedMessage[];
 };
 
 export type ClockProblem = {
@@ -249,6 +349,13 @@ export type CodedMessage = {
   text: string;
 };
 
+export type CommonCpuModel = {
+  type: string;
+  next: string;
+  lacking: { [key: string]: string[] };
+  silent: string[];
+};
+
 export type ComponentRow = {
   id: string;
   type: string;
@@ -256,11 +363,107 @@ export type ComponentRow = {
   nodes: string[];
 };
 
+export type ConsoleOffer = {
+  port: number;
+  ticket: string;
+  user: string;
+  upid: string;
+  cert?: string;
+  password?: string;
+};
+
+export type ContainerAddress = {
+  'ip-address': string;
+  'ip-address-type': string;
+  prefix: number;
+};
+
+export type ContainerCpus = {
+  vmid: number;
+  cpus: string;
+};
+
+export type ContainerLink = {
+  name: string;
+  hwaddr: string;
+  'hardware-address': string;
+  inet?: string;
+  inet6?: string;
+  'ip-addresses': ContainerAddress[];
+};
+
+export type ContainerRow = {
+  vmid: number;
+  name: string;
+  status: string;
+  cpus: number;
+  maxmem: number;
+  maxdisk: number;
+  disk: number;
+  uptime: number;
+  cpu: number;
+  mem: number;
+  netin: number;
+  netout: number;
+  diskread: number;
+  diskwrite: number;
+  'status-reason'?: string;
+  'status-reason-coded'?: CodedMessage;
+  held?: number;
+  qmpstatus?: string;
+  pid?: number;
+  lock?: string;
+  tags?: string;
+  template?: 0 | 1;
+  misplaced?: string;
+  'misplaced-coded'?: CodedMessage;
+  type: string;
+  swap?: number;
+  maxswap?: number;
+} & { [key: string]: number };
+
+export type ContainerStatusAnswer = {
+  vmid: number;
+  name: string;
+  status: string;
+  cpus: number;
+  maxmem: number;
+  maxdisk: number;
+  disk: number;
+  uptime: number;
+  cpu: number;
+  mem: number;
+  netin: number;
+  netout: number;
+  diskread: number;
+  diskwrite: number;
+  'status-reason'?: string;
+  'status-reason-coded'?: CodedMessage;
+  held?: number;
+  qmpstatus?: string;
+  pid?: number;
+  lock?: string;
+  tags?: string;
+  template?: 0 | 1;
+  misplaced?: string;
+  'misplaced-coded'?: CodedMessage;
+  type: string;
+  swap?: number;
+  maxswap?: number;
+  ha: HaManagement;
+} & { [key: string]: number };
+
 export type CorosyncNodeRow = {
   node: string;
   name: string;
   nodeid: string;
   quorum_votes: string;
+};
+
+export type CpuModelRow = {
+  name: string;
+  vendor: string;
+  custom: 0 | 1;
 };
 
 export type CreatedToken = {
@@ -318,6 +521,19 @@ export type DnsSettings = {
   dns3?: string;
 };
 
+export type FactorRow = {
+  id: string;
+  type: string;
+  description: string;
+  'description-coded'?: CodedMessage;
+  created: number;
+  enable: 0 | 1;
+};
+
+export type FactorTypes = {
+  types: string[];
+};
+
 export type Fault = {
   kind: string;
   name: string;
@@ -329,6 +545,11 @@ export type Fault = {
   action: string;
   effect: string;
   guests: GuestEntry[];
+};
+
+export type FeatureSupport = {
+  hasFeature: 0 | 1;
+  nodes?: string[];
 };
 
 export type FenceDeviceRow = {
@@ -583,6 +804,10 @@ export type HaLine = {
   id: string;
   node: string;
   status: string;
+};
+
+export type HaManagement = {
+  managed: 0 | 1;
 };
 
 export type HaNoticeRow = {
@@ -860,6 +1085,18 @@ export type ImpairmentOverview = {
   notes: string[];
 };
 
+export type ImportMetadata = {
+  type: string;
+  source: string;
+  'create-args': { [key: string]: OptionValue };
+  disks: { [key: string]: string };
+  net: { [key: string]: ImportedNic };
+};
+
+export type ImportedNic = {
+  model: string;
+};
+
 export type IncidentCounts = {
   guests: number;
   recovered: number;
@@ -1001,6 +1238,21 @@ export type LinkEnd = {
   'latency-ms'?: number;
 };
 
+export type LocalDrive = {
+  volid: string;
+  drivename: string;
+  cdrom: 0 | 1;
+};
+
+export type LoginAnswer = {
+  username: string;
+  ticket?: string;
+  CSRFPreventionToken?: string;
+  clustername?: string;
+  cap?: { [key: string]: { [key: string]: number } };
+  NeedTFA?: 0 | 1;
+};
+
 export type LossImpact = {
   components: string[];
   effects: string[];
@@ -1032,6 +1284,12 @@ export type LvmTree = {
   children: LvmGroup[];
 };
 
+export type MachineTypeRow = {
+  id: string;
+  type: string;
+  version: string;
+};
+
 export type MaintenancePreview = {
   guests: RemainingGuest[];
   'ceph-obstacle': string;
@@ -1044,11 +1302,66 @@ export type MappingFault = {
   'message-coded'?: CodedMessage;
 };
 
+export type MatcherField = {
+  name: string;
+};
+
+export type MatcherFieldValue = {
+  field: string;
+  value: string;
+  comment?: string;
+};
+
 export type MediatedType = {
   type: string;
   available: number;
   name: string;
   description: string;
+};
+
+export type MetricRow = {
+  time: number;
+} & { [key: string]: number };
+
+export type MetricServerRow = {
+  id: string;
+  type: string;
+  disable: 0 | 1;
+  server?: string;
+  port?: OptionValue;
+} & { [key: string]: OptionValue };
+
+export type MigrationEstimate = {
+  memory: number;
+  dirtied: number;
+  times: MigrationTime[];
+};
+
+export type MigrationReasons = {
+  reasons: string[];
+  'reasons-coded'?: CodedMessage[];
+};
+
+export type MigrationTargets = {
+  running: 0 | 1;
+  'allowed-nodes': string[];
+  'not-allowed-nodes': { [key: string]: MigrationReasons };
+  'unknown-nodes'?: { [key: string]: MigrationReasons };
+};
+
+export type MigrationTime = {
+  speed: string;
+  'speed-coded'?: CodedMessage;
+  seconds?: number;
+};
+
+export type MountUsage = {
+  mp: string;
+  volume: string;
+  path: string;
+  total: number;
+  used: number;
+  avail: number;
 };
 
 export type NodeEntry = {
@@ -1064,6 +1377,57 @@ export type NodeOperations = {
   operations: UnfinishedOperation[];
   jobs: ScheduledJobRow[];
 };
+
+export type NotificationEntry = {
+  name: string;
+  origin: string;
+  comment?: string;
+  'comment-coded'?: CodedMessage;
+  disable?: 0 | 1;
+  author?: string;
+  'from-address'?: string;
+  'invert-match'?: 0 | 1;
+  mode?: string;
+  port?: OptionValue;
+  server?: string;
+  username?: string;
+  body?: string;
+  method?: string;
+  url?: string;
+  mailto?: string[];
+  'mailto-user'?: string[];
+  header?: string[];
+  'match-calendar'?: string[];
+  'match-field'?: string[];
+  'match-severity'?: string[];
+  target?: string[];
+  secret?: string[];
+  digest?: string;
+};
+
+export type NotificationTarget = {
+  name: string;
+  origin: string;
+  comment?: string;
+  'comment-coded'?: CodedMessage;
+  disable?: 0 | 1;
+  type: string;
+  unusable?: string;
+  'unusable-coded'?: CodedMessage;
+};
+
+export type ObstacleAnswer = {
+  obstacles: StartObstacleRow[];
+  timeout?: number;
+};
+
+export type OfferedTemplate = {
+  template: string;
+  section: string;
+  location: string;
+  source: string;
+  headline?: string;
+} & { [key: string]: string };
 
 export type OptionValue = string | number | OptionValue[] | { [key: string]: OptionValue };
 
@@ -1098,6 +1462,13 @@ export type PeerClock = {
   node: string;
   'ahead-ms': number;
   'error-ms': number;
+};
+
+export type PendingOption = {
+  key: string;
+  value?: OptionValue;
+  pending?: OptionValue;
+  delete?: number;
 };
 
 export type PhysicalDisk = {
@@ -1152,17 +1523,67 @@ export type PlacementReport = {
   'no-failover-coded'?: CodedMessage;
 };
 
+export type PruneMark = {
+  volid: string;
+  ctime: number;
+  mark: string;
+  type: string;
+  vmid?: number;
+};
+
 export type QDeviceStep = {
   done?: string;
   paste?: string;
   answer?: string;
 };
 
+export type RealmRow = {
+  realm: string;
+  type: string;
+  comment?: string;
+  default?: 0 | 1;
+};
+
+export type RealmSettings = {
+  type: string;
+  digest?: string;
+} & { [key: string]: string };
+
+export type RealmSyncJob = {
+  id: string;
+  enabled: 0 | 1;
+  'next-run'?: number;
+} & { [key: string]: string };
+
 export type RemainingGuest = {
   sid: string;
   reason: string;
   stays: 0 | 1;
 };
+
+export type ReplicationJobRow = {
+  id: string;
+  type: string;
+  digest?: string;
+} & { [key: string]: OptionValue };
+
+export type ReplicationStatusRow = {
+  id: string;
+  type: string;
+  vmtype: string;
+  last_sync: number;
+  last_try: number;
+  duration: number;
+  fail_count: number;
+  error?: string;
+  'error-coded'?: CodedMessage;
+  next_sync?: number;
+  warning?: string;
+  'warning-coded'?: CodedMessage;
+  pid?: number;
+  'freeze-warning'?: string;
+  'freeze-warning-coded'?: CodedMessage;
+} & { [key: string]: OptionValue };
 
 export type ReportedGuest = {
   id: string;
@@ -1250,7 +1671,7 @@ export type ResourceMapping = {
 export type ResourcePool = {
   poolid: string;
   comment?: string;
-  members?: { [key: string]: unknown }[];
+  members?: (ReportedGuest | ReportedNode | ReportedStorage | ReportedPool)[];
 };
 
 export type RestoredFile = {
@@ -1279,12 +1700,46 @@ export type SavedConfiguration = {
   warning: string;
 };
 
+export type ScannedDataset = {
+  pool: string;
+};
+
+export type ScannedExport = {
+  path: string;
+  options: string;
+};
+
+export type ScannedGroup = {
+  vg: string;
+  size: number;
+  free: number;
+};
+
+export type ScannedShare = {
+  share: string;
+  description: string;
+};
+
+export type ScannedTarget = {
+  target: string;
+  portal: string;
+};
+
+export type ScannedThinPool = {
+  lv: string;
+};
+
 export type ScheduledJobRow = {
   name: string;
   interval_ms: number;
   running_since?: number;
   last_run?: number;
   error?: string;
+};
+
+export type ScheduledTime = {
+  timestamp: number;
+  utc: string;
 };
 
 export type SkippedReplica = {
@@ -1312,6 +1767,23 @@ export type SmartData = {
   text?: string;
 };
 
+export type SnapshotRow = {
+  name: string;
+  description: string;
+  parent?: string;
+  vmstate?: 0 | 1;
+  snaptime?: number;
+  running?: 0 | 1;
+  digest?: string;
+};
+
+export type StartObstacleRow = {
+  kind: string;
+  name: string;
+  text: string;
+  'text-coded'?: CodedMessage;
+};
+
 export type StartOrderRow = {
   rule: string;
   resources: string;
@@ -1320,6 +1792,78 @@ export type StartOrderRow = {
   timeout: number;
   comment?: string;
   problem?: string;
+};
+
+export type StatusRow = {
+  vmid: number;
+  name: string;
+  status: string;
+  cpus: number;
+  maxmem: number;
+  maxdisk: number;
+  disk: number;
+  uptime: number;
+  cpu: number;
+  mem: number;
+  netin: number;
+  netout: number;
+  diskread: number;
+  diskwrite: number;
+  'status-reason'?: string;
+  'status-reason-coded'?: CodedMessage;
+  held?: number;
+  qmpstatus?: string;
+  pid?: number;
+  lock?: string;
+  tags?: string;
+  template?: 0 | 1;
+  misplaced?: string;
+  'misplaced-coded'?: CodedMessage;
+} & { [key: string]: number };
+
+export type StorageConfigRow = {
+  storage: string;
+  type: string;
+  content: string;
+  digest: string;
+} & { [key: string]: OptionValue };
+
+export type StorageFormats = {
+  default: string;
+  supported: string[];
+};
+
+export type StorageStatusRow = {
+  storage?: string;
+  type: string;
+  content: string;
+  enabled: 0 | 1;
+  shared: 0 | 1;
+  active: 0 | 1;
+  total: number;
+  used: number;
+  avail: number;
+  used_fraction?: number;
+  absent?: number;
+  reason?: string;
+  'reason-coded'?: CodedMessage;
+  formats?: StorageFormats;
+  reachability?: string;
+};
+
+export type StorageVolume = {
+  volid: string;
+  content: string;
+  format: string;
+  size: number;
+  ctime?: number;
+  vmid?: number;
+  parent?: string;
+  subtype?: string;
+  protected?: 0 | 1;
+  notes?: string;
+  path?: string;
+  used?: number;
 };
 
 export type StretchStatus = {
@@ -1334,6 +1878,13 @@ export type SwapUsage = {
   total: number;
   used: number;
   free: number;
+};
+
+export type TargetVolume = {
+  size?: number;
+  mtime?: number;
+  copy?: string;
+  'copy-coded'?: CodedMessage;
 };
 
 export type TaskLogLine = {
@@ -1370,6 +1921,13 @@ export type TaskSummary = {
   'status-coded'?: CodedMessage;
 };
 
+export type TemplateMirrorRow = {
+  id?: string;
+  url?: string;
+  'verify-signature'?: 0 | 1;
+  error?: string;
+};
+
 export type ThinPoolUsage = {
   vg: string;
   lv: string;
@@ -1396,6 +1954,12 @@ export type TokenSettings = {
   comment?: string;
 };
 
+export type UncoveredGuest = {
+  vmid: number;
+  name?: string;
+  type: string;
+};
+
 export type UnfinishedOperation = {
   kind: string;
   subject: string;
@@ -1416,6 +1980,68 @@ export type UnitStatus = {
   'unit-state': string;
 };
 
+export type UnmetRequirements = {
+  missing: string[];
+  'missing-coded'?: CodedMessage[];
+};
+
+export type UpdatePlan = {
+  nodes: UpdatePlanNode[];
+  obstacles: string[];
+  'obstacles-coded'?: CodedMessage[];
+};
+
+export type UpdatePlanGuest = {
+  vmid: number;
+  type: string;
+  action: 'migrate' | 'restart-migrate' | 'stop' | 'refuse';
+  reason: string;
+  'reason-coded'?: CodedMessage;
+};
+
+export type UpdatePlanNode = {
+  node: string;
+  reboot: 0 | 1;
+  guests: UpdatePlanGuest[];
+  packages: UpdatePlanPackage[];
+};
+
+export type UpdatePlanPackage = {
+  name: string;
+  old: string;
+  new: string;
+};
+
+export type UpdateProgress = {
+  id?: string;
+  kind?: string;
+  state: string;
+  ended: 0 | 1;
+  leader?: string;
+  start?: number;
+  summary: string;
+  'summary-coded'?: CodedMessage;
+  nodes?: UpdateProgressNode[];
+  notes?: string[];
+  'notes-coded'?: CodedMessage[];
+};
+
+export type UpdateProgressNode = {
+  node: string;
+  step: string;
+  since: number;
+  packages: number;
+  reboot: 0 | 1;
+  'waiting-for': string;
+  'waiting-for-coded'?: CodedMessage;
+};
+
+export type UrlMetadata = {
+  filename?: string;
+  size?: number;
+  mimetype?: string;
+};
+
 export type UserDetails = {
   enable: 0 | 1;
   expire: number;
@@ -1426,6 +2052,12 @@ export type UserDetails = {
   keys?: string;
   groups: string[];
   tokens: { [key: string]: TokenSettings };
+};
+
+export type UserFactors = {
+  userid: string;
+  entries: FactorRow[];
+  'tfa-locked-until'?: number;
 };
 
 export type UserRow = {
@@ -1440,6 +2072,57 @@ export type UserRow = {
   'realm-type': string;
   groups?: string;
   tokens?: TokenRow[];
+};
+
+export type VmMigrationTargets = {
+  running: 0 | 1;
+  allowed_nodes: string[];
+  not_allowed_nodes: { [key: string]: MigrationReasons };
+  unknown_nodes?: { [key: string]: MigrationReasons };
+  local_disks: LocalDrive[];
+  local_resources: string[];
+  'mapped-resources': string[];
+  'mapped-resource-info': { [key: string]: string };
+  'has-dbus-vmstate': 0 | 1;
+};
+
+export type VmStatusAnswer = {
+  vmid: number;
+  name: string;
+  status: string;
+  cpus: number;
+  maxmem: number;
+  maxdisk: number;
+  disk: number;
+  uptime: number;
+  cpu: number;
+  mem: number;
+  netin: number;
+  netout: number;
+  diskread: number;
+  diskwrite: number;
+  'status-reason'?: string;
+  'status-reason-coded'?: CodedMessage;
+  held?: number;
+  qmpstatus?: string;
+  pid?: number;
+  lock?: string;
+  tags?: string;
+  template?: 0 | 1;
+  misplaced?: string;
+  'misplaced-coded'?: CodedMessage;
+  ha?: HaManagement;
+  agent?: 0 | 1;
+} & { [key: string]: number };
+
+export type VzdumpDefaults = {
+  mode: string;
+  compress: string;
+  'notes-template': string;
+  'prune-backups'?: string;
+  storage?: string;
+  remove: 0 | 1;
+  bwlimit?: number;
 };
 
 export type WakeOnLanState = {
@@ -1459,17 +2142,31 @@ export type ZfsPoolUsage = {
 /** The `data` of each method that declares its type. */
 export type Answers = {
   'GET /access/acl': AclRow[];
+  'GET /access/domains': RealmRow[];
+  'GET /access/domains/{realm}': RealmSettings;
   'GET /access/groups': GroupRow[];
   'GET /access/groups/{groupid}': GroupDetails;
+  'POST /access/openid/auth-url': string;
+  'POST /access/openid/login': LoginAnswer;
   'GET /access/permissions': { [key: string]: { [key: string]: number } };
   'GET /access/roles': RoleRow[];
   'GET /access/roles/{roleid}': { [key: string]: number };
+  'GET /access/tfa': UserFactors[];
+  'GET /access/tfa/{userid}': FactorRow[];
+  'POST /access/tfa/{userid}': AddedFactor;
+  'GET /access/tfa/{userid}/{id}': FactorRow;
+  'POST /access/ticket': LoginAnswer;
   'GET /access/users': UserRow[];
   'GET /access/users/{userid}': UserDetails;
+  'GET /access/users/{userid}/tfa': FactorTypes;
   'GET /access/users/{userid}/token': TokenRow[];
   'GET /access/users/{userid}/token/{tokenid}': TokenSettings;
   'POST /access/users/{userid}/token/{tokenid}': CreatedToken;
   'PUT /access/users/{userid}/token/{tokenid}': ChangedToken;
+  'GET /cluster/backup': BackupJobRow[];
+  'GET /cluster/backup-info/not-backed-up': UncoveredGuest[];
+  'GET /cluster/backup/{id}': BackupJobRow;
+  'GET /cluster/backup/{id}/included_volumes': BackupJobContents;
   'GET /cluster/ceph/flags': CephFlag[];
   'GET /cluster/ceph/health': CephProblem[];
   'GET /cluster/ceph/status': { [key: string]: unknown };
@@ -1500,6 +2197,9 @@ export type Answers = {
   'GET /cluster/ha/rules': HaRuleRow[];
   'GET /cluster/ha/rules/{rule}': HaRuleRow;
   'GET /cluster/ha/status/current': (HaLine | HaQuorumRow | HaDaemonRow | HaArmingRow | HaServiceRow | HaDownRow | HaOrderRow | HaProbeRow | HaFenceDeviceRow | HaNoticeRow)[];
+  'GET /cluster/jobs/realm-sync': RealmSyncJob[];
+  'GET /cluster/jobs/realm-sync/{id}': RealmSyncJob;
+  'GET /cluster/jobs/schedule-analyze': ScheduledTime[];
   'GET /cluster/log': ClusterLogRow[];
   'GET /cluster/mapping/dir': ResourceMapping[];
   'GET /cluster/mapping/dir/{id}': ResourceMapping;
@@ -1507,7 +2207,22 @@ export type Answers = {
   'GET /cluster/mapping/pci/{id}': ResourceMapping;
   'GET /cluster/mapping/usb': ResourceMapping[];
   'GET /cluster/mapping/usb/{id}': ResourceMapping;
+  'GET /cluster/metrics/server': MetricServerRow[];
+  'GET /cluster/metrics/server/{id}': MetricServerRow;
   'GET /cluster/nextid': string;
+  'GET /cluster/notifications/endpoints/gotify': NotificationEntry[];
+  'GET /cluster/notifications/endpoints/gotify/{name}': NotificationEntry;
+  'GET /cluster/notifications/endpoints/sendmail': NotificationEntry[];
+  'GET /cluster/notifications/endpoints/sendmail/{name}': NotificationEntry;
+  'GET /cluster/notifications/endpoints/smtp': NotificationEntry[];
+  'GET /cluster/notifications/endpoints/smtp/{name}': NotificationEntry;
+  'GET /cluster/notifications/endpoints/webhook': NotificationEntry[];
+  'GET /cluster/notifications/endpoints/webhook/{name}': NotificationEntry;
+  'GET /cluster/notifications/matcher-field-values': MatcherFieldValue[];
+  'GET /cluster/notifications/matcher-fields': MatcherField[];
+  'GET /cluster/notifications/matchers': NotificationEntry[];
+  'GET /cluster/notifications/matchers/{name}': NotificationEntry;
+  'GET /cluster/notifications/targets': NotificationTarget[];
   'GET /cluster/options': { [key: string]: OptionValue };
   'GET /cluster/quorate/backups': BackupResultsAnswer;
   'GET /cluster/quorate/changes': ClusterChange;
@@ -1517,10 +2232,26 @@ export type Answers = {
   'POST /cluster/quorate/join-token': IssuedJoinToken;
   'GET /cluster/quorate/links': LinkEnd[];
   'GET /cluster/quorate/notices': FileNoticeRow[];
+  'GET /cluster/quorate/update': UpdateProgress;
+  'POST /cluster/quorate/update': UpdateProgress;
+  'POST /cluster/quorate/update/abort': UpdateProgress;
+  'POST /cluster/quorate/update/pause': UpdateProgress;
+  'GET /cluster/quorate/update/plan': UpdatePlan;
+  'POST /cluster/quorate/update/reboot': UpdateProgress;
+  'POST /cluster/quorate/update/resume': UpdateProgress;
+  'GET /cluster/replication': ReplicationJobRow[];
+  'GET /cluster/replication/{id}': ReplicationJobRow;
   'GET /cluster/resources': (ReportedGuest | ReportedNode | ReportedStorage | ReportedPool)[];
   'GET /cluster/status': ClusterStatusRow[];
   'GET /cluster/tasks': TaskSummary[];
+  'GET /cluster/template-mirrors': TemplateMirrorRow[];
   'GET /nodes': ReportedNode[];
+  'GET /nodes/{node}/aplinfo': OfferedTemplate[];
+  'GET /nodes/{node}/apt/repositories': AptRepositories;
+  'GET /nodes/{node}/apt/update': AptPackage[];
+  'GET /nodes/{node}/apt/versions': AptPackage[];
+  'GET /nodes/{node}/capabilities/qemu/cpu': CpuModelRow[];
+  'GET /nodes/{node}/capabilities/qemu/machines': MachineTypeRow[];
   'GET /nodes/{node}/ceph/cfg/raw': string;
   'GET /nodes/{node}/ceph/cmd-safety': CephSafety;
   'GET /nodes/{node}/ceph/fs': CephFileSystem[];
@@ -1548,24 +2279,110 @@ export type Answers = {
   'GET /nodes/{node}/hardware/usb': HostUsbDevice[];
   'GET /nodes/{node}/hosts': HostsContent;
   'GET /nodes/{node}/journal': string[];
+  'GET /nodes/{node}/lxc': ContainerRow[];
+  'GET /nodes/{node}/lxc/{vmid}/config': { [key: string]: OptionValue };
+  'GET /nodes/{node}/lxc/{vmid}/feature': FeatureSupport;
+  'GET /nodes/{node}/lxc/{vmid}/interfaces': ContainerLink[];
+  'GET /nodes/{node}/lxc/{vmid}/migrate': MigrationTargets;
+  'GET /nodes/{node}/lxc/{vmid}/pending': PendingOption[];
+  'GET /nodes/{node}/lxc/{vmid}/quorate/attach': string[];
+  'GET /nodes/{node}/lxc/{vmid}/quorate/df': MountUsage[];
+  'GET /nodes/{node}/lxc/{vmid}/quorate/obstacles': ObstacleAnswer;
+  'GET /nodes/{node}/lxc/{vmid}/rrddata': MetricRow[];
+  'GET /nodes/{node}/lxc/{vmid}/snapshot': SnapshotRow[];
+  'GET /nodes/{node}/lxc/{vmid}/snapshot/{snapname}/config': { [key: string]: OptionValue };
+  'GET /nodes/{node}/lxc/{vmid}/start-check': ObstacleAnswer;
+  'GET /nodes/{node}/lxc/{vmid}/status/current': ContainerStatusAnswer;
+  'POST /nodes/{node}/lxc/{vmid}/termproxy': ConsoleOffer;
   'GET /nodes/{node}/netstat': GuestNicCounters[];
   'GET /nodes/{node}/network': HostInterface[];
   'GET /nodes/{node}/network/{iface}': HostInterface;
+  'GET /nodes/{node}/qemu': StatusRow[];
+  'POST /nodes/{node}/qemu/{vmid}/agent': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/exec': AgentProcess;
+  'GET /nodes/{node}/qemu/{vmid}/agent/exec-status': { [key: string]: OptionValue };
+  'POST /nodes/{node}/qemu/{vmid}/agent/fsfreeze-freeze': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/fsfreeze-status': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/fsfreeze-thaw': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/fstrim': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-fsinfo': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-host-name': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-memory-block-info': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-memory-blocks': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-osinfo': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-time': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-timezone': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-users': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/get-vcpus': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/info': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/agent/network-get-interfaces': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/ping': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/set-user-password': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/shutdown': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/suspend-disk': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/suspend-hybrid': AgentResult;
+  'POST /nodes/{node}/qemu/{vmid}/agent/suspend-ram': AgentResult;
+  'GET /nodes/{node}/qemu/{vmid}/cloudinit': PendingOption[];
+  'GET /nodes/{node}/qemu/{vmid}/config': { [key: string]: OptionValue };
+  'GET /nodes/{node}/qemu/{vmid}/feature': FeatureSupport;
+  'GET /nodes/{node}/qemu/{vmid}/migrate': VmMigrationTargets;
+  'GET /nodes/{node}/qemu/{vmid}/pending': PendingOption[];
+  'GET /nodes/{node}/qemu/{vmid}/quorate/command': string[] | CheckedQemuCommand;
+  'GET /nodes/{node}/qemu/{vmid}/quorate/migration-forecast': MigrationEstimate;
+  'GET /nodes/{node}/qemu/{vmid}/quorate/obstacles': UnmetRequirements;
+  'GET /nodes/{node}/qemu/{vmid}/quorate/rrddata': MetricRow[];
+  'GET /nodes/{node}/qemu/{vmid}/quorate/sockets': { [key: string]: string };
+  'GET /nodes/{node}/qemu/{vmid}/quorate/volume': TargetVolume;
+  'GET /nodes/{node}/qemu/{vmid}/rrddata': MetricRow[];
+  'GET /nodes/{node}/qemu/{vmid}/snapshot': SnapshotRow[];
+  'GET /nodes/{node}/qemu/{vmid}/snapshot/{snapname}/config': { [key: string]: OptionValue };
+  'GET /nodes/{node}/qemu/{vmid}/start-check': ObstacleAnswer;
+  'GET /nodes/{node}/qemu/{vmid}/status/current': VmStatusAnswer;
+  'POST /nodes/{node}/qemu/{vmid}/termproxy': ConsoleOffer;
+  'POST /nodes/{node}/qemu/{vmid}/vncproxy': ConsoleOffer;
+  'GET /nodes/{node}/query-url-metadata': UrlMetadata;
   'POST /nodes/{node}/quorate/certificate': string[];
   'GET /nodes/{node}/quorate/clock': ClockReport;
   'GET /nodes/{node}/quorate/clusterfs': ClusterFsReport;
   'GET /nodes/{node}/quorate/config-restore': RestoredFile[];
   'POST /nodes/{node}/quorate/config-save': SavedConfiguration;
+  'GET /nodes/{node}/quorate/container-cpusets': ContainerCpus[];
+  'GET /nodes/{node}/quorate/cpu-baseline': CommonCpuModel;
   'GET /nodes/{node}/quorate/history': FileChangeRow[];
   'GET /nodes/{node}/quorate/operations': NodeOperations;
+  'GET /nodes/{node}/replication': ReplicationStatusRow[];
+  'GET /nodes/{node}/replication/{id}/log': TaskLogLine[];
+  'GET /nodes/{node}/replication/{id}/status': ReplicationStatusRow;
+  'GET /nodes/{node}/rrddata': MetricRow[];
+  'GET /nodes/{node}/scan/cifs': ScannedShare[];
+  'GET /nodes/{node}/scan/iscsi': ScannedTarget[];
+  'GET /nodes/{node}/scan/lvm': ScannedGroup[];
+  'GET /nodes/{node}/scan/lvmthin': ScannedThinPool[];
+  'GET /nodes/{node}/scan/nfs': ScannedExport[];
+  'GET /nodes/{node}/scan/zfs': ScannedDataset[];
   'GET /nodes/{node}/services': UnitStatus[];
   'GET /nodes/{node}/services/{service}/state': UnitStatus;
   'GET /nodes/{node}/status': HostDetails;
+  'GET /nodes/{node}/storage': StorageStatusRow[];
+  'GET /nodes/{node}/storage/{storage}/content': StorageVolume[];
+  'GET /nodes/{node}/storage/{storage}/content/{volume}': StorageVolume;
+  'GET /nodes/{node}/storage/{storage}/import-metadata': ImportMetadata;
+  'GET /nodes/{node}/storage/{storage}/prunebackups': PruneMark[];
+  'GET /nodes/{node}/storage/{storage}/rrddata': MetricRow[];
+  'GET /nodes/{node}/storage/{storage}/status': StorageStatusRow;
   'GET /nodes/{node}/tasks': TaskSummary[];
   'GET /nodes/{node}/tasks/{upid}/log': TaskLogLine[];
   'GET /nodes/{node}/tasks/{upid}/status': TaskState;
+  'POST /nodes/{node}/termproxy': ConsoleOffer;
   'GET /nodes/{node}/time': HostTime;
+  'GET /nodes/{node}/version': ApiVersion;
+  'GET /nodes/{node}/vzdump/defaults': VzdumpDefaults;
   'GET /nodes/{node}/wakeonlan': WakeOnLanState;
   'GET /pools': ResourcePool[];
   'GET /pools/{poolid}': ResourcePool;
+  'GET /storage': StorageConfigRow[];
+  'POST /storage': ChangedStorage;
+  'GET /storage/{storage}': StorageConfigRow;
+  'PUT /storage/{storage}': ChangedStorage;
+  'GET /version': ApiVersion;
 };

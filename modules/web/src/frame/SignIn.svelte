@@ -1,5 +1,6 @@
 <script lang="ts">
   // The login form, on its own page and in the dialog of an expired login.
+  import type { RealmRow } from '../api/answers';
   import type { Snippet } from 'svelte';
   import { ApiError, request } from '../api/request';
   import { refused, signIn, signInElsewhere } from '../api/session.svelte';
@@ -14,12 +15,7 @@
   // svelte-ignore state_referenced_locally
   const [, previousName = '', previousRealm] = /^(.*)@([^@]*)$/.exec(previous) ?? [];
 
-  interface Realm {
-    realm: string;
-    type?: string;
-    comment?: string;
-    default?: number;
-  }
+  type Realm = Pick<RealmRow, 'realm'> & Partial<RealmRow>;
 
   let realms = $state<Realm[]>([previousRealm ? { realm: previousRealm } : { realm: 'pam', comment: 'Linux PAM standard authentication' }]);
   let username = $state(previousName.includes('@') ? `${previousName}@${previousRealm}` : previousName);

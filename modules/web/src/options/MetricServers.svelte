@@ -1,5 +1,6 @@
 <script lang="ts">
   // The servers to which every node sends its metrics.
+  import type { MetricServerRow as Server } from '../api/answers';
   import { edits, filled, flag, type Values } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
@@ -8,14 +9,6 @@
   import { asValues, openForm, plain, type FormField } from '../ui/forms';
   import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
-
-  interface Server {
-    id: string;
-    type: string;
-    server: string;
-    port: number;
-    disable: number;
-  }
 
   const TYPES: Record<string, string> = { influxdb: 'InfluxDB', graphite: 'Graphite', opentelemetry: 'OpenTelemetry' };
 

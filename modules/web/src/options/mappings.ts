@@ -1,4 +1,5 @@
 // Resource mappings: one name for a device or directory on each node.
+import type { HostPciDevice, HostUsbDevice, ResourceMapping } from '../api/answers';
 import { call } from '../api/session.svelte';
 import { partsOf, written } from '../guests/property';
 import type { Option } from '../ui/Field.svelte';
@@ -6,13 +7,8 @@ import { t } from '../ui/words';
 
 export type Kind = 'pci' | 'usb' | 'dir';
 
-export interface Mapping {
-  id: string;
-  description?: string;
-  /** Entries such as node=node1,path=/srv/media. A node may have several. */
-  map: string[];
-  digest?: string;
-}
+/** `map` has entries such as node=node1,path=/srv/media. A node may have several. */
+export type Mapping = ResourceMapping;
 
 export const nodeOf = (entry: string) => partsOf(entry, 'path').get('node') ?? '';
 
@@ -24,29 +20,12 @@ export function placeOf(entry: string) {
   return [parts.get('path'), parts.get('id')].filter(Boolean).join(' ');
 }
 
-interface PciDevice {
-  id: string;
-  vendor: string;
-  device: string;
-  iommugroup: number;
-  vendor_name?: string;
-  device_name?: string;
-}
-
-interface UsbDevice {
-  vendid: string;
-  prodid: string;
-  usbpath?: string;
-  class: number;
-  product?: string;
-}
-
 const USB_HUB = 9;
 
 /** A node's devices; each value is an entry without its node. */
 export async function devicesOf(kind: 'pci' | 'usb', node: string): Promise<Option[]> {
   if (kind === 'pci') {
-    return (await call<PciDevice[]>('GET', `/nodes/${node}/hardware/pci`)).map(device => {
+    return (await call<HostPciDevice[]>('GET', `/nodes/${node}/hardware/pci`)).map(device => {
       const id = `${device.vendor}:${device.device}`.replaceAll('0x', '');
       return {
         value: `path=${device.id},id=${id}${device.iommugroup < 0 ? '' : `,iommugroup=${device.iommugroup}`}`,
@@ -54,7 +33,7 @@ export async function devicesOf(kind: 'pci' | 'usb', node: string): Promise<Opti
       };
     });
   }
-  const devices = (await call<UsbDevice[]>('GET', `/nodes/${node}/hardware/usb`)).filter(
+  const devices = (await call<HostUsbDevice[]>('GET', `/nodes/${node}/hardware/usb`)).filter(
     device => device.usbpath && device.class !== USB_HUB,
   );
   const options = devices.flatMap(({ vendid, prodid, usbpath = '', product = '' }) => [

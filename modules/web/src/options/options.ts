@@ -1,11 +1,12 @@
 // The datacenter options: their labels, and how a form's values map to them.
+import type { Answers } from '../api/answers';
 import { edits, type Values } from '../api/edit';
 import { partsOf, written, type Parts } from '../guests/property';
 import type { FormField } from '../ui/FormDialog.svelte';
 import { t } from '../ui/words';
 
 /** As the API returns them: most options with several parts are objects. */
-export type Options = Record<string, string | number | Record<string, string>>;
+export type Options = Answers['GET /cluster/options'];
 
 /** Options that are edited together. A field's name is the option, or OPTION.PART. */
 export interface Group {
@@ -151,7 +152,9 @@ const DEFAULTS: Values = { 'ha.shutdown_policy': 'conditional', 'crs.ha': 'basic
 
 function parts(options: Options, key: string): Parts {
   const value = options[key] ?? '';
-  return typeof value === 'object' ? new Map(Object.entries(value)) : partsOf(String(value), FIRST[key] ?? '');
+  return typeof value === 'object'
+    ? new Map(Object.entries(value).map(([name, part]) => [name, String(part)]))
+    : partsOf(String(value), FIRST[key] ?? '');
 }
 
 /** An option as it is written in the file. */

@@ -17,7 +17,7 @@ import org.quorate.api.host.ProductVersion;
 class ReleasesTest {
   @Test
   void theProductReportsTheVersionOfItsBuild() throws IOException {
-    assertThat(ProductVersion.row()).containsEntry("repoid", "quorate-" + builtVersion());
+    assertThat(ProductVersion.row().repoid()).isEqualTo("quorate-" + builtVersion());
   }
 
   @Test

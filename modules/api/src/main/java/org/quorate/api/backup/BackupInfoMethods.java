@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Answering;
 import org.quorate.api.Call;
@@ -15,6 +16,8 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Permission;
 import org.quorate.api.Verb;
+import org.quorate.cluster.status.ClusterResource;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.guest.backup.Backups;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupDefaults;
@@ -25,7 +28,6 @@ import org.quorate.guest.lxc.config.MountPoint;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
-import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.config.Section;
@@ -43,7 +45,7 @@ public final class BackupInfoMethods implements MethodSet {
   record UncoveredGuest(VmId vmid, @Nullable String name, String type) {}
 
   private final SectionFile file;
-  private final Function<Call, List<Map<String, Object>>> resources;
+  private final Function<Call, List<ClusterResource>> resources;
   private final Function<VmId, GuestConfig> configs;
   private final Function<String, List<VmId>> pools;
   private final BackupDefaults.Source defaults;
@@ -51,7 +53,7 @@ public final class BackupInfoMethods implements MethodSet {
   /** For a node without vzdump.conf. */
   public BackupInfoMethods(
       SectionFile file,
-      Function<Call, List<Map<String, Object>>> resources,
+      Function<Call, List<ClusterResource>> resources,
       Function<VmId, GuestConfig> configs,
       Function<String, List<VmId>> pools) {
     this(file, resources, configs, pools, () -> BackupDefaults.NONE);
@@ -66,7 +68,7 @@ public final class BackupInfoMethods implements MethodSet {
    */
   public BackupInfoMethods(
       SectionFile file,
-      Function<Call, List<Map<String, Object>>> resources,
+      Function<Call, List<ClusterResource>> resources,
       Function<VmId, GuestConfig> configs,
       Function<String, List<VmId>> pools,
       BackupDefaults.Source defaults) {
@@ -108,19 +110,19 @@ public final class BackupInfoMethods implements MethodSet {
     Section job = jobs.job(call.path("id"));
     BackupCoverage coverage = new BackupCoverage(jobs, pools);
     return new BackupJobContents(
-        resources.apply(call).stream()
-            .filter(row -> isGuest(row) && coverage.selects(job, vmid(row), node(row)))
+        guests(call)
+            .filter(row -> coverage.selects(job, row.vmid(), row.node()))
             .map(this::withDisks)
             .toList());
   }
 
-  private BackupJobGuest withDisks(Map<String, Object> guest) {
-    SortedMap<String, String> settings = new TreeMap<>(configs.apply(vmid(guest)).settings());
+  private BackupJobGuest withDisks(ReportedGuest guest) {
+    SortedMap<String, String> settings = new TreeMap<>(configs.apply(guest.vmid()).settings());
     return new BackupJobGuest(
-        vmid(guest),
-        String.valueOf(guest.getOrDefault("name", "")),
-        String.valueOf(guest.get("type")),
-        isVm(guest)
+        guest.vmid(),
+        guest.name(),
+        guest.type().apiName(),
+        guest.type() == GuestType.VM
             ? Drive.seen(settings).stream()
                 .filter(drive -> !drive.isEmpty())
                 .map(this::disk)
@@ -158,30 +160,19 @@ public final class BackupInfoMethods implements MethodSet {
   private List<UncoveredGuest> uncovered(Call call) throws IOException {
     BackupCoverage coverage = new BackupCoverage(BackupJobList.read(file), pools);
     BackupDefaults here = defaults.read();
-    return resources.apply(call).stream()
-        .filter(row -> isGuest(row) && !coverage.isCovered(vmid(row), node(row), here))
+    return guests(call)
+        .filter(row -> !coverage.isCovered(row.vmid(), row.node(), here))
         .map(BackupInfoMethods::named)
         .toList();
   }
 
-  private static UncoveredGuest named(Map<String, Object> guest) {
-    return new UncoveredGuest(
-        vmid(guest), (String) guest.get("name"), String.valueOf(guest.get("type")));
+  private static UncoveredGuest named(ReportedGuest guest) {
+    return new UncoveredGuest(guest.vmid(), guest.name(), guest.type().apiName());
   }
 
-  private static boolean isGuest(Map<String, Object> row) {
-    return isVm(row) || GuestType.CONTAINER.apiName().equals(row.get("type"));
-  }
-
-  private static boolean isVm(Map<String, Object> row) {
-    return GuestType.VM.apiName().equals(row.get("type"));
-  }
-
-  private static VmId vmid(Map<String, Object> row) {
-    return VmId.parse(String.valueOf(row.get("vmid")));
-  }
-
-  private static NodeName node(Map<String, Object> row) {
-    return new NodeName(String.valueOf(row.get("node")));
+  private Stream<ReportedGuest> guests(Call call) {
+    return resources.apply(call).stream()
+        .filter(ReportedGuest.class::isInstance)
+        .map(ReportedGuest.class::cast);
   }
 }

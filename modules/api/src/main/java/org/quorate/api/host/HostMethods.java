@@ -34,9 +34,12 @@ public final class HostMethods implements MethodSet {
             "Get the API version.",
             Parameters.none(),
             Permission.anyUser(),
-            call -> ProductVersion.row()),
+            Answering.with(ProductVersion.ApiVersion.class, call -> ProductVersion.row())),
         ofNode(
-            "version", "Get a node's version.", Permission.anyUser(), call -> ProductVersion.row()),
+            "version",
+            "Get a node's version.",
+            Permission.anyUser(),
+            Answering.with(ProductVersion.ApiVersion.class, call -> ProductVersion.row())),
         ofNode(
             "status",
             "Get a node's status: load, memory and versions.",

@@ -1,8 +1,5 @@
 package org.quorate.api.host;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-
 /** The versions that clients see: that of the compatible Proxmox VE API, and Quorate's own. */
 public final class ProductVersion {
   public static final String RELEASE = "9.2";
@@ -16,11 +13,9 @@ public final class ProductVersion {
 
   private ProductVersion() {}
 
-  public static Map<String, Object> row() {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("version", VERSION);
-    out.put("release", RELEASE);
-    out.put("repoid", REPOSITORY);
-    return out;
+  public record ApiVersion(String version, String release, String repoid) {}
+
+  public static ApiVersion row() {
+    return new ApiVersion(VERSION, RELEASE, REPOSITORY);
   }
 }

@@ -8,6 +8,6 @@ import org.quorate.model.config.FileNotice;
 public record FileNoticeRow(
     String file, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int line, Message reason) {
   static FileNoticeRow of(FileNotice notice) {
-    return new FileNoticeRow(notice.file(), notice.line(), Message.verbatim(notice.reason()));
+    return new FileNoticeRow(notice.file(), notice.line(), notice.message());
   }
 }

@@ -21,6 +21,7 @@ import org.quorate.guest.backup.job.BackupDefaults;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.health.settings.IneffectiveSetting;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
@@ -93,7 +94,10 @@ public final class NoticeMethods implements MethodSet {
     } catch (IOException | InvalidInput unreadable) {
       notices.add(
           new FileNotice(
-              vzdumpConf.toString(), 0, "cannot be read: " + ErrorText.describe(unreadable)));
+              vzdumpConf.toString(),
+              0,
+              Message.of(
+                  "notice.unreadable", "cannot be read: {cause}", ErrorText.message(unreadable))));
     }
     notices.addAll(StorageFileNotices.read(storages, node));
     return notices;

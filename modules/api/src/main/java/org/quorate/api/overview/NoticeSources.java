@@ -27,6 +27,7 @@ import org.quorate.metrics.push.MetricNotices;
 import org.quorate.metrics.push.MetricServers;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.CephConfig;
 import org.quorate.model.config.FileNotice;
@@ -175,7 +176,14 @@ final class NoticeSources {
       notices.addAll(group.notices());
     } catch (IOException | InvalidInput unreadable) {
       var available = tree.list("");
-      notices.add(new FileNotice(path, 0, "cannot be checked: " + ErrorText.describe(unreadable)));
+      notices.add(
+          new FileNotice(
+              path,
+              0,
+              Message.of(
+                  "notice.unchecked",
+                  "cannot be checked: {cause}",
+                  ErrorText.message(unreadable))));
     }
   }
 
@@ -189,7 +197,9 @@ final class NoticeSources {
             new FileNotice(
                 "nodes/" + name,
                 0,
-                "this is not a node's name, so the guests in it are ignored: move it out of /etc/pve"));
+                Message.of(
+                    "notice.not-a-node",
+                    "this is not a node's name, so the guests in it are ignored: move it out of /etc/pve")));
       }
     }
     List<String> paths = new ArrayList<>();
@@ -224,7 +234,11 @@ final class NoticeSources {
         || (rank == sources.size() && file.text().lines().allMatch(OptionLine::isComment))) {
       return List.of();
     } else if (rank == sources.size()) {
-      return List.of(new FileNotice(path, 0, "this file has no effect: " + whyUnread(path)));
+      return List.of(
+          new FileNotice(
+              path,
+              0,
+              Message.of("notice.unread", "this file has no effect: {reason}", whyUnread(path))));
     }
     List<FileNotice> notices = new ArrayList<>();
     file.notices().forEach(notice -> notices.add(notice.in(path)));
@@ -232,14 +246,18 @@ final class NoticeSources {
     return notices;
   }
 
-  private static String whyUnread(String path) {
+  private static Message whyUnread(String path) {
     if (path.startsWith("sdn/")) {
-      return "Quorate has no SDN. Define the bridges in /etc/network/interfaces";
+      return Message.of(
+          "notice.unread.sdn", "Quorate has no SDN. Define the bridges in /etc/network/interfaces");
     } else if (path.startsWith("priv/acme/")) {
-      return "Quorate has no ACME client";
+      return Message.of("notice.unread.acme", "Quorate has no ACME client");
     } else if (path.equals("vzdump.conf")) {
-      return "the backup defaults are read from /etc/vzdump.conf on each node";
+      return Message.of(
+          "notice.unread.vzdump",
+          "the backup defaults are read from /etc/vzdump.conf on each node");
     }
-    return "Quorate reads no file of this name. Rename or remove it";
+    return Message.of(
+        "notice.unread.unknown", "Quorate reads no file of this name. Rename or remove it");
   }
 }

@@ -2,7 +2,6 @@ package org.quorate.api.overview;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.quorate.access.users.UserFile;
 import org.quorate.api.Call;
 import org.quorate.cluster.status.ClusterResource;
@@ -52,11 +51,11 @@ public final class ResourceVisibility {
   }
 
   /** Guests and storages, as far as the caller sees them. */
-  public static List<Map<String, Object>> members(Call call, ClusterResources resources) {
+  public static List<ClusterResource> members(Call call, ClusterResources resources) {
     List<ClusterResource> rows = new ArrayList<>();
     guests(call, resources.shownGuests()).forEach(row -> rows.add(row.guest()));
     rows.addAll(storages(call, resources.storages()));
-    return ClusterResources.fields(rows);
+    return rows;
   }
 
   /** The VMIDs that are assigned to others, so that the caller cannot create a guest with them. */

@@ -3,7 +3,6 @@ package org.quorate.api.pools;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.pool.PoolEditor;
@@ -17,6 +16,11 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.Parameters;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.cluster.status.ClusterResource;
+import org.quorate.cluster.status.ReportedGuest;
+import org.quorate.cluster.status.ReportedNode;
+import org.quorate.cluster.status.ReportedPool;
+import org.quorate.cluster.status.ReportedStorage;
 import org.quorate.model.GuestType;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
@@ -41,17 +45,17 @@ public final class PoolMethods implements MethodSet {
   record ResourcePool(
       String poolid,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment,
-      @Nullable List<Map<String, Object>> members) {}
+      @Nullable List<ClusterResource> members) {}
 
   private final AccessStore users;
   private final PoolEditor editor;
-  private final Function<Call, List<Map<String, Object>>> resources;
+  private final Function<Call, List<ClusterResource>> resources;
 
   /**
    * @param resources the rows of guests and storages that a caller sees
    */
   public PoolMethods(
-      AccessStore users, PoolEditor editor, Function<Call, List<Map<String, Object>>> resources) {
+      AccessStore users, PoolEditor editor, Function<Call, List<ClusterResource>> resources) {
     this.users = users;
     this.editor = editor;
     this.resources = resources;
@@ -150,13 +154,19 @@ public final class PoolMethods implements MethodSet {
 
   private ResourcePool whole(Call call, UserEntry.Pool pool) {
     String type = call.optional("type").orElse("");
-    List<Map<String, Object>> members = new ArrayList<>();
-    for (Map<String, Object> one : resources.apply(call)) {
+    List<ClusterResource> members = new ArrayList<>();
+    for (ClusterResource one : resources.apply(call)) {
       boolean in =
-          one.containsKey("vmid")
-              ? pool.guests().contains(String.valueOf(one.get("vmid")))
-              : pool.storages().contains(String.valueOf(one.get("storage")));
-      if (in && (type.isEmpty() || type.equals(one.get("type")))) {
+          switch (one) {
+            case ReportedGuest guest ->
+                pool.guests().contains(guest.vmid().toString())
+                    && (type.isEmpty() || type.equals(guest.type().apiName()));
+            case ReportedStorage storage ->
+                pool.storages().contains(storage.storage())
+                    && (type.isEmpty() || type.equals("storage"));
+            case ReportedNode _, ReportedPool _ -> false;
+          };
+      if (in) {
         members.add(one);
       }
     }

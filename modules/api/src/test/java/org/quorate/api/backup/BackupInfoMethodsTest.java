@@ -14,10 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorate.api.MethodTable;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
+import org.quorate.cluster.status.ClusterResource;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
 
@@ -59,6 +62,7 @@ class BackupInfoMethodsTest {
                                 "a",
                                 "node",
                                 "node" + vmid))
+                    .<ClusterResource>map(row -> JsonData.read(row, ReportedGuest.class))
                     .toList(),
             vmid ->
                 GuestConfig.parse(

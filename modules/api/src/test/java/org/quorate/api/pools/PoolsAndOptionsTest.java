@@ -22,6 +22,10 @@ import org.quorate.api.MethodTable;
 import org.quorate.api.Verb;
 import org.quorate.api.options.OptionMethods;
 import org.quorate.cluster.options.OptionStore;
+import org.quorate.cluster.status.ClusterResource;
+import org.quorate.cluster.status.ReportedGuest;
+import org.quorate.cluster.status.ReportedStorage;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.tasks.Tasks;
 
@@ -39,11 +43,11 @@ class PoolsAndOptionsTest {
   void start() {
     Tree tree = new Tree(etcPve, Tree.LIMIT);
     AccessStore users = new AccessStore(tree, (file, edit) -> edit.call(), InstantSource.system());
-    List<Map<String, Object>> there =
+    List<ClusterResource> there =
         List.of(
-            Map.of("type", "qemu", "vmid", 100),
-            Map.of("type", "qemu", "vmid", 101),
-            Map.of("type", "storage", "storage", "shared"));
+            JsonData.read(Map.of("type", "qemu", "vmid", 100), ReportedGuest.class),
+            JsonData.read(Map.of("type", "qemu", "vmid", 101), ReportedGuest.class),
+            JsonData.read(Map.of("type", "storage", "storage", "shared"), ReportedStorage.class));
     table =
         new MethodTable(
             List.of(
@@ -77,7 +81,9 @@ class PoolsAndOptionsTest {
                 "comment",
                 "shop: front",
                 "members",
-                List.of(Map.of("type", "qemu", "vmid", 101))));
+                List.of(
+                    JsonData.of(
+                        JsonData.read(Map.of("type", "qemu", "vmid", 101), ReportedGuest.class)))));
     assertThat(call(Verb.GET, "/pools")).asInstanceOf(InstanceOfAssertFactories.LIST).hasSize(2);
     assertThatThrownBy(() -> call(Verb.DELETE, "/pools/web")).hasMessageContaining("not empty");
     call(Verb.PUT, "/pools", "poolid", "web/test", "vms", "100", "delete", "1");

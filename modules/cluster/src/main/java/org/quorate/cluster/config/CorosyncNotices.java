@@ -7,23 +7,17 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
-import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.Tree;
 
 /** The notices about the cluster's corosync.conf. */
 public final class CorosyncNotices {
   private static final String COROSYNC = "corosync.conf";
-
-  /** How {@link CorosyncConf} begins its refusals. */
-  private static final Pattern COROSYNC_LINE =
-      Pattern.compile("corosync\\.conf line ([0-9]{1,9}): (.*)", Pattern.DOTALL);
 
   private CorosyncNotices() {}
 
@@ -39,11 +33,11 @@ public final class CorosyncNotices {
       CorosyncConf.parse(file.text());
       notices.addAll(repeatedKeys(file.text()));
     } catch (InvalidInput refused) {
-      String reason = ErrorText.describe(refused);
-      Matcher line = COROSYNC_LINE.matcher(reason);
+      Message reason = refused.message();
       notices.add(
-          line.matches()
-              ? new FileNotice(COROSYNC, Integer.parseInt(line.group(1)), line.group(2))
+          reason.arguments().get("line") instanceof Long line
+                  && reason.arguments().get("reason") instanceof Message why
+              ? new FileNotice(COROSYNC, line.intValue(), why)
               : new FileNotice(COROSYNC, 0, reason));
     }
     return List.copyOf(notices);
@@ -71,7 +65,11 @@ public final class CorosyncNotices {
               new FileNotice(
                   COROSYNC,
                   earlier,
-                  "'%s' has no effect: line %d sets it again".formatted(Quoted.of(key), number)));
+                  Message.of(
+                      "corosync.key-repeated",
+                      "'{key}' has no effect: line {line} sets it again",
+                      Quoted.of(key),
+                      number)));
         }
       }
     }

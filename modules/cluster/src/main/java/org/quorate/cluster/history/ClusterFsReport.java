@@ -50,6 +50,7 @@ public record ClusterFsReport(
       String warning) {}
 
   public ClusterFsReport {
+    cluster = Objects.requireNonNullElse(cluster, "");
     unresponsive = Objects.requireNonNullElse(unresponsive, List.of());
     discarded = Objects.requireNonNullElse(discarded, List.of());
   }

@@ -81,6 +81,6 @@ public final class ClusterFsStatus {
         merge.time().getEpochSecond(),
         merge.changes(),
         merge.directory(),
-        merge.databaseNotice().map(FileNotice::reason).map(String::valueOf).orElse(""));
+        merge.databaseNotice().map(FileNotice::reason).orElse(""));
   }
 }

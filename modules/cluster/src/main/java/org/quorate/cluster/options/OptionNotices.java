@@ -72,7 +72,7 @@ public final class OptionNotices {
     try {
       var valid = HttpProxy.of(text);
     } catch (InvalidInput invalid) {
-      notices.add(new FileNotice(OptionStore.DATACENTER, 0, ErrorText.describe(invalid)));
+      notices.add(new FileNotice(OptionStore.DATACENTER, 0, ErrorText.message(invalid)));
     }
     return notices;
   }

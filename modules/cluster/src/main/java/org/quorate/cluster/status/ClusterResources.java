@@ -80,14 +80,6 @@ public final class ClusterResources {
     return rowsOfGuests(online(cluster.info()), published).stream().map(GuestRow::guest).toList();
   }
 
-  public List<Map<String, Object>> guestRows() {
-    return fields(guests());
-  }
-
-  public List<Map<String, Object>> nodeRows() {
-    return fields(nodes());
-  }
-
   /** For users: the status of those guests is unknown, as is a status from an earlier boot. */
   public List<GuestRow> shownGuests() {
     Set<NodeName> reporting = responding();

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.quorate.clusterfs.client.status.GuestState;
+import org.quorate.cluster.status.ReportedGuest;
+import org.quorate.cluster.status.ReportedNode;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.health.checks.ClusterFacts;
 import org.quorate.model.GuestType;
@@ -50,47 +51,46 @@ final class Destinations {
     this.context = context;
   }
 
-  private static boolean canMigrate(Map<String, Object> row) {
-    Object state = row.getOrDefault(GuestState.QMP_STATUS, "running");
-    return state.equals("running")
-        || (state.equals("paused") && GuestType.ofRow(row) == GuestType.VM);
+  private static boolean canMigrate(ReportedGuest row) {
+    String state = row.qmpStatus().isEmpty() ? "running" : row.qmpStatus();
+    return state.equals("running") || (state.equals("paused") && row.type() == GuestType.VM);
   }
 
   /** The guest is halted or frozen, or a task or HA is changing its state. */
-  static boolean isBusy(Map<String, Object> row) {
-    return "migrate".equals(row.get("lock"))
-        || ("running".equals(row.get("status")) && (row.containsKey("lock") || !canMigrate(row)))
+  static boolean isBusy(ReportedGuest row) {
+    return "migrate".equals(row.lock())
+        || (row.isRunning() && (!row.lock().isEmpty() || !canMigrate(row)))
         || Set.of("migrate", "relocate", "request_stop", "request_start", "request_start_balance")
-            .contains(String.valueOf(row.get("hastate")));
+            .contains(row.haState());
   }
 
-  static Message whyBusy(Map<String, Object> row) {
-    VmId vmid = new VmId((int) number(row, "vmid"));
-    GuestType type = GuestType.ofRow(row);
-    Object state = row.getOrDefault(GuestState.QMP_STATUS, "running");
-    if ("held".equals(row.get("hastate"))) {
+  static Message whyBusy(ReportedGuest row) {
+    VmId vmid = row.vmid();
+    GuestType type = row.type();
+    String state = row.qmpStatus().isEmpty() ? "running" : row.qmpStatus();
+    if ("held".equals(row.haState())) {
       return Message.of(
           "update.guest.held",
           "{guest} is held: wait until its node has renewed its HA lease",
           type.label(vmid));
     }
-    if (row.containsKey(GuestState.LOCK_TASK)) {
+    if (!row.lockTask().isEmpty()) {
       return Message.of(
           "update.guest.task",
           "{guest} is locked ({lock}) by the task '{task}': wait until it has finished",
           type.label(vmid),
-          row.get("lock"),
-          row.get(GuestState.LOCK_TASK));
+          row.lock(),
+          row.lockTask());
     }
-    if (row.containsKey("lock")) {
+    if (!row.lock().isEmpty()) {
       return Message.of(
           "update.guest.locked",
           "{guest} is locked ({lock}): wait for its task, or remove a stale lock with '{command}'",
           type.label(vmid),
-          row.get("lock"),
+          row.lock(),
           type.command("unlock", vmid));
     }
-    return "running".equals(row.get("status")) && !canMigrate(row)
+    return row.isRunning() && !canMigrate(row)
         ? Message.of(
             "update.guest.halted",
             "{guest} is in state '{state}': run '{command}', or stop it",
@@ -101,11 +101,11 @@ final class Destinations {
             "update.guest.ha-state",
             "{guest} is in HA state '{state}': wait until that has ended",
             type.label(vmid),
-            row.get("hastate"));
+            row.haState());
   }
 
-  static long number(Map<String, Object> row, String key) {
-    return row.get(key) instanceof Number number ? number.longValue() : 0;
+  private static long orZero(@Nullable Number bytes) {
+    return bytes == null ? 0 : bytes.longValue();
   }
 
   /**
@@ -117,12 +117,10 @@ final class Destinations {
     ClusterFacts cluster = context.cluster();
     Set<NodeName> maintenance = cluster.ha().managerStatus().maintenanceRequests();
     Map<String, Long> free = new HashMap<>();
-    for (Map<String, Object> row : cluster.resources().nodeRows()) {
-      String name = String.valueOf(row.get("node"));
-      if (!name.equals(node)
-          && "online".equals(row.get("status"))
-          && !maintenance.contains(new NodeName(name))) {
-        free.put(name, number(row, "maxmem") - number(row, "mem"));
+    for (ReportedNode row : cluster.resources().nodes()) {
+      String name = row.node().value();
+      if (!name.equals(node) && row.online() && !maintenance.contains(new NodeName(name))) {
+        free.put(name, orZero(row.usage().maxmem()) - orZero(row.usage().mem()));
       }
     }
     Map<String, Message> held = new HashMap<>();
@@ -131,18 +129,18 @@ final class Destinations {
         .forEach(guest -> held.put(guest.sid().name(), guest.why()));
     LiveImpairments impairments = new LiveImpairments(cluster.ha(), cluster.view());
     List<Placement.Candidate> candidates = new ArrayList<>();
-    for (Map<String, Object> row : cluster.resources().guestRows()) {
-      if (node.equals(row.get("node")) && "running".equals(row.get("status")) && !isBusy(row)) {
-        int vmid = (int) number(row, "vmid");
-        long memory = number(row, "mem") > 0 ? number(row, "mem") : number(row, "maxmem");
-        long required = number(row, "maxmem");
+    for (ReportedGuest row : cluster.resources().guests()) {
+      if (node.equals(row.node().value()) && row.isRunning() && !isBusy(row)) {
+        int vmid = row.vmid().value();
+        long memory = row.mem().longValue() > 0 ? row.mem().longValue() : row.maxmem();
+        long required = row.maxmem();
         Message why = held.get(Integer.toString(vmid));
         Optional<Placement.Candidate> candidate =
             why == null
-                ? ask(node, GuestType.ofRow(row), vmid, memory, required)
+                ? ask(node, row.type(), vmid, memory, required)
                 : Optional.of(new Placement.Candidate(vmid, memory, required, Set.of(), why));
         if (candidate.isPresent()) {
-          candidates.add(narrowed(candidate.get(), GuestType.ofRow(row), impairments));
+          candidates.add(narrowed(candidate.get(), row.type(), impairments));
         }
       }
     }
@@ -254,8 +252,8 @@ final class Destinations {
   }
 
   private boolean isSettledOn(String node, int vmid) {
-    return context.cluster().resources().guestRows().stream()
+    return context.cluster().resources().guests().stream()
         .anyMatch(
-            row -> number(row, "vmid") == vmid && node.equals(row.get("node")) && !isBusy(row));
+            row -> row.vmid().value() == vmid && node.equals(row.node().value()) && !isBusy(row));
   }
 }

@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import org.quorate.ceph.OsdFlags;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.ha.files.HaFiles;
-import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -59,17 +58,17 @@ final class LiveFacts implements UpdateFacts {
 
   @Override
   public List<GuestFacts> guests() {
-    return context.cluster().resources().guestRows().stream()
+    return context.cluster().resources().guests().stream()
         .map(
             row -> {
-              int vmid = (int) Destinations.number(row, "vmid");
+              int vmid = row.vmid().value();
               return new GuestFacts(
-                  GuestType.ofRow(row),
+                  row.type(),
                   vmid,
-                  String.valueOf(row.get("node")),
-                  "running".equals(row.get("status")),
+                  row.node().value(),
+                  row.isRunning(),
                   Destinations.isBusy(row) || actions.isRunning(vmid),
-                  row.containsKey("hastate"));
+                  !row.haState().isEmpty());
             })
         .toList();
   }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.health.Words;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.CalendarEvent;
@@ -113,11 +114,11 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
                 || changes.stream().anyMatch(PackageChange::needsReboot));
     List<UpdatePlanGuest> guests = new ArrayList<>();
     if (reboot || !changes.isEmpty()) {
-      List<Map<String, Object>> rows = context.cluster().resources().guestRows();
-      Map<Long, GuestType> types = new HashMap<>();
-      rows.forEach(row -> types.put(Destinations.number(row, "vmid"), GuestType.ofRow(row)));
+      List<ReportedGuest> rows = context.cluster().resources().guests();
+      Map<Integer, GuestType> types = new HashMap<>();
+      rows.forEach(row -> types.put(row.vmid().value(), row.type()));
       rows.stream()
-          .filter(row -> node.equals(row.get("node")) && Destinations.isBusy(row))
+          .filter(row -> node.equals(row.node().value()) && Destinations.isBusy(row))
           .forEach(row -> obstacles.add(Destinations.whyBusy(row)));
       Map<Integer, UpdateFacts.Destination> destinations = Map.of();
       try {
@@ -128,7 +129,7 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
       destinations.forEach(
           (vmid, to) -> {
             boolean moves = to.obstacle().isEmpty();
-            GuestType type = types.getOrDefault((long) vmid, GuestType.VM);
+            GuestType type = types.getOrDefault(vmid, GuestType.VM);
             UpdatePlanAction migration =
                 type == GuestType.VM ? UpdatePlanAction.MIGRATE : UpdatePlanAction.RESTART_MIGRATE;
             UpdatePlanAction otherwise =

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.model.GuestType;
+import org.quorate.model.json.JsonData;
 
 /** What an update asks the nodes to do with a container, and what it says about one. */
 class ContainerUpdateTest implements NodeCalls {
@@ -37,7 +39,10 @@ class ContainerUpdateTest implements NodeCalls {
 
   @Test
   void aLockedContainerIsNamedWithItsOwnCommand() {
-    assertThat(Destinations.whyBusy(Map.of("type", "lxc", "vmid", 200, "lock", "backup")))
+    assertThat(
+            Destinations.whyBusy(
+                JsonData.read(
+                    Map.of("type", "lxc", "vmid", 200, "lock", "backup"), ReportedGuest.class)))
         .asString()
         .startsWith("CT 200 is locked (backup)")
         .endsWith("'pct unlock 200'");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ceph.CephNode;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.ImpairmentJson;
@@ -467,7 +468,9 @@ class UpdateLeaderTest implements NodeCalls {
         .map(
             type ->
                 Destinations.isBusy(
-                    Map.of("type", type, "status", "running", "qmpstatus", "paused")))
+                    JsonData.read(
+                        Map.of("type", type, "status", "running", "qmpstatus", "paused"),
+                        ReportedGuest.class)))
         .containsExactly(false, true);
   }
 }
