@@ -41,7 +41,7 @@ test('a finding links to the pages of its check and its subject', () => {
 });
 
 test('a fence device is tested with its button, not with a command', () => {
-  assert.match(linksOf(warning('fence-devices/a:bmc', { remedy: "Run 'quorate fence test a'." }))[0].hint ?? '', /Fencing tab/);
+  assert.match(linksOf(warning('fence-devices/a:bmc', { remedy: "Run 'quorate fence test a'.", 'remedy-coded': { code: 'sentence', text: '', args: { clause: { code: 'fence.test.now', text: '', args: { node: 'a' } } } } }))[0].hint ?? '', /Fencing tab/);
   assert.equal(linksOf(warning('fence-devices/a:bmc', { remedy: 'Check its cable.' }))[0].hint, undefined);
 });
 

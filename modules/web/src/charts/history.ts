@@ -1,9 +1,9 @@
 // Merges a node's metric history with the console's samples, keeping gaps.
+import type { MetricRow } from '../api/answers';
 import type { Sample } from './samples';
 
 /** A row of rrddata. Unknown values are absent; a node's history uses another key for memory. */
-export interface Row extends Partial<Sample> {
-  time: number;
+export interface Row extends Partial<Omit<Sample, 'time'>>, Pick<MetricRow, 'time'> {
   memused?: number;
   total?: number;
   iowait?: number;

@@ -62,7 +62,7 @@
 {#snippet result(row: AffectedGuest)}
   {#if row.outcome === 'down' || row.outcome === 'error'}<Icon shape="warn" tone="bad" />{/if}
   {guestOutcome(row, incident?.holds?.guests)}
-  <Problem text={row['data-loss']} />
+  <Problem text={say(row, 'data-loss')} />
 {/snippet}
 
 {#if !incident}

@@ -1,97 +1,25 @@
 // The server's record of an incident, and its words. Times are seconds since 1970.
+import type { IncidentEvidence, IncidentGuest, IncidentHold, IncidentImpairment, IncidentMove, IncidentNode, IncidentPhase, IncidentReport } from '../api/answers';
 import { duration } from '../ui/units';
 import { say } from '../ui/messages';
 import { capital, decimal, list, n, t } from '../ui/words';
 
-export interface Evidence {
-  time: number;
-  kind: string;
-  by: string;
-  detail: string;
-}
+export type Incident = IncidentReport;
+export type Evidence = IncidentEvidence;
+export type FailedNode = IncidentNode;
+export type AffectedGuest = IncidentGuest;
+export type Hold = IncidentHold;
+export type Phase = IncidentPhase;
+export type Move = IncidentMove;
+export type Impaired = IncidentImpairment;
 
-export interface FailedNode {
-  node: string;
-  lost: number;
-  proof?: string;
-  fenced?: number;
-  returned?: number;
-  evidence: Evidence[];
-}
 
-export interface AffectedGuest {
-  vmid: number;
-  type: 'qemu' | 'lxc';
-  name: string;
-  ha: number;
-  from: string;
-  outcome: 'down' | 'error' | 'restarted' | 'kept-running' | 'removed' | 'unknown';
-  to?: string;
-  running?: number;
-  /** Includes the estimated detection time. */
-  downtime?: number;
-  'data-loss'?: string;
-}
 
-export interface Hold {
-  vmid: number;
-  node: string;
-  since: number;
-  seconds: number;
-  /** Why the guest was stopped; empty if it resumed. */
-  reason: string;
-}
 
-export interface Phase {
-  name: string;
-  seconds: number;
-  estimated: number;
-}
 
-/** A guest that was ordered to leave an impaired node. */
-export interface Move {
-  vmid: number;
-  outcome: 'moving' | 'migrated' | 'restarted' | 'stayed' | 'stopped';
-  to: string;
-  seconds: number;
-}
 
-export interface Impaired {
-  kind: 'evacuation' | 'quarantine';
-  node: string;
-  cause: string;
-  detail: string;
-  moved: number;
-  seconds: number;
-  /** 0 while it lasts. */
-  ended: number;
-  moves: Move[];
-}
 
-/** A row of /cluster/quorate/incidents. */
-export interface Incident {
-  number: number;
-  lost: number;
-  /** Whether more may be recorded. */
-  open: number;
-  /** Whether the failover has ended. */
-  settled: number;
-  'failover-seconds'?: number;
-  quorum?: { lost: number; regained: number; by: string };
-  /** Also of the guests that the user may not see. */
-  counts: { guests: number; recovered: number; down: number; unknown?: number };
-  nodes: FailedNode[];
-  phases: Phase[];
-  guests: AffectedGuest[];
-  /** `seconds` is the longest hold of a guest that resumed; `only` says that no node or guest failed. */
-  holds?: { nodes: string[]; resumed: number; stopped: number; seconds: number; only: number; guests: Hold[] };
-  /** Expendable guests that lacked memory. */
-  displaced?: { sid: string; what: string }[];
-  /** Of an evacuation or a quarantine, which has no failed nodes and no phases. */
-  impairment?: Impaired;
-  /** The report. */
-  text: string;
-}
+
 
 /** Up to this many seconds, tenths matter. */
 const EXACT_MAX = 120;

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { flag, type Values } from '../api/edit';
+  import type { MatcherField, MatcherFieldValue } from '../api/answers';
+import { flag, type Values } from '../api/edit';
   import { live } from '../api/live.svelte';
   import Check from '../ui/Check.svelte';
   import Checks from '../ui/Checks.svelte';
@@ -27,8 +28,8 @@
     times: (old?.['match-calendar'] ?? []).map(span => ({ span })),
   });
 
-  const fields = live<{ name: string }[]>(() => '/cluster/notifications/matcher-fields', 300);
-  const known = live<{ field: string; value: string }[]>(() => '/cluster/notifications/matcher-field-values', 300);
+  const fields = live<MatcherField[]>(() => '/cluster/notifications/matcher-fields', 300);
+  const known = live<MatcherFieldValue[]>(() => '/cluster/notifications/matcher-field-values', 300);
   const knownOf = (field: string) => (known.data ?? []).filter(each => each.field === field).map(each => each.value);
   const fieldOptions = (own: string) =>
     [...new Set([...(fields.data ?? []).map(each => each.name), own])].map(value => ({ value, label: fieldLabel(value) }));

@@ -7,7 +7,8 @@
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
-  import { t, told } from '../ui/words';
+  import { say } from '../ui/messages';
+import { t } from '../ui/words';
   import EditMatcher from './EditMatcher.svelte';
   import EditTarget from './EditTarget.svelte';
   import {
@@ -60,9 +61,11 @@
   }
 
   const name: Column<Entry> = { id: 'name', label: t('Name'), text: each => each.name };
-  const common: Column<Entry>[] = [
-    { id: 'enabled', label: t('Enabled'), text: each => (each.disable ? t('no') : t('yes')) },
-    { id: 'comment', label: t('Comment'), text: each => told(each.comment ?? '') },
+  type Listed = Entry & Pick<Target, 'unusable'>;
+const enabled = (each: Listed) => each.disable ? t('no') : each.unusable ? t('Reaches nobody: {reason}', { reason: say(each, 'unusable') }) : t('yes');
+const common: Column<Listed>[] = [
+    { id: 'enabled', label: t('Enabled'), text: enabled },
+    { id: 'comment', label: t('Comment'), text: each => say(each, 'comment') },
   ];
   const usedBy = (target: Target) =>
     (matchers.data ?? [])
@@ -108,6 +111,10 @@
   {:else}{usedBy(target)}{/if}
 {/snippet}
 
+{#snippet usable(target: Target)}
+{#if target.unusable && !target.disable}<Icon shape="warn" tone="warn" />{/if}
+{enabled(target)}
+{/snippet}
 {#snippet tester(target: Target)}
   {@const result = tests.get(target.name)}
   <button
@@ -117,7 +124,7 @@
     onclick={() => result !== 'sending' && test(target)}>{t('Test')}</button
   >
   <span class="result" role="status">
-    {#if result instanceof Error}<Icon shape="warn" tone="bad" /> {told(result.message)}
+    {#if result instanceof Error}<Icon shape="warn" tone="bad" /> {result.message}
     {:else if result === 'accepted'}<Icon shape="ok" tone="ok" /> {t('The target accepted the test message.')}
     {:else if result}<Icon shape="busy" tone="busy" /> {t('Sending…')}{/if}
   </span>
@@ -132,7 +139,7 @@
   rows={targets.data}
   key={each => each.name}
   columns={targetColumns}
-  cells={{ used: routes, test: tester }}
+  cells={{ used: routes, enabled: usable, test: tester }}
   actions={targetActions}
   buttons={mayModifyTargets() ? [{ label: t('Add a target'), run: () => open(EditTarget, {}) }] : []}
   empty={t('No targets.')}

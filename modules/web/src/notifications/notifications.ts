@@ -1,4 +1,5 @@
 // Notification targets and matchers in the API.
+import type { NotificationEntry, NotificationTarget } from '../api/answers';
 import { edits, filled, flag, type Values } from '../api/edit';
 import { lookAgain } from '../api/live.svelte';
 import { call, mayOn } from '../api/session.svelte';
@@ -7,32 +8,12 @@ import { attempt } from '../frame/messages.svelte';
 import type { Choice } from '../ui/choice';
 import { t } from '../ui/words';
 
-export interface Entry {
-  name: string;
-  origin: 'builtin' | 'modified-builtin' | 'user-created';
-  comment?: string;
-  disable?: number;
-  /** Only when it is read by itself. */
-  digest?: string;
-}
+export type Entry = Pick<NotificationEntry, 'name' | 'origin' | 'comment' | 'disable' | 'digest'>;
+export type Target = NotificationEntry & NotificationTarget;
+export type Matcher = NotificationEntry;
 
-export interface Target extends Entry {
-  type: string;
-  mailto?: string[];
-  'mailto-user'?: string[];
-  header?: string[];
-  secret?: string[];
-  body?: string;
-}
 
-export interface Matcher extends Entry {
-  target?: string[];
-  mode?: string;
-  'invert-match'?: number;
-  'match-severity'?: string[];
-  'match-field'?: string[];
-  'match-calendar'?: string[];
-}
+
 
 const ACL = '/mapping/notifications';
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   // Every health check with its result, age and findings, and the lines of configuration without effect.
-  import { live } from '../api/live.svelte';
+  import type { FileNoticeRow } from '../api/answers';
+import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
@@ -8,7 +9,7 @@
   import Table from '../ui/Table.svelte';
   import { duration } from '../ui/units';
   import { say } from '../ui/messages';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import { health } from './health.svelte';
   import Hidden from './Hidden.svelte';
   import { sentence, signOf, type Check } from './report';
@@ -16,17 +17,12 @@
   import Unavailable from './Unavailable.svelte';
   import Verdict from './Verdict.svelte';
 
-  /** A row of /cluster/quorate/notices. */
-  interface FileNotice {
-    file: string;
-    line?: number;
-    reason: string;
-  }
+  
 
   const WORST_FIRST = ['critical', 'warning', 'unknown', 'ok'];
 
   const checked = health();
-  const notices = live<FileNotice[]>(() => '/cluster/quorate/notices', 30);
+  const notices = live<FileNoticeRow[]>(() => '/cluster/quorate/notices', 30);
   const noticeRows = $derived(notices.data?.map((notice, index) => ({ ...notice, index })) ?? []);
 
   const titles = (check: Check) =>
@@ -41,10 +37,10 @@
     { id: 'result', label: t('Result'), text: check => [sentence(say(check, 'summary')), ...titles(check)].join('; ') },
     { id: 'age', label: t('Age'), text: check => duration(check.age), order: check => check.age, right: true },
   ];
-  const noticeColumns: Column<FileNotice & { index: number }>[] = [
+  const noticeColumns: Column<FileNoticeRow & { index: number }>[] = [
     { id: 'file', label: t('File'), text: notice => notice.file },
     { id: 'line', label: t('Line'), text: notice => String(notice.line ?? ''), order: notice => notice.line ?? 0 },
-    { id: 'reason', label: t('Reason'), text: notice => told(notice.reason) },
+    { id: 'reason', label: t('Reason'), text: notice => say(notice, 'reason') },
   ];
 </script>
 

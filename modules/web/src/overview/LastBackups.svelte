@@ -1,23 +1,18 @@
 <script lang="ts">
   // The last recorded backups.
-  import { live } from '../api/live.svelte';
+  import type { BackupGuestResult, BackupResultsAnswer } from '../api/answers';
+import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Section from '../ui/Section.svelte';
   import { moment } from '../ui/units';
   import { n, t } from '../ui/words';
 
-  /** A guest in /cluster/quorate/backups. Times are seconds since 1970. */
-  interface Result {
-    success?: number;
-    /** Only if its last backup failed. */
-    failure?: number;
-    jobs: string[];
-  }
+  
 
-  const results = live<{ guests: Result[] }>(() => '/cluster/quorate/backups', 30);
+  const results = live<BackupResultsAnswer>(() => '/cluster/quorate/backups', 30);
   const guests = $derived(results.data?.guests ?? []);
   const newest = $derived(Math.max(0, ...guests.map(guest => guest.success ?? 0)));
-  const count = (matches: (guest: Result) => unknown) => n(guests.filter(matches).length, '{n}\u00a0guest', '{n}\u00a0guests');
+  const count = (matches: (guest: BackupGuestResult) => unknown) => n(guests.filter(matches).length, '{n}\u00a0guest', '{n}\u00a0guests');
 </script>
 
 {#snippet jobs()}<a href="#/backup">{t('Backup jobs')}</a>{/snippet}

@@ -17,7 +17,7 @@
   import LastBackups from './LastBackups.svelte';
   import MainChecks from './MainChecks.svelte';
   import Nodes from './Nodes.svelte';
-  import type { StatusRow } from './rows';
+  import type { ClusterStatusRow } from '../api/answers';
   import StorageUse from './StorageUse.svelte';
   import { partsOf } from './totals';
   import Trend from './Trend.svelte';
@@ -26,9 +26,9 @@
   const { resources }: { resources: Answer<Resource[]> } = $props();
 
   const checked = health();
-  const status = live<StatusRow[]>(() => '/cluster/status', 3);
+  const status = live<ClusterStatusRow[]>(() => '/cluster/status', 3);
   const inCluster = $derived(status.data?.some(row => row.type === 'cluster'));
-  const incidents = live<(Incident & { time: number })[]>(() => (inCluster ? '/cluster/quorate/incidents' : ''), 30);
+  const incidents = live<Incident[]>(() => (inCluster ? '/cluster/quorate/incidents' : ''), 30);
   const degraded = $derived(cluster().quorate && status.data?.some(row => row.type === 'node' && !row.online));
   const failovers = live<Incident[]>(() => (degraded ? '/cluster/quorate/incidents' : ''), 3);
   const parts = $derived(partsOf(resources.data));

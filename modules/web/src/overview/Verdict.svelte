@@ -12,17 +12,17 @@
   import { certainFailures, headline, membership, statedFinding } from './headline';
   import { health, membershipChanged } from './health.svelte';
   import Ring from './Ring.svelte';
-  import type { Capacity, StatusRow } from './rows';
+  import type { CapacityReport, ClusterStatusRow } from '../api/answers';
 
   /** `more` continues the second line. */
   const { more = '', children }: { more?: string; children?: Snippet } = $props();
 
   const checked = health();
-  const status = live<StatusRow[]>(() => '/cluster/status', 3);
+  const status = live<ClusterStatusRow[]>(() => '/cluster/status', 3);
   const rows = $derived(status.error || status.stale ? undefined : status.data);
 
   const protects = $derived(checked.report?.status === 'ok' && !!checked.check('failover') && !checked.check('failover')?.unused);
-  const capacity = live<Capacity>(() => (protects ? '/cluster/ha/quorate/capacity' : ''), 30);
+  const capacity = live<CapacityReport>(() => (protects ? '/cluster/ha/quorate/capacity' : ''), 30);
   const tolerated = $derived(capacity.error || capacity.at < membershipChanged() ? 0 : certainFailures(capacity.data));
 
   const resources = live<Resource[]>(() => '/cluster/resources', 3);

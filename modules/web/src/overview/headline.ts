@@ -1,10 +1,10 @@
 // The report in one sentence. Only the server's status `ok` is presented as healthy.
 import { list, n, t } from '../ui/words';
 import { sign, type Report } from './report';
-import type { Capacity, StatusRow } from './rows';
+import type { CapacityReport, ClusterStatusRow } from '../api/answers';
 
 /** The node failures that are known to be tolerated; the server's estimate for a large cluster is no promise. */
-export const certainFailures = (capacity?: Capacity) => (capacity && capacity.exact !== 0 ? capacity.absorbs : 0);
+export const certainFailures = (capacity?: CapacityReport) => (capacity && capacity.exact !== 0 ? capacity.absorbs : 0);
 
 /** The ID of the first finding, if the headline says the same. */
 export function statedFinding(report?: Report): string | undefined {
@@ -47,7 +47,7 @@ export function headline(report: Report | undefined, tolerated = 0, full: string
 }
 
 /** What /cluster/status says. */
-export function membership(status: StatusRow[]): string {
+export function membership(status: ClusterStatusRow[]): string {
   const cluster = status.find(row => row.type === 'cluster');
   const nodes = status.filter(row => row.type === 'node');
   const online = nodes.filter(node => node.online).length;

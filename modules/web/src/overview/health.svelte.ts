@@ -4,7 +4,7 @@ import { mayOn } from '../api/session.svelte';
 import { cluster } from '../frame/clusterState.svelte';
 import { ticking } from '../ui/clock';
 import { select, type Check, type Finding, type Report, type Selection } from './report';
-import type { StatusRow } from './rows';
+import type { ClusterStatusRow } from '../api/answers';
 
 export { sentence, sign, signOf, type Check, type Finding, type Report, type Selection, type Status } from './report';
 
@@ -41,7 +41,7 @@ export interface Health {
 export function health(): Health {
   const allowed = $derived(mayOn('/', 'Sys.Audit'));
   const answer = live<Report>(() => (allowed ? '/cluster/quorate/health' : ''), EVERY_SECONDS);
-  const status = live<StatusRow[]>(() => (allowed ? '/cluster/status' : ''), 3);
+  const status = live<ClusterStatusRow[]>(() => (allowed ? '/cluster/status' : ''), 3);
 
   $effect(() => {
     const online = status.data

@@ -20,10 +20,10 @@ function riskOf(finding: Finding) {
 const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
   [
     /^(fence-devices|watchdogs)\//,
-    ({ remedy }) => ({
+    finding => ({
       label: t('Fencing'),
       href: '#/ha/fencing',
-      hint: /^Run 'quorate fence test \S+'\.$/.test(remedy)
+      hint: (coded(finding, 'remedy')?.args.clause as Coded | undefined)?.code === 'fence.test.now'
         ? t('Check the device’s settings on the Fencing tab, then test it there.')
         : undefined,
     }),

@@ -1,52 +1,18 @@
 // The server's health report: its shape, and selections from it. The console adds no verdict of its own.
+import type { HealthAnswer, HealthCheckRow, HealthFinding } from '../api/answers';
 import { label, type Guest } from '../guests/guests';
 import type { Shape } from '../ui/shapes';
 import { capital, t } from '../ui/words';
 
+export type Report = HealthAnswer;
+export type Check = HealthCheckRow;
+export type Finding = HealthFinding;
+
 /** `unknown` = it could not be checked, or not on every node. */
-export type Status = 'ok' | 'unknown' | 'warning' | 'critical';
+export type Status = Report['status'];
 
-export interface Check {
-  name: string;
-  status: Status;
-  summary: string;
-  /** Seconds since its run began. */
-  age: number;
-  /** 1 = there is nothing to check, such as Ceph in a cluster without it. */
-  unused?: number;
-  /** 1 = some objects are unprotected, such as guests without a backup, which is no finding. */
-  partial?: number;
-}
 
-export interface Finding {
-  /** `CHECK/KEY` */
-  id: string;
-  check: string;
-  status: Status;
-  title: string;
-  remedy: string;
-  /** The titles of the findings that this one explains. */
-  effects: string[];
-  /** Those findings. */
-  explains?: Finding[];
-  /** The guests that it affects, and what they have in common. */
-  guests?: { vmid: number; name: string; type: 'qemu' | 'lxc' }[];
-  'guests-title'?: string;
-  node?: string;
-  storage?: string;
-  vmid?: string;
-  'job-id'?: string;
-}
 
-/** The response of /cluster/quorate/health. */
-export interface Report {
-  status: Status;
-  checks: Check[];
-  /** One for each cause, the worst first. */
-  findings: Finding[];
-  /** The number of further findings, which the user may not see. */
-  hidden: number;
-}
 
 /** A finding must match all that is given. */
 export interface Selection {

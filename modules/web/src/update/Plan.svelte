@@ -7,7 +7,8 @@
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import TableSection from '../ui/TableSection.svelte';
-  import { capital, n, t, told, yesNo } from '../ui/words';
+  import { codedEach, translated, type Coded } from '../ui/messages';
+import { capital, n, t, told, yesNo } from '../ui/words';
   import { described, editOptions, planQuery, start } from './options';
   import type { Plan, PlannedGuest, PlannedNode } from './update';
 
@@ -21,7 +22,8 @@
   const packagesOf = (each: PlannedNode) => (installs ? each.packages : []);
 
   /** The advice to use a command's option is replaced by a button. */
-  const obstacles = $derived((plan.data?.obstacles ?? []).map(text => capital(told(text.replace(/\. Add '--unmovable stop'.*/, '')))));
+  const problem = (obstacle: Coded) => (obstacle.code === 'update.plan.needs-stop' ? (obstacle.args.problem as Coded) : obstacle);
+const obstacles = $derived(codedEach(plan.data ?? {}, 'obstacles').map(obstacle => capital(translated(problem(obstacle)))));
   const refuses = $derived(plan.data?.nodes.some(each => each.guests.some(guest => guest.action === 'refuse')));
 
   const ACTIONS = {

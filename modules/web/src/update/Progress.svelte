@@ -5,7 +5,8 @@
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { moment } from '../ui/units';
-  import { capital, t, told } from '../ui/words';
+  import { codedEach, say, translated } from '../ui/messages';
+import { capital, t } from '../ui/words';
   import { steps, type NodeProgress, type Run } from './update';
 
   const { status, run, cause }: { status: Answer<Run>; run: Run; cause: string } = $props();
@@ -14,7 +15,7 @@
   const ORDER = Object.keys(LABELS);
 
   /** The page has buttons for the commands that a failed run's note names. */
-  const notes = $derived((run.notes ?? []).filter(note => !note.includes('quorate update resume')));
+  const notes = $derived(codedEach(run, 'notes').filter(note => note.code !== 'update.note.resume'));
   const failed = $derived(run.state === 'failed');
   const label = ({ step }: NodeProgress) => (run.ended && !failed && step !== 'done' ? t('Not finished') : (LABELS[step] ?? step));
 
@@ -36,7 +37,7 @@
     { id: 'since', label: t('Since'), text: each => moment(each.since), order: each => each.since },
     { id: 'packages', label: t('Packages'), right: true, text: each => (each.step === 'download' ? '' : String(each.packages)) },
     { id: 'reboot', label: t('Reboot'), text: each => (each.step === 'download' ? '' : each.reboot ? t('yes') : t('no')) },
-    { id: 'waiting', label: t('Waiting for'), text: each => told(each['waiting-for']) },
+    { id: 'waiting', label: t('Waiting for'), text: each => say(each, 'waiting-for') },
   ];
 </script>
 
@@ -49,8 +50,8 @@
 {#if cause || notes.length}
   <section class="notice" class:is-bad={failed}>
     <Icon shape="warn" word={t('needs attention')} />
-    <h2>{cause ? capital(told(cause)) : t('Warnings')}</h2>
-    {#each notes as note, index (index)}<p class="text">{capital(told(note))}</p>{/each}
+    <h2>{cause ? capital(cause) : t('Warnings')}</h2>
+    {#each notes as note, index (index)}<p class="text">{capital(translated(note))}</p>{/each}
     {#if failed}<p class="text">{t('Correct the cause and resume the run, or abort it to return the guests.')}</p>{/if}
   </section>
 {/if}

@@ -6,7 +6,8 @@
   import { attempt } from '../frame/messages.svelte';
   import type { Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
-  import { capital, t, told } from '../ui/words';
+  import { coded, say, translated, type Coded } from '../ui/messages';
+import { capital, t } from '../ui/words';
   import Plan from './Plan.svelte';
   import Progress from './Progress.svelte';
   import { refreshed, type Run } from './update';
@@ -17,7 +18,7 @@
   const run = $derived(status.data);
 
   /** A failure's cause can be long, so it stands below the heading. */
-  const [headline, ...cause] = $derived((run?.summary ?? '').split(': '));
+  const [headline, cause = ''] = $derived.by(() => { const summary = coded(run ?? {}, 'summary'); return summary?.code === 'update.summary.with-reason' ? [summary.args.summary, summary.args.reason].map(part => translated(part as Coded)) : [say(run ?? {}, 'summary')]; });
 
   const pause = () => attempt(t('Could not pause the run'), () => refreshed(call('POST', '/cluster/quorate/update/pause')));
 
@@ -41,7 +42,7 @@
 </script>
 
 <div class="head">
-  <h1>{run && run.state !== 'none' && !status.error ? capital(told(headline)) : t('Rolling update')}</h1>
+  <h1>{run && run.state !== 'none' && !status.error ? capital(headline) : t('Rolling update')}</h1>
   {#if isRoot() && run}
     <div class="actions">
       {#if run.state === 'running'}<button
@@ -59,7 +60,7 @@
   {#if run.state === 'none'}
     <p>{t('A rolling update upgrades one node at a time. Guests migrate away and return afterwards, and HA stays armed.')}</p>
   {:else}
-    <Progress {status} {run} cause={cause.join(': ')} />
+    <Progress {status} {run} {cause} />
   {/if}
   {#if !isRoot()}
     <p class="dim">{t('Only root@pam can plan and control a rolling update.')}</p>

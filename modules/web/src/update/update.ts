@@ -1,45 +1,18 @@
 // The rolling update in the API, and its words.
+import type { UpdatePlan, UpdatePlanGuest, UpdatePlanNode, UpdateProgress, UpdateProgressNode } from '../api/answers';
 import { lookAgain } from '../api/live.svelte';
 import { t } from '../ui/words';
 
-export interface NodeProgress {
-  node: string;
-  step: string;
-  since: number;
-  packages: number;
-  reboot: number;
-  'waiting-for': string;
-}
+export type Run = UpdateProgress;
+export type NodeProgress = UpdateProgressNode;
+export type Plan = UpdatePlan;
+export type PlannedNode = UpdatePlanNode;
+export type PlannedGuest = UpdatePlanGuest;
 
-/** The current or last run. Without any, it has only `state`, `ended` and `summary`. */
-export interface Run {
-  state: 'none' | 'running' | 'paused' | 'aborting' | 'failed' | 'aborted' | 'done';
-  ended: number;
-  summary: string;
-  kind?: 'update' | 'reboot';
-  leader?: string;
-  start?: number;
-  nodes?: NodeProgress[];
-  notes?: string[];
-}
 
-export interface PlannedGuest {
-  vmid: number;
-  action: 'migrate' | 'restart-migrate' | 'stop' | 'refuse';
-  reason: string;
-}
 
-export interface PlannedNode {
-  node: string;
-  reboot: number;
-  guests: PlannedGuest[];
-  packages: { name: string; old: string; new: string }[];
-}
 
-export interface Plan {
-  nodes: PlannedNode[];
-  obstacles: string[];
-}
+
 
 /** In their order. */
 export const steps = (): Record<string, string> => ({

@@ -37,6 +37,7 @@ scenario('a rolling update is planned, started, paused, and aborted after a fail
 
 scenario('targets are tested in place, and edits keep secrets and other rules', '#/notifications', async ({ main, dialog, click, choose, press, fill, submit, sent }) => {
   const at = (call: string) => call.replace(' ', ' /cluster/notifications/');
+  await main.getByText('Reaches nobody: none of its users has an email address').waitFor();
   await click('Test mail-to-root');
   await main.getByRole('row').filter({ hasText: /^mail-to-root.*root@pam has no email address/s }).waitFor();
   await click('Test chat');

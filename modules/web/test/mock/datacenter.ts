@@ -2,9 +2,10 @@
 import type { Run } from '../../src/update/update';
 import { Refusal, stateOf, type Answers } from './api';
 import { now } from './cluster';
+import { codedList } from './codedFields';
 
 const ENTRIES: Record<string, unknown>[] = [
-  { type: 'sendmail', name: 'mail-to-root', origin: 'builtin', comment: 'Send mail to the email address of root@pam', 'mailto-user': ['root@pam'] },
+  { type: 'sendmail', name: 'mail-to-root', origin: 'builtin', comment: 'Send mail to the email address of root@pam', 'comment-coded': { code: 'notification.built-in.target', text: 'Send mail to the email address of root@pam', args: {} }, 'mailto-user': ['root@pam'] },
   { type: 'webhook', name: 'chat', origin: 'user-created', method: 'post', url: 'https://chat.example.org/{{ secrets.key }}', header: [`name=Content-Type,value=${btoa('application/json')}`], secret: ['name=key'], body: btoa('{}') },
   { type: 'matcher', name: 'default-matcher', origin: 'builtin', mode: 'all', target: ['mail-to-root'] },
   { type: 'matcher', name: 'on-call', origin: 'user-created', target: ['chat'], 'match-severity': ['warning,error'], 'match-field': ['exact:type=fencing'], 'match-calendar': ['mon-fri 9-17'] },
@@ -12,10 +13,17 @@ const ENTRIES: Record<string, unknown>[] = [
 
 export const updates = stateOf((): { run: Run } => ({ run: { state: 'none', ended: 1, summary: 'no rolling update has been started' } }));
 
+function codedSummary(state: string, text: string) {
+  const [head, ...cause] = text.split(': ');
+  const summary = { code: `update.summary.${state}`, text: head, args: { kind: { code: 'update.kind.update', text: 'rolling update', args: {} } } };
+  return cause.length ? { code: 'update.summary.with-reason', text, args: { summary, reason: { code: 'verbatim', text: cause.join(': '), args: {} } } } : summary;
+}
+
 /** A run that has finished node2, and is emptying node3. */
 export const runIn = (state: Run['state'], summary: string): Run => ({
   state,
   summary,
+  'summary-coded': codedSummary(state, summary),
   kind: 'update',
   ended: ['failed', 'aborted', 'done'].includes(state) ? 1 : 0,
   leader: 'node1',
@@ -24,7 +32,10 @@ export const runIn = (state: Run['state'], summary: string): Run => ({
   nodes: [['node2', 'done'], ['node3', 'evacuate'], ['node1', 'pending']].map(([node, step]) => ({ node, step, since: now() - 60, packages: 2, reboot: 1, 'waiting-for': step === 'evacuate' ? 'VM 102 to migrate' : '' })),
 });
 
+const NO_ADDRESS = 'none of its users has an email address';
+const IDLE = { unusable: NO_ADDRESS, 'unusable-coded': { code: 'notification.target.no-address', text: NO_ADDRESS, args: {} } };
 const CANNOT = 'it uses device hostpci0';
+const UNMOVABLE = { code: 'update.plan.unmovable', text: `VM 101 cannot migrate from node node2: ${CANNOT}`, args: { guest: 'VM 101', node: 'node2', reason: CANNOT } };
 
 export const datacenter: Answers = {
   'GET /cluster/options': ({ options }) => ({ ...options, digest: 'o1' }),
@@ -41,7 +52,7 @@ export const datacenter: Answers = {
     const media = { id: 'media', map: ['node=node1,path=/srv/media,description=old disk', 'node=gone,path=/srv/media'], digest: 'm1' };
     return one ? media : [media];
   },
-  'GET /cluster/notifications/targets': () => ENTRIES.filter(({ type }) => type !== 'matcher').map(({ name, type, origin, comment }) => ({ name, type, origin, comment })),
+  'GET /cluster/notifications/targets': () => ENTRIES.filter(({ type }) => type !== 'matcher').map(({ name, type, origin, comment, ...rest }) => ({ name, type, origin, comment, 'comment-coded': rest['comment-coded'], ...(origin === 'builtin' ? IDLE : {}) })),
   'GET /cluster/notifications/matchers': () => ENTRIES.filter(({ type }) => type === 'matcher'),
   'GET /cluster/notifications/(?:matchers|endpoints/\\w+)/([\\w-]+)': (_, [name]) => ({ ...ENTRIES.find(entry => entry.name === name), type: undefined, digest: 'd1' }),
   'GET /cluster/notifications/matcher-fields': () => ['type', 'hostname', 'job-id', 'check', 'vmid', 'storage'].map(name => ({ name })),
@@ -53,7 +64,7 @@ export const datacenter: Answers = {
   },
   'GET /cluster/quorate/update': cluster => updates(cluster).run,
   'GET /cluster/quorate/update/plan': ({ nodes }, _, { unmovable }) => ({
-    obstacles: unmovable ? [] : [`VM 101 cannot migrate from node node2: ${CANNOT}. Add '--unmovable stop' to shut it down meanwhile`],
+    ...(unmovable ? { obstacles: [] } : codedList('obstacles', 'update.plan.needs-stop', `${UNMOVABLE.text}. Add '--unmovable stop' to shut it down meanwhile`, { problem: UNMOVABLE })),
     nodes: nodes.map(({ node }, index) => ({
       node,
       reboot: 1,

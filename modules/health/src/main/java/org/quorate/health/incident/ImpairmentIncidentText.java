@@ -143,7 +143,7 @@ public record ImpairmentIncidentText(ImpairmentIncident incident, ZoneId zone) {
     return new IncidentMove(
         move.vmid(),
         move.type().apiName(),
-        move.outcome().name().toLowerCase(Locale.ROOT),
+        move.outcome(),
         move.to(),
         seconds(move.orderedMs(), move.arrivedMs()));
   }
