@@ -8,7 +8,7 @@
   import Section from '../ui/Section.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { codedEach, translated, type Coded } from '../ui/messages';
-import { capital, n, t, told, yesNo } from '../ui/words';
+import { capital, n, t,  yesNo } from '../ui/words';
   import { described, editOptions, planQuery, start } from './options';
   import type { Plan, PlannedGuest, PlannedNode } from './update';
 

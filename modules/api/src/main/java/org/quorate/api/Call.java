@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.users.Privileges;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -183,7 +184,7 @@ public final class Call {
     tasks.add(name, reason);
   }
 
-  void warnAfterTasks(Supplier<List<String>> warnings) {
+  void warnAfterTasks(Supplier<List<Message>> warnings) {
     tasks.endWith(warnings);
   }
 

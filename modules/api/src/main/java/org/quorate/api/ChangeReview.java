@@ -2,6 +2,7 @@ package org.quorate.api;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.quorate.model.Message;
 
 /** Finds what the caller of a successful change should be warned of. It never fails a call. */
 @FunctionalInterface
@@ -13,5 +14,5 @@ public interface ChangeReview {
    *
    * @return gives the warnings, when the handler or its task has ended
    */
-  Supplier<List<String>> begin(Method method, Call call);
+  Supplier<List<Message>> begin(Method method, Call call);
 }

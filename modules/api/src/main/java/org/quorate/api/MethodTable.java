@@ -168,7 +168,7 @@ public final class MethodTable {
       Map<String, String> given,
       Tasks tasks,
       @Nullable Upload upload,
-      Consumer<String> warnings) {
+      Consumer<Message> warnings) {
     Privileges.Held held = check(found, caller, given);
     Map<String, String> parameters = new LinkedHashMap<>(given);
     InputStream file = null;
@@ -183,7 +183,7 @@ public final class MethodTable {
     try {
       PermissionEnforcer.enforce(found, held, call);
       Method method = found.method();
-      Supplier<List<String>> consequences = review.begin(method, call);
+      Supplier<List<Message>> consequences = review.begin(method, call);
       call.warnAfterTasks(consequences);
       Object answer = quotas.answer(method, call);
       if (!(answer instanceof String task && task.startsWith("UPID:"))) {

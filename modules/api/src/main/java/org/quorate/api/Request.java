@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 
 /**
  * One request, the same from REST and from the local socket.
@@ -19,8 +20,8 @@ public record Request(
     Map<String, String> parameters,
     Caller caller,
     @Nullable Upload upload,
-    Consumer<String> warnings) {
-  private static final Consumer<String> DISCARDED = _ -> {};
+    Consumer<Message> warnings) {
+  private static final Consumer<Message> DISCARDED = _ -> {};
 
   /** A request whose warnings nobody reads. */
   public Request(

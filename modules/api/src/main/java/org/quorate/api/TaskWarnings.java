@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.quorate.model.Message;
 import org.quorate.model.Upid;
 import org.quorate.model.UserId;
 import org.quorate.operations.tasks.TaskBody;
@@ -28,13 +29,13 @@ final class TaskWarnings implements Tasks {
   private final List<String> warnings = new CopyOnWriteArrayList<>();
 
   /** Set by the method table, before the handler runs. */
-  private volatile Supplier<List<String>> closing = List::of;
+  private volatile Supplier<List<Message>> closing = List::of;
 
   TaskWarnings(Tasks tasks) {
     this.tasks = tasks;
   }
 
-  void endWith(Supplier<List<String>> last) {
+  void endWith(Supplier<List<Message>> last) {
     closing = last;
   }
 

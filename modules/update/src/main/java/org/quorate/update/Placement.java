@@ -72,7 +72,7 @@ public final class Placement {
                 Message.of(
                     "update.no-memory",
                     "no other node has {size} of free memory",
-                    ByteSize.text(guest.requiredBytes()))));
+                    ByteSize.message(guest.requiredBytes()))));
       } else {
         destinations.put(
             guest.vmid(), new UpdateFacts.Destination(best.get().getKey(), Message.EMPTY));

@@ -47,8 +47,10 @@ import org.quorate.ha.manage.enrolment.Enrolment;
 import org.quorate.ha.manage.enrolment.EnrolmentSurvey;
 import org.quorate.ha.manage.fence.FenceAuditLog;
 import org.quorate.ha.manage.fence.PowerCommands;
+import org.quorate.ha.manage.live.CapacityReport;
 import org.quorate.ha.manage.live.Evacuation;
 import org.quorate.ha.manage.report.HaStatus;
+import org.quorate.ha.manage.report.HaStatusRow;
 import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -96,18 +98,18 @@ final class HaWiring {
     return evacuation;
   }
 
-  List<Map<String, Object>> statusRows() throws IOException, InterruptedException {
+  List<HaStatusRow> statusRows() throws IOException, InterruptedException {
     return new HaStatus(
             resources,
             cluster,
             evacuation,
             InstantSource.system().instant(),
             ZoneId.systemDefault())
-        .rows();
+        .report();
   }
 
-  Map<String, Object> capacity() throws IOException {
-    return resources.admission().data();
+  CapacityReport capacity() throws IOException {
+    return resources.admission().report();
   }
 
   /**

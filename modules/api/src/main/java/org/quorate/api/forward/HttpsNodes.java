@@ -132,8 +132,7 @@ public final class HttpsNodes implements NodeForwarder {
     if (response.statusCode() / 100 != 2) {
       throw ErrorBody.read(response.statusCode(), body);
     }
-    WarningHeader.decode(response.headers().firstValue(WarningHeader.NAME).orElse(""))
-        .forEach(request.warnings());
+    WarningHeader.read(response.headers()::firstValue).forEach(request.warnings());
     Object data = body.get("data");
     Map<String, Object> beside = new LinkedHashMap<>();
     for (String key : Page.KEYS) {

@@ -13,6 +13,7 @@ import org.quorate.health.settings.AuditResult;
 import org.quorate.health.settings.IneffectiveSetting;
 import org.quorate.health.settings.SettingsAudit;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.reference.NamedObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,7 @@ public record SettingWarnings(SettingsAudit audit) implements ChangeReview {
   }
 
   @Override
-  public Supplier<List<String>> begin(Method method, Call call) {
+  public Supplier<List<Message>> begin(Method method, Call call) {
     return switch (method.changes()) {
       case NONE -> List::of;
       case VM -> compareGuest(call, GuestType.VM);
@@ -44,11 +45,11 @@ public record SettingWarnings(SettingsAudit audit) implements ChangeReview {
     };
   }
 
-  private Supplier<List<String>> compareGuest(Call call, GuestType type) {
+  private Supplier<List<Message>> compareGuest(Call call, GuestType type) {
     return compare(call, () -> audit.ofGuest(type.configPath(call.node(), call.vmid())), _ -> true);
   }
 
-  private static Supplier<List<String>> compare(
+  private static Supplier<List<Message>> compare(
       Call call, Scope scope, Predicate<NamedObject> relevant) {
     Optional<AuditResult> before = attempt(scope);
     Predicate<IneffectiveSetting> shown =
@@ -60,7 +61,9 @@ public record SettingWarnings(SettingsAudit audit) implements ChangeReview {
             .flatMap(earlier -> attempt(scope).map(after -> after.warningsSince(earlier, shown)))
             .orElse(
                 List.of(
-                    "the references in the configuration could not be checked: run 'quorate doctor'"));
+                    Message.of(
+                        "reference.unchecked",
+                        "the references in the configuration could not be checked: run 'quorate doctor'")));
   }
 
   private static Optional<AuditResult> attempt(Scope scope) {

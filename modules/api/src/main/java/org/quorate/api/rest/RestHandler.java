@@ -107,10 +107,11 @@ final class RestHandler implements Handler {
   private void reply(ServerRequest request, ServerResponse response, ApiPath path, long started)
       throws InterruptedException {
     try {
-      List<String> warnings = new ArrayList<>();
+      List<Message> warnings = new ArrayList<>();
       Object data = answer(request, path.method(), warnings::add);
       if (!warnings.isEmpty()) {
-        response.header(HeaderNames.create(WarningHeader.NAME), WarningHeader.encode(warnings));
+        WarningHeader.of(warnings)
+            .forEach((name, value) -> response.header(HeaderNames.create(name), value));
       }
       Replies.ok(request, response, path.formatter(), data);
     } catch (ApiException | Refused failure) {
@@ -131,7 +132,7 @@ final class RestHandler implements Handler {
     }
   }
 
-  private @Nullable Object answer(ServerRequest request, String path, Consumer<String> warnings) {
+  private @Nullable Object answer(ServerRequest request, String path, Consumer<Message> warnings) {
     Verb verb = verb(request.prologue().method().text());
     ServerRequestHeaders headers = request.headers();
     boolean upload = verb == Verb.POST && isForm(headers);
@@ -144,7 +145,7 @@ final class RestHandler implements Handler {
   }
 
   private @Nullable Object call(
-      ServerRequest request, Verb verb, String path, Caller caller, Consumer<String> warnings) {
+      ServerRequest request, Verb verb, String path, Caller caller, Consumer<Message> warnings) {
     String unlogged = request.headers().first(PARAMETERS).orElse("");
     Map<String, String> parameters =
         RequestParameters.merge(

@@ -122,7 +122,7 @@ class ForwardingTest {
             Map.of("warnings", "first\0second"),
             Caller.LOCAL_ROOT,
             null,
-            warnings::add));
+            warning -> warnings.add(warning.text())));
     assertThat(warnings).containsExactly("first", "second");
   }
 

@@ -27,6 +27,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.WarningHeader;
 import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.health.settings.SettingsAudit;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.tree.Tree;
@@ -69,7 +70,14 @@ class SettingWarningsTest {
               },
               (_, _) -> null,
               ChangeAttributor.NOBODY)
-          .answer(new Request(Verb.POST, "/restore", Map.of(), anna, null, warnings::add));
+          .answer(
+              new Request(
+                  Verb.POST,
+                  "/restore",
+                  Map.of(),
+                  anna,
+                  null,
+                  warning -> warnings.add(warning.text())));
     }
     assertThat(warnings)
         .containsExactly(
@@ -86,5 +94,15 @@ class SettingWarningsTest {
         .last()
         .asString()
         .startsWith("more settings");
+  }
+
+  @Test
+  void theHeadersKeepTheCodesWhileTheyFit() {
+    Message warning = Message.of("a.warning", "'{name}' is missing", "Zürich");
+    Map<String, String> headers = WarningHeader.of(List.of(warning));
+    assertThat(WarningHeader.read(name -> Optional.ofNullable(headers.get(name))))
+        .containsExactly(warning);
+    assertThat(WarningHeader.of(Collections.nCopies(50, warning)))
+        .containsOnlyKeys(WarningHeader.NAME);
   }
 }

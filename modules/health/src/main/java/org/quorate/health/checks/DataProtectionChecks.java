@@ -308,7 +308,7 @@ public record DataProtectionChecks(
                   "replication job {job} to node {node} failed: {reason}",
                   job.id(),
                   job.target(),
-                  Message.verbatim(job.problem())),
+                  job.problem()),
               remedy));
     }
     if (!job.problem().isEmpty()) {
@@ -321,7 +321,7 @@ public record DataProtectionChecks(
                       "replication job {job} to node {node}: {reason}",
                       job.id(),
                       job.target(),
-                      Message.verbatim(job.problem())),
+                      job.problem()),
                   remedy)
               .notifiedAfter(REPLICATION_GRACE));
     }

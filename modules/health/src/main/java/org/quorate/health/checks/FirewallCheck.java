@@ -18,6 +18,7 @@ import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.reference.NamedObject;
 
 /** The check {@code firewall}: rules of Proxmox VE's firewall that are enabled and not enforced. */
 public record FirewallCheck(ClusterFacts cluster) {
@@ -56,7 +57,7 @@ public record FirewallCheck(ClusterFacts cluster) {
                   .ofGuest(type, vmid, config.settings())
                   .map(gap -> Finding.critical(id, gap.problem(), gap.remedy()));
     } catch (IOException | InvalidInput unreadable) {
-      finding = Optional.of(unknown(id, type.label(vmid), unreadable));
+      finding = Optional.of(unknown(id, Message.verbatim(type.label(vmid)), unreadable));
     }
     return finding.map(found -> found.about(Finding.VMID, vmid));
   }
@@ -67,19 +68,20 @@ public record FirewallCheck(ClusterFacts cluster) {
     try {
       finding = firewall.ofHost(node).map(gap -> Finding.warning(id, gap.problem(), gap.remedy()));
     } catch (IOException unreadable) {
-      finding = Optional.of(unknown(id, "node '" + node + "'", unreadable));
+      finding =
+          Optional.of(unknown(id, NamedObject.Kind.NODE.named(node.value()).label(), unreadable));
     }
     return finding.map(found -> found.about(Finding.NODE, node));
   }
 
-  private static Finding unknown(String id, String subject, Exception unreadable) {
+  private static Finding unknown(String id, Message subject, Exception unreadable) {
     return Finding.warning(
         id,
         Message.of(
             "finding.firewall.unreadable",
             "{subject} may have firewall rules, which are not enforced: {reason}",
-            Message.verbatim(subject),
-            Message.verbatim(ErrorText.describe(unreadable))),
+            subject,
+            ErrorText.message(unreadable)),
         Message.of("remedy.firewall.unreadable", "Repair or remove the file."));
   }
 }

@@ -12,14 +12,23 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.explain.Downtime;
 import org.quorate.ha.explain.FailoverLimits;
 import org.quorate.ha.files.SituationFiles;
+import org.quorate.ha.manage.live.CapacityReport;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.report.HaStatus;
+import org.quorate.ha.manage.report.HaStatusRow;
+import org.quorate.ha.manage.report.HaStatusRow.HaArmingRow;
+import org.quorate.ha.manage.report.HaStatusRow.HaDaemonRow;
+import org.quorate.ha.manage.report.HaStatusRow.HaDownRow;
+import org.quorate.ha.manage.report.HaStatusRow.HaLine;
+import org.quorate.ha.manage.report.HaStatusRow.HaProbeRow;
+import org.quorate.ha.manage.report.HaStatusRow.HaServiceRow;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.ManagerStatus;
@@ -31,7 +40,6 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
-import org.quorate.model.json.JsonData;
 import org.quorate.model.writes.PendingWrites;
 
 /**
@@ -40,7 +48,8 @@ import org.quorate.model.writes.PendingWrites;
  * @param status the rows of {@code ha-manager status}
  * @param capacity as {@code /cluster/ha/quorate/capacity} returns it
  */
-public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<?> capacity) {
+public record HaChecks(
+    ClusterFacts cluster, Callable<List<HaStatusRow>> status, Callable<CapacityReport> capacity) {
   /** QEMU's run states in which a guest stays stopped until someone acts. */
   private static final Map<String, Message> STUCK =
       Map.of(
@@ -53,8 +62,6 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
 
   private static final Pattern STORAGE = Pattern.compile("storage '([^']+)'");
 
-  private record Room(long absorbs, boolean kept, Message text) {}
-
   public CheckOutcome ha() throws Exception {
     long managed =
         cluster.ha().resources().managed().values().stream()
@@ -63,18 +70,16 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
     if (managed == 0) {
       return cluster.ha().managerStatus().maintenanceRequests().isEmpty()
           ? CheckOutcome.unused(Message.of("health.ha.unused", "no guest is managed by HA"))
-          : CheckOutcome.of(
-              Message.EMPTY, new MaintenanceFindings(cluster).of(HaRow.of(status.call())));
+          : CheckOutcome.of(Message.EMPTY, new MaintenanceFindings(cluster).of(status.call()));
     }
-    List<HaRow> rows = HaRow.of(status.call());
+    List<HaStatusRow> rows = status.call();
     Map<String, Finding> findings = new LinkedHashMap<>();
     ClusterInfo info = cluster.info();
     Set<String> members =
         cluster.members().stream().map(NodeName::value).collect(Collectors.toSet());
     ManagerStatus manager = cluster.ha().managerStatus();
-    for (HaRow row : rows) {
-      displaced(row, manager, info)
-          .or(() -> finding(row, members, info))
+    for (HaStatusRow row : rows) {
+      finding(row, manager, members, info)
           .ifPresent(finding -> findings.put(finding.id(), finding));
     }
     new MaintenanceFindings(cluster)
@@ -86,16 +91,14 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
   }
 
   /** An expendable guest that waits for memory is down as its settings allow. */
-  private static Optional<Finding> displaced(HaRow row, ManagerStatus manager, ClusterInfo info) {
-    if (!"down".equals(row.type())) {
-      return Optional.empty();
-    }
-    ServiceId sid = ServiceId.parse(row.sid());
+  private static Optional<Finding> displaced(
+      HaDownRow row, ManagerStatus manager, ClusterInfo info) {
+    ServiceId sid = row.sid();
     return Displacement.waiting(manager, sid)
         .map(
             _ ->
                 about(
-                        row,
+                        row.sid(),
                         Finding.warning(
                             "ha/" + sid,
                             Message.of("finding.ha.displaced", "{sid} {reason}", sid, row.reason()),
@@ -103,96 +106,101 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
                                 "remedy.ha.displaced",
                                 "It is expendable, and starts when a node has room. Run 'ha-manager why {sid}' for the reason.",
                                 sid)))
-                    .causedBy(QuorumChecks.offlineOrSick(info, row.node()))
+                    .causedBy(QuorumChecks.offlineOrSick(info, row.head().node().value()))
                     .notifiedAfter(Duration.ofMinutes(2)));
   }
 
-  private static Optional<Finding> finding(HaRow row, Set<String> members, ClusterInfo info) {
-    String node = row.node();
-    String text = row.status();
-    String state = row.state();
-    return Optional.ofNullable(
-        switch (row.type()) {
-          case "fencing" -> arming(row.armedState()).orElse(null);
-          case "lrm", "master" ->
-              members.contains(node) && (HaStatus.isUnresponsive(text) || row.timestamp().isEmpty())
-                  ? Finding.critical(
-                          "ha/daemon:" + node,
-                          Message.of(
-                              "finding.ha.daemon",
-                              "quorate-ha does not respond on node {node}",
-                              node),
-                          Message.of(
-                              "remedy.ha.daemon",
-                              "If it has just booted, wait a minute. Run 'systemctl status quorate-ha' on that node."))
-                      .about(Finding.NODE, node)
-                      .causedBy("clocks/*")
-                      .causedBy(QuorumChecks.sick(info, node))
-                      .notifiedAfter(Duration.ofMinutes(2))
-                  : null;
-          case "service" ->
-              switch (state) {
-                case "error" ->
-                    guest(
-                            row,
-                            Message.of(
-                                "finding.ha.guest.error",
-                                "{sid} is in HA state 'error'",
-                                row.sid()),
-                            Message.of(
-                                "remedy.ha.guest.error",
-                                "Then run 'ha-manager set {sid} --state disabled' and 'ha-manager set {sid} --state started'.",
-                                row.sid()))
-                        .notifiedAfter(Duration.ZERO);
-                case "fence" ->
-                    guest(
-                            row,
-                            Message.of(
-                                "finding.ha.guest.fence",
-                                "{sid} waits until node {node} is fenced",
-                                row.sid(),
-                                node),
-                            Message.EMPTY)
-                        .causedBy(QuorumChecks.offlineOrSick(info, node));
-                case "recovery" ->
-                    guest(
-                            row,
-                            Message.of(
-                                "finding.ha.guest.recovery",
-                                "{sid} has no node to fail over to",
-                                row.sid()),
-                            Message.EMPTY)
-                        .causedBy(QuorumChecks.offlineOrSick(info, node));
-                default -> null;
-              };
-          // The check of guests reports those that are paused or held.
-          case "down" ->
-              state.equals("paused") || state.equals(Downtime.HELD)
-                  ? null
-                  : guest(
-                          row,
-                          Message.of(
-                              "finding.ha.guest.down", "{sid} {reason}", row.sid(), row.reason()),
-                          Message.EMPTY)
-                      .causedBy(QuorumChecks.offlineOrSick(info, node))
-                      .causedBy("ha/daemon:" + node)
-                      .causedBy(storagesIn(text));
-          case "probe" ->
-              !row.healthy() && row.strikes() > 0
-                  ? about(
-                          row,
-                          Finding.warning(
-                              "ha/probe:" + row.sid(),
-                              Message.of(
-                                  "finding.ha.guest.probe",
-                                  "{sid} fails its health probe",
-                                  row.sid()),
-                              why(row)))
-                      .causedBy("ha/" + row.sid())
-                      .notifiedAfter(Duration.ofMinutes(2))
-                  : null;
-          default -> null;
-        });
+  private static Optional<Finding> finding(
+      HaStatusRow any, ManagerStatus manager, Set<String> members, ClusterInfo info) {
+    return switch (any) {
+      case HaArmingRow row -> arming(row.armedState());
+      case HaDaemonRow row when HaStatus.isUnresponsive(row.head().status().toString()) ->
+          silent(row.head().node().value(), members, info);
+      // An LRM whose status cannot be read has no timestamp.
+      case HaLine row when row.type().equals("lrm") -> silent(row.node().value(), members, info);
+      case HaServiceRow row -> Optional.ofNullable(service(row, info));
+      case HaDownRow row ->
+          displaced(row, manager, info).or(() -> Optional.ofNullable(down(row, info)));
+      case HaProbeRow row -> Optional.ofNullable(probe(row));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Finding> silent(String node, Set<String> members, ClusterInfo info) {
+    if (!members.contains(node)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.critical(
+                "ha/daemon:" + node,
+                Message.of("finding.ha.daemon", "quorate-ha does not respond on node {node}", node),
+                Message.of(
+                    "remedy.ha.daemon",
+                    "If it has just booted, wait a minute. Run 'systemctl status quorate-ha' on that node."))
+            .about(Finding.NODE, node)
+            .causedBy("clocks/*")
+            .causedBy(QuorumChecks.sick(info, node))
+            .notifiedAfter(Duration.ofMinutes(2)));
+  }
+
+  private static @Nullable Finding service(HaServiceRow row, ClusterInfo info) {
+    String node = row.head().node().value();
+    return switch (row.state()) {
+      case "error" ->
+          guest(
+                  row.sid(),
+                  Message.of("finding.ha.guest.error", "{sid} is in HA state 'error'", row.sid()),
+                  Message.of(
+                      "remedy.ha.guest.error",
+                      "Then run 'ha-manager set {sid} --state disabled' and 'ha-manager set {sid} --state started'.",
+                      row.sid()))
+              .notifiedAfter(Duration.ZERO);
+      case "fence" ->
+          guest(
+                  row.sid(),
+                  Message.of(
+                      "finding.ha.guest.fence",
+                      "{sid} waits until node {node} is fenced",
+                      row.sid(),
+                      node),
+                  Message.EMPTY)
+              .causedBy(QuorumChecks.offlineOrSick(info, node));
+      case "recovery" ->
+          guest(
+                  row.sid(),
+                  Message.of(
+                      "finding.ha.guest.recovery", "{sid} has no node to fail over to", row.sid()),
+                  Message.EMPTY)
+              .causedBy(QuorumChecks.offlineOrSick(info, node));
+      default -> null;
+    };
+  }
+
+  /** The check of guests reports those that are paused or held. */
+  private static @Nullable Finding down(HaDownRow row, ClusterInfo info) {
+    String node = row.head().node().value();
+    return row.state().equals("paused") || row.state().equals(Downtime.HELD)
+        ? null
+        : guest(
+                row.sid(),
+                Message.of("finding.ha.guest.down", "{sid} {reason}", row.sid(), row.reason()),
+                Message.EMPTY)
+            .causedBy(QuorumChecks.offlineOrSick(info, node))
+            .causedBy("ha/daemon:" + node)
+            .causedBy(storagesIn(row.head().status().toString()));
+  }
+
+  private static @Nullable Finding probe(HaProbeRow row) {
+    return !row.healthy() && row.strikes() > 0
+        ? about(
+                row.sid(),
+                Finding.warning(
+                    "ha/probe:" + row.sid(),
+                    Message.of("finding.ha.guest.probe", "{sid} fails its health probe", row.sid()),
+                    why(row.sid())))
+            .causedBy("ha/" + row.sid())
+            .notifiedAfter(Duration.ofMinutes(2))
+        : null;
   }
 
   private static Optional<Finding> arming(String state) {
@@ -227,17 +235,17 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
         .toArray(String[]::new);
   }
 
-  private static Finding guest(HaRow row, Message problem, Message remedy) {
-    return about(row, Finding.critical("ha/" + row.sid(), problem, why(row).then(" ", remedy)))
+  private static Finding guest(ServiceId sid, Message problem, Message remedy) {
+    return about(sid, Finding.critical("ha/" + sid, problem, why(sid).then(" ", remedy)))
         .notifiedAfter(Duration.ofMinutes(2));
   }
 
-  private static Finding about(HaRow row, Finding finding) {
-    return finding.about(Finding.VMID, ServiceId.parse(row.sid()).name());
+  private static Finding about(ServiceId sid, Finding finding) {
+    return finding.about(Finding.VMID, sid.name());
   }
 
-  private static Message why(HaRow row) {
-    return Message.of("remedy.ha.guest", "Run 'ha-manager why {sid}' for the reason.", row.sid());
+  private static Message why(ServiceId sid) {
+    return Message.of("remedy.ha.guest", "Run 'ha-manager why {sid}' for the reason.", sid);
   }
 
   public CheckOutcome failover() throws Exception {
@@ -277,7 +285,7 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
                           .about(Finding.VMID, sid.name())
                           .notifiedAfter(Duration.ofMinutes(30)))); // a new replica takes a while
     }
-    Room room = JsonData.read(JsonData.of(capacity.call()), Room.class);
+    CapacityReport room = capacity.call();
     if (room.absorbs() == 0 || !room.kept()) {
       findings.add(
           Finding.warning(
@@ -346,7 +354,7 @@ public record HaChecks(ClusterFacts cluster, Callable<List<?>> status, Callable<
                         vmid,
                         row.name(),
                         node,
-                        Message.verbatim(row.reason())),
+                        row.statusReason().orElseThrow()),
                     Message.of(
                         "remedy.guests.pending-writes",
                         "Restore the node's access to the storage, or reset the node."))

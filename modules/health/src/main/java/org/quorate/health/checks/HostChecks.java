@@ -20,6 +20,7 @@ import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthStatus;
 import org.quorate.health.Words;
+import org.quorate.health.node.HostReadings;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -73,7 +74,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
   }
 
   public CheckOutcome names() {
-    SortedMap<NodeName, String> problems = cluster.reported(NodeReport::nameProblem);
+    SortedMap<NodeName, Message> problems = cluster.reported(NodeReport::nameProblem);
     List<Finding> findings = new ArrayList<>();
     problems.forEach(
         (node, problem) -> {
@@ -85,7 +86,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                             "finding.names",
                             "the name of node {node} {problem} on that node",
                             node,
-                            Message.verbatim(problem)),
+                            problem),
                         Message.of(
                             "remedy.names",
                             "Add its management address and its name to /etc/hosts on that node."))
@@ -126,7 +127,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
                           Message.of(
                               "health.versions.on-nodes",
                               "{version} on {nodes}",
-                              one.getKey(),
+                              version(one.getKey()),
                               Words.listed(one.getValue())))
                   .toList());
       findings.add(
@@ -143,22 +144,25 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
             Message.of(
                 "health.versions.ok",
                 "all nodes run {version}; no reboot is pending",
-                Words.listed(running.keySet().stream().map(Message::verbatim).toList())),
+                Words.listed(running.keySet().stream().map(HostChecks::version).toList())),
             findings)
         .without(cluster.except(reports.keySet()));
   }
 
+  private static Message version(String reported) {
+    return reported.equals(HostReadings.DEVELOPMENT.text())
+        ? HostReadings.DEVELOPMENT
+        : Message.verbatim(reported);
+  }
+
   private static Optional<Finding> pending(NodeName node, NodeReport report) {
-    String reason = report.rebootReason().orElse("");
+    Message reason = report.rebootReason().orElse(Message.EMPTY);
     if (!reason.isEmpty()) {
       return Optional.of(
           Finding.warning(
               "versions/reboot:" + node,
               Message.of(
-                  "finding.versions.reboot",
-                  "node {node} needs a reboot: {reason}",
-                  node,
-                  Message.verbatim(reason)),
+                  "finding.versions.reboot", "node {node} needs a reboot: {reason}", node, reason),
               Message.of(
                   "remedy.versions.reboot",
                   "Run 'quorate update reboot --nodes {node}', which migrates its guests first.",

@@ -6,6 +6,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.quorate.ha.manage.live.Evacuation.RemainingGuest;
+import org.quorate.ha.manage.report.HaStatusRow;
+import org.quorate.ha.manage.report.HaStatusRow.HaDaemonRow;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.health.Finding;
 import org.quorate.model.Message;
@@ -24,18 +28,18 @@ record MaintenanceFindings(ClusterFacts cluster) {
    *
    * @param status the rows of {@code ha-manager status}
    */
-  List<Finding> of(List<HaRow> status) throws IOException {
+  List<Finding> of(List<HaStatusRow> status) throws IOException {
     var services = cluster.ha().resources().managed();
     List<Finding> findings = new ArrayList<>();
     for (NodeName node : cluster.ha().managerStatus().maintenanceRequests()) {
       Set<String> unmanaged = new HashSet<>();
-      for (HaRow.Remaining guest : staying(node, status)) {
+      for (RemainingGuest guest : staying(node, status)) {
         ServiceId sid = guest.sid();
         var service = services.get(sid);
         if (service == null || service.requested() == RequestedState.IGNORED) {
           unmanaged.add(sid.name());
         } else {
-          findings.add(stuck(node, sid, guest.reason()));
+          findings.add(stuck(node, sid, Message.verbatim(guest.reason())));
         }
       }
       findings.add(
@@ -57,10 +61,14 @@ record MaintenanceFindings(ClusterFacts cluster) {
   }
 
   /** What an offline node last reported is outdated. */
-  private List<HaRow.Remaining> staying(NodeName node, List<HaRow> status) {
+  private List<RemainingGuest> staying(NodeName node, List<HaStatusRow> status) {
     return status.stream()
-        .filter(row -> node.value().equals(row.node()))
-        .flatMap(row -> row.guestsLeft().stream())
+        .flatMap(
+            any ->
+                any instanceof HaDaemonRow row && node.equals(row.head().node())
+                    ? Stream.ofNullable(row.guestsLeft())
+                    : Stream.empty())
+        .flatMap(List::stream)
         .filter(guest -> guest.stays() && cluster.members().contains(node))
         .toList();
   }

@@ -36,14 +36,14 @@ public record ReferenceCheck(ClusterFacts cluster, SettingsAudit audit) {
   public CheckOutcome run() throws IOException {
     AuditResult result = audit.all();
     Map<NamedObject, Set<String>> guests = new LinkedHashMap<>();
-    Map<String, IneffectiveSetting> others = new LinkedHashMap<>();
+    Map<Message, IneffectiveSetting> others = new LinkedHashMap<>();
     for (IneffectiveSetting setting : result.lasting()) {
       if (ReferenceTable.isGuest(setting.file())) {
         guests
             .computeIfAbsent(setting.missing().orElseThrow(), _ -> new HashSet<>())
             .add(setting.accessPaths().getFirst());
       } else {
-        others.putIfAbsent(setting.holder() + " " + setting.problem(), setting);
+        others.putIfAbsent(setting.holder().then(" ", setting.problem()), setting);
       }
     }
     List<Finding> findings = new ArrayList<>();
@@ -56,10 +56,7 @@ public record ReferenceCheck(ClusterFacts cluster, SettingsAudit audit) {
             one ->
                 findings.add(
                     finding(
-                            Message.of(
-                                "finding.references.entry",
-                                "{problem}",
-                                Message.verbatim(one.getKey())),
+                            Message.of("finding.references.entry", "{problem}", one.getKey()),
                             Message.of(
                                 "remedy.references.entry",
                                 "Correct or remove the entry in /etc/pve/{file}.",
@@ -88,7 +85,7 @@ public record ReferenceCheck(ClusterFacts cluster, SettingsAudit audit) {
             Message.of(
                 "finding.references.several.guests",
                 "guests refer to {object}, which does not exist",
-                Message.verbatim(missing.toString())),
+                missing.label()),
             DETAILS)
         .about(Finding.ACCESS, missing.accessPath())
         .affecting(

@@ -140,7 +140,7 @@ public record StorageChecks(ClusterFacts cluster) {
                 "the root disk of node {node} is {percent} % full ({size} free)",
                 node,
                 percent(disk.usedRatio()),
-                Message.verbatim(ByteSize.text(disk.available())))
+                ByteSize.message(disk.available()))
             : Message.of(
                 "finding.space.system.database",
                 "the file system of the configuration database on node {node} is nearly full",

@@ -2,7 +2,6 @@ package org.quorate.health.incident;
 
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.IntPredicate;
 import org.quorate.health.Words;
 import org.quorate.health.incident.ImpairmentIncident.Move;

@@ -119,5 +119,6 @@ public record IncidentReport(
   /**
    * @param seconds from its order until it ran on the target; 0 without one
    */
-  public record IncidentMove(int vmid, String type, ImpairmentIncident.Outcome outcome, String to, long seconds) {}
+  public record IncidentMove(
+      int vmid, String type, ImpairmentIncident.Outcome outcome, String to, long seconds) {}
 }

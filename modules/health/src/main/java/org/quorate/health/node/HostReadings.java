@@ -23,12 +23,17 @@ import org.quorate.corosync.cfg.NodeStatus;
 import org.quorate.corosync.cmap.Cmap;
 import org.quorate.corosync.cmap.CmapNode;
 import org.quorate.corosync.conf.CorosyncConf;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.OsRelease;
 import org.quorate.model.io.ReadLimit;
 
 /** Reads this host's state for its {@link NodeReport}. */
 public final class HostReadings {
+  /** The version of a node that runs no package. */
+  public static final Message DEVELOPMENT =
+      Message.of("health.versions.development", "development build");
+
   private final Path root;
   private final Path installation;
 
@@ -51,7 +56,7 @@ public final class HostReadings {
     try {
       return ReadLimit.DEFAULT.readString(installation.resolve("version")).strip();
     } catch (NoSuchFileException notPackaged) {
-      return "development build";
+      return DEVELOPMENT.text();
     }
   }
 
@@ -70,12 +75,12 @@ public final class HostReadings {
   }
 
   /** Why the host needs a reboot; empty text if it needs none. */
-  public String rebootReason() throws IOException {
+  public Message rebootReason() throws IOException {
     if (Files.exists(root.resolve("run/reboot-required"))) {
-      return "a package requested it (/run/reboot-required)";
+      return Message.of("health.reboot.requested", "a package requested it (/run/reboot-required)");
     }
     if (!Files.isDirectory(root.resolve("boot"))) {
-      return "";
+      return Message.EMPTY;
     }
     double uptime =
         Double.parseDouble(
@@ -86,11 +91,14 @@ public final class HostReadings {
       for (Path kernel : kernels) {
         // dpkg keeps the package's modification time.
         if (((FileTime) Files.getAttribute(kernel, "unix:ctime")).toInstant().isAfter(booted)) {
-          return "the kernel " + kernel.getFileName() + " was installed after the last boot";
+          return Message.of(
+              "health.reboot.kernel",
+              "the kernel {kernel} was installed after the last boot",
+              kernel.getFileName());
         }
       }
     }
-    return "";
+    return Message.EMPTY;
   }
 
   /** The file system with the daemons' state and logs; it is the root disk on most hosts. */
@@ -110,14 +118,14 @@ public final class HostReadings {
   }
 
   /** What is wrong with the resolution of a node's name; empty text if nothing is. */
-  static String nameProblem(NodeName node) {
+  static Message nameProblem(NodeName node) {
     try {
       return Stream.of(InetAddress.getAllByName(node.value()))
               .allMatch(InetAddress::isLoopbackAddress)
-          ? "resolves only to a loopback address"
-          : "";
+          ? Message.of("health.names.loopback", "resolves only to a loopback address")
+          : Message.EMPTY;
     } catch (UnknownHostException unknown) {
-      return "does not resolve";
+      return Message.of("health.names.unresolved", "does not resolve");
     }
   }
 

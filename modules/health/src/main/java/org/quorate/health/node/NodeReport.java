@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorate.cluster.drift.Drift;
 import org.quorate.cluster.link.LinkInterface;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 
 /**
@@ -23,10 +24,10 @@ public record NodeReport(
     long timeMs,
     String runningVersion,
     Optional<String> installedVersion,
-    Optional<String> rebootReason,
+    Optional<Message> rebootReason,
     Optional<DiskSpace> rootDisk,
     Optional<List<PeerLink>> links,
-    Optional<String> nameProblem,
+    Optional<Message> nameProblem,
     Optional<List<ReplicationStatus>> replication,
     Optional<List<FileNotice>> notices,
     Optional<List<Drift>> drift,
@@ -67,7 +68,7 @@ public record NodeReport(
       long nextSync,
       double duration,
       int failures,
-      String problem) {
+      Message problem) {
 
     public String vmid() {
       return id.split("-", 2)[0];

@@ -15,6 +15,7 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.status.CompressedJson;
 import org.quorate.ha.loss.NodeInterfaces;
 import org.quorate.health.run.Sample;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
 import org.quorate.operations.schedule.Scheduler;
@@ -43,12 +44,12 @@ public final class NodeReporter {
   private final InstantSource clock;
   private final String runningVersion;
   private final Sample<String> version;
-  private final Sample<String> reboot;
+  private final Sample<Message> reboot;
   private final Sample<NodeReport.DiskSpace> disk;
   private final Sample<List<NodeReport.PeerLink>> links;
   private final Sample<List<LinkInterface>> interfaces;
   private final Sample<NodeInterfaces> networks;
-  private final Sample<String> name;
+  private final Sample<Message> name;
   private final Sample<String> refusal;
   private final Sample<List<Drift>> drift;
   private final Sample<List<NodeReport.ReplicationStatus>> replication;
@@ -144,7 +145,7 @@ public final class NodeReporter {
         NodeReport.KEY,
         bytes.length <= CompressedJson.MAX_BYTES
             ? bytes
-            : CompressedJson.bytes(report.withoutReplication()));
+            : CompressedJson.codedBytes(report.withoutReplication()));
   }
 
   /** They rarely change, so they have a status value of their own. */

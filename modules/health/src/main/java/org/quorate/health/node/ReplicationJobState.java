@@ -3,6 +3,7 @@ package org.quorate.health.node;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.json.JsonData;
 
 /** What a node's report needs from a row of {@code /nodes/{node}/replication}. */
@@ -14,8 +15,8 @@ public record ReplicationJobState(
     @JsonProperty("next_sync") long nextSync,
     double duration,
     @JsonProperty("fail_count") int failCount,
-    Optional<String> error,
-    Optional<String> warning) {
+    Optional<Message> error,
+    Optional<Message> warning) {
   private static final int PROBLEM_MAX = 200;
 
   public static List<NodeReport.ReplicationStatus> summarize(List<?> rows) {
@@ -25,7 +26,7 @@ public record ReplicationJobState(
   }
 
   private NodeReport.ReplicationStatus status() {
-    String problem = error.or(() -> warning).orElse("");
+    Message problem = error.or(() -> warning).orElse(Message.EMPTY);
     return new NodeReport.ReplicationStatus(
         id,
         target,
@@ -34,6 +35,6 @@ public record ReplicationJobState(
         nextSync,
         duration,
         failCount,
-        problem.substring(0, Math.min(problem.length(), PROBLEM_MAX)));
+        problem.replacing(text -> text.substring(0, Math.min(text.length(), PROBLEM_MAX))));
   }
 }

@@ -178,9 +178,7 @@ public final class HealthMonitor {
             reading ->
                 new HealthReport.Entry(
                     one.check().name(),
-                    reading
-                        .value()
-                        .orElseGet(() -> CheckOutcome.unknown(Message.verbatim(reading.error()))),
+                    reading.value().orElseGet(() -> CheckOutcome.unknown(reading.error())),
                     Duration.ofNanos(nanos.getAsLong() - reading.beganNs())))
         .orElseGet(
             () ->

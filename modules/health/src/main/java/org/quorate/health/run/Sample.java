@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.CorosyncUnavailable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
@@ -39,7 +40,7 @@ public final class Sample<T> {
    * @param error why it failed
    */
   public record Reading<T>(
-      Object context, long beganNs, long tookNs, Optional<T> value, String error) {}
+      Object context, long beganNs, long tookNs, Optional<T> value, Message error) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Sample.class);
 
@@ -87,7 +88,7 @@ public final class Sample<T> {
 
   private void run(Object context, long beganNs) {
     Optional<T> value = Optional.empty();
-    String error = "internal error";
+    Message error = Message.of("health.check.internal-error", "internal error");
     try {
       value = Optional.of(read.call());
     } catch (IOException
@@ -95,10 +96,10 @@ public final class Sample<T> {
         | Refused
         | InvalidInput
         | CorosyncUnavailable expected) {
-      error = ErrorText.describe(expected);
+      error = ErrorText.message(expected);
     } catch (Exception defect) {
       LOG.error("{} failed", name, defect);
-      error = "internal error, see 'journalctl -u quorate-api'";
+      error = Message.of("health.check.defect", "internal error, see 'journalctl -u quorate-api'");
     } finally {
       finish(new Reading<>(context, beganNs, nanos.getAsLong() - beganNs, value, error));
     }

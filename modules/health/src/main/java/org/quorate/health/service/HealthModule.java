@@ -21,6 +21,8 @@ import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.ha.files.HaFiles;
+import org.quorate.ha.manage.live.CapacityReport;
+import org.quorate.ha.manage.report.HaStatusRow;
 import org.quorate.health.backup.Archives;
 import org.quorate.health.backup.BackupNotifications;
 import org.quorate.health.backup.BackupRecords;
@@ -100,8 +102,8 @@ public final class HealthModule {
   public record Sources(
       ClusterResources resources,
       HaFiles ha,
-      Callable<List<?>> haStatus,
-      Callable<?> capacity,
+      Callable<List<HaStatusRow>> haStatus,
+      Callable<CapacityReport> capacity,
       Supplier<SortedMap<NodeName, ClockOffset>> clocks,
       CephCheck ceph,
       Callable<BackupCoverage> backupJobs,

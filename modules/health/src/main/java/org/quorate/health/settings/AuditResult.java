@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.quorate.health.Words;
+import org.quorate.model.Message;
 import org.quorate.model.reference.NamedObject;
 
 /**
@@ -29,11 +30,11 @@ public record AuditResult(List<IneffectiveSetting> settings, List<String> unread
    * Describes the settings that have lost their effect, or were made or enabled, since an earlier
    * audit.
    */
-  public List<String> warningsSince(AuditResult before, Predicate<IneffectiveSetting> shown) {
+  public List<Message> warningsSince(AuditResult before, Predicate<IneffectiveSetting> shown) {
     Set<String> known = texts(before.settings);
     Set<String> knownLasting = texts(before.lasting());
-    Map<NamedObject, Set<String>> places = new LinkedHashMap<>();
-    List<String> warnings = new ArrayList<>();
+    Map<NamedObject, Set<Message>> places = new LinkedHashMap<>();
+    List<Message> warnings = new ArrayList<>();
     for (IneffectiveSetting setting : settings) {
       if (!(setting.lasting() ? knownLasting : known).contains(setting.text())
           && shown.test(setting)) {
@@ -42,20 +43,29 @@ public record AuditResult(List<IneffectiveSetting> settings, List<String> unread
             .ifPresentOrElse(
                 object ->
                     places.computeIfAbsent(object, _ -> new LinkedHashSet<>()).add(setting.place()),
-                () -> warnings.add(setting.text()));
+                () -> warnings.add(setting.message()));
       }
     }
     places.forEach(
         (object, where) ->
             warnings.add(
-                "%s does not exist, but is referenced by %s. Create it, or remove the reference%s"
-                    .formatted(
-                        object,
-                        Words.list(where),
-                        where.size() == 1 ? "" : "s: see 'quorate doctor'")));
+                where.size() == 1
+                    ? Message.of(
+                        "reference.missing",
+                        "{object} does not exist, but is referenced by {places}. Create it, or remove the reference",
+                        object.label(),
+                        where)
+                    : Message.of(
+                        "reference.missing-several",
+                        "{object} does not exist, but is referenced by {places}. Create it, or remove the references: see 'quorate doctor'",
+                        object.label(),
+                        Words.listed(where))));
     if (warnings.size() > WARNINGS_MAX) {
       warnings.subList(WARNINGS_MAX - 1, warnings.size()).clear();
-      warnings.add("more settings have no effect: see 'pvesh get /cluster/quorate/notices'");
+      warnings.add(
+          Message.of(
+              "reference.more",
+              "more settings have no effect: see 'pvesh get /cluster/quorate/notices'"));
     }
     return warnings;
   }

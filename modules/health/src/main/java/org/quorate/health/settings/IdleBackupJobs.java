@@ -13,13 +13,14 @@ import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupRequest;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
-import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.reference.ConfigReference;
+import org.quorate.model.reference.NamedObject;
 import org.quorate.model.reference.NamedObject.Kind;
 import org.quorate.operations.schedule.JobSchedule;
 import org.quorate.storage.StorageConfig;
@@ -38,7 +39,7 @@ record IdleBackupJobs(
    * @param dangling the references to missing objects; a job with one needs no second report
    */
   List<IneffectiveSetting> besides(List<IneffectiveSetting> dangling) {
-    Set<String> reported =
+    Set<Message> reported =
         dangling.stream().map(IneffectiveSetting::holder).collect(Collectors.toSet());
     List<IneffectiveSetting> idle = new ArrayList<>();
     for (Section job : jobs.all()) {
@@ -49,13 +50,18 @@ record IdleBackupJobs(
         problem(job, jobs.planned(job)).ifPresent(problem -> idle.add(setting(job, problem, true)));
       } catch (InvalidInput cannot) {
         // Its lasting notice comes from BackupJobList.
-        idle.add(setting(job, "cannot run: " + ErrorText.describe(cannot), false));
+        idle.add(
+            setting(
+                job,
+                Message.of(
+                    "reference.job.cannot-run", "cannot run: {cause}", ErrorText.message(cannot)),
+                false));
       }
     }
     return idle;
   }
 
-  private Optional<String> problem(Section job, BackupRequest request) {
+  private Optional<Message> problem(Section job, BackupRequest request) {
     Optional<NodeName> node = job.get("node").flatMap(NodeName::of);
     boolean all = request.guests().isEmpty() && request.pool().isEmpty();
     Set<VmId> selected =
@@ -71,10 +77,11 @@ record IdleBackupJobs(
             .collect(Collectors.toSet());
     // A job for all guests is also meant for those that are created or arrive later.
     if (homes.isEmpty() && !(all && guests.isEmpty())) {
-      return Optional.of("selects no guest");
+      return Optional.of(Message.of("reference.job.no-guest", "selects no guest"));
     }
     if (!all && node.isPresent() && !homes.contains(node.get())) {
-      return Optional.of("selects no guest on its node");
+      return Optional.of(
+          Message.of("reference.job.no-guest-on-node", "selects no guest on its node"));
     }
     Set<NodeName> runsOn = node.map(Set::of).orElse(homes);
     return job.get("storage")
@@ -84,7 +91,11 @@ record IdleBackupJobs(
                 !runsOn.isEmpty()
                     && !storage.nodes().isEmpty()
                     && Collections.disjoint(storage.nodes(), runsOn))
-        .map(_ -> "uses a storage that is restricted to other nodes");
+        .map(
+            _ ->
+                Message.of(
+                    "reference.job.restricted",
+                    "uses a storage that is restricted to other nodes"));
   }
 
   private List<VmId> members(String pool) {
@@ -98,18 +109,18 @@ record IdleBackupJobs(
         .toList();
   }
 
-  private IneffectiveSetting setting(Section job, String problem, boolean lasting) {
+  private IneffectiveSetting setting(Section job, Message problem, boolean lasting) {
     List<String> paths = new ArrayList<>(List.of(Kind.JOB.named(job.id()).accessPath()));
     references.stream()
         .filter(
             named -> named.entry().id().equals(job.id()) && named.entry().type().equals(job.type()))
         .forEach(named -> paths.add(named.target().accessPath()));
-    FileNotice place = jobs.notice(job, problem);
+    FileNotice place = jobs.notice(job, problem.text());
     return new IneffectiveSetting(
         place.file(), place.line(), holder(job), "", problem, Optional.empty(), paths, lasting);
   }
 
-  private static String holder(Section job) {
-    return "backup job '" + Quoted.of(job.id()) + "'";
+  private static Message holder(Section job) {
+    return NamedObject.label(Message.of("reference.noun.backup-job", "backup job"), job.id());
   }
 }

@@ -2,6 +2,7 @@ package org.quorate.health.settings;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.reference.ConfigReference;
 import org.quorate.model.reference.NamedObject;
@@ -20,9 +21,9 @@ import org.quorate.model.reference.NamedObject;
 public record IneffectiveSetting(
     String file,
     int line,
-    String holder,
+    Message holder,
     String key,
-    String problem,
+    Message problem,
     Optional<NamedObject> missing,
     List<String> accessPaths,
     boolean lasting) {
@@ -33,20 +34,27 @@ public record IneffectiveSetting(
         reference.line(),
         reference.holder(),
         reference.key(),
-        "refers to " + reference.target() + ", which does not exist",
+        Message.of(
+            "reference.dangling",
+            "refers to {object}, which does not exist",
+            reference.target().label()),
         Optional.of(reference.target()),
         List.of(reference.accessPath(), reference.target().accessPath()),
         lasting);
   }
 
   /** As in messages: {@code VM 100 (scsi0)}. */
-  String place() {
-    return key.isEmpty() ? holder : holder + " (" + key + ")";
+  Message place() {
+    return key.isEmpty() ? holder : holder.then(" ", Message.verbatim("(" + key + ")"));
   }
 
   /** It stays the same when the line or the guest moves. */
   public String text() {
-    return place() + " " + problem;
+    return message().text();
+  }
+
+  Message message() {
+    return place().then(" ", problem);
   }
 
   public FileNotice notice() {

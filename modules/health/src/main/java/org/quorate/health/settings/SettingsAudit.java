@@ -18,7 +18,7 @@ import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.corosync.conf.CorosyncConf;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.model.InvalidInput;
-import org.quorate.model.Quoted;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
@@ -129,10 +129,10 @@ public final class SettingsAudit {
     List<IneffectiveSetting> idle = new ArrayList<>();
     for (Section entry : config.entries()) {
       NamedObject target = Kind.TARGET.named(entry.id());
-      String holder =
+      Message holder =
           config.target(entry.id()).isPresent()
-              ? target.toString()
-              : "matcher '" + Quoted.of(entry.id()) + "'";
+              ? target.label()
+              : NamedObject.label(Message.of("reference.noun.matcher", "matcher"), entry.id());
       config
           .whyIdle(entry)
           .ifPresent(

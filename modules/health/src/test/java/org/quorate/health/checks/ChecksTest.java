@@ -1172,13 +1172,13 @@ class ChecksTest {
     cluster.host(2).replication =
         List.of(
             new NodeReport.ReplicationStatus(
-                "100-0", "node3", last, last, last + 900, 1, failures, problem));
+                "100-0", "node3", last, last, last + 900, 1, failures, Message.verbatim(problem)));
   }
 
   @Test
   void aReplicationFailsOrIsOverdue() throws Throwable {
     cluster.host(2).replication =
-        List.of(new NodeReport.ReplicationStatus("100-0", "node3", 0, 0, 1, 0, 0, ""));
+        List.of(new NodeReport.ReplicationStatus("100-0", "node3", 0, 0, 1, 0, 0, Message.EMPTY));
     assertThat(outcome("replication").text())
         .isEqualTo("1 replication job; 1 without a replica yet");
     comesAndGoes(

@@ -55,6 +55,7 @@ import org.quorate.health.node.NodeReport;
 import org.quorate.health.run.HealthCheck;
 import org.quorate.health.service.HealthModule;
 import org.quorate.health.settings.SettingsAudit;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.GuestConfig;
@@ -153,8 +154,8 @@ final class TestCluster implements ClusterView, AutoCloseable {
                             new Evacuation(files, this, (_, _, _) -> List.of()),
                             now,
                             ZoneOffset.UTC)
-                        .rows(),
-                () -> ha.admission().data(),
+                        .report(),
+                () -> ha.admission().report(),
                 this::offsets,
                 new CephCheck(() -> ceph.call()),
                 () ->
@@ -274,10 +275,10 @@ final class TestCluster implements ClusterView, AutoCloseable {
         now.toEpochMilli(),
         host.running,
         read.map(_ -> host.installed),
-        read.map(_ -> host.reboot),
+        read.map(_ -> Message.verbatim(host.reboot)),
         read.map(_ -> new NodeReport.DiskSpace(100, host.used, 100 - host.used)),
         read.map(_ -> links),
-        read.map(_ -> host.nameProblem),
+        read.map(_ -> Message.verbatim(host.nameProblem)),
         read.map(_ -> host.replication),
         read.map(_ -> host.notices),
         read.flatMap(_ -> host.drift),

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.cluster.drift.Drift;
 import org.quorate.clusterfs.client.status.CompressedJson;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 
 class NodeReportTest {
@@ -18,7 +19,7 @@ class NodeReportTest {
             1,
             "1.0",
             Optional.of("1.1"),
-            Optional.of(""),
+            Optional.of(Message.EMPTY),
             Optional.of(new NodeReport.DiskSpace(3, 2, 1)),
             Optional.of(
                 List.of(
@@ -28,13 +29,16 @@ class NodeReportTest {
             Optional.of(
                 List.of(
                     new NodeReport.ReplicationStatus(
-                        "100-0", "node2", 1, 2, 3, 4.5, 6, "no space"))),
+                        "100-0", "node2", 1, 2, 3, 4.5, 6, Message.of("a.full", "no space")))),
             Optional.of(List.of(new FileNotice("/etc/vzdump.conf", 2, "unknown option"))),
             Optional.of(List.of(new Drift(Drift.Kind.DAEMONS, "corosync"))),
             Optional.of("its disk hangs"),
             Optional.of(List.of()));
-    assertThat(CompressedJson.read(CompressedJson.bytes(report), NodeReport.class))
+    assertThat(CompressedJson.read(CompressedJson.codedBytes(report), NodeReport.class))
         .contains(report);
+    assertThat(CompressedJson.read(CompressedJson.codedBytes(report), Object.class).toString())
+        .as("as release 0.3.0 reads it")
+        .contains("problem=no space", "reason=unknown option");
   }
 
   @Test
@@ -65,6 +69,7 @@ class NodeReportTest {
                         "warning",
                         "incomplete"))))
         .containsExactly(
-            new NodeReport.ReplicationStatus("100-0", "b", 1, 2, 3, 0, 4, "incomplete"));
+            new NodeReport.ReplicationStatus(
+                "100-0", "b", 1, 2, 3, 0, 4, Message.verbatim("incomplete")));
   }
 }

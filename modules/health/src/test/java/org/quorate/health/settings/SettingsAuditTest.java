@@ -32,7 +32,7 @@ class SettingsAuditTest {
 
   private String problems() throws IOException {
     return audit().lasting().stream()
-        .map(IneffectiveSetting::problem)
+        .map(setting -> setting.problem().text())
         .collect(Collectors.joining("; "));
   }
 

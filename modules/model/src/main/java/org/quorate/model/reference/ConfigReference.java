@@ -1,5 +1,7 @@
 package org.quorate.model.reference;
 
+import org.quorate.model.Message;
+
 /**
  * One place where a configuration file names an object.
  *
@@ -16,7 +18,7 @@ public record ConfigReference(
     int line,
     int column,
     ConfigEntry entry,
-    String holder,
+    Message holder,
     String accessPath,
     String key,
     NamedObject target,

@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.quorate.model.Quoted;
+import org.quorate.model.Message;
 import org.quorate.model.reference.NamedObject.Kind;
 
 /**
@@ -16,7 +16,7 @@ import org.quorate.model.reference.NamedObject.Kind;
  * @param noun what messages call such an entry
  * @param accessPath the ACL path that decides who may see an entry, from its ID
  */
-record EntryRules(Pattern types, String noun, UnaryOperator<String> accessPath, List<Rule> rules) {
+record EntryRules(Pattern types, Message noun, UnaryOperator<String> accessPath, List<Rule> rules) {
   /** Any name in a list. */
   static final String NAME = "([^,;\\h\\s\"']++)";
 
@@ -31,7 +31,7 @@ record EntryRules(Pattern types, String noun, UnaryOperator<String> accessPath, 
    */
   record Rule(Use use, Kind kind, Pattern keys, Pattern names) {}
 
-  static EntryRules entries(String types, String noun) {
+  static EntryRules entries(String types, Message noun) {
     return new EntryRules(Pattern.compile(types), noun, _ -> "/", List.of());
   }
 
@@ -119,12 +119,15 @@ record EntryRules(Pattern types, String noun, UnaryOperator<String> accessPath, 
     }
   }
 
-  private String holder(ConfigEntry entry, String guest) {
+  private Message holder(ConfigEntry entry, String guest) {
     if (entry.id().isEmpty()) {
-      return guest.isEmpty() ? noun : guest;
+      return guest.isEmpty() ? noun : Message.verbatim(guest);
     } else if (entry.type().equals("pending")) {
-      return "a pending change of " + guest;
+      return Message.of("reference.pending", "a pending change of {guest}", guest);
     }
-    return noun + " '" + Quoted.of(entry.id()) + "'" + (guest.isEmpty() ? "" : " of " + guest);
+    Message named = NamedObject.label(noun, entry.id());
+    return guest.isEmpty()
+        ? named
+        : Message.of("reference.of-guest", "{entry} of {guest}", named, guest);
   }
 }

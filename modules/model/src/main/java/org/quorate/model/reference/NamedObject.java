@@ -1,35 +1,41 @@
 package org.quorate.model.reference;
 
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** An object that one configuration file defines and others can name. */
 public record NamedObject(Kind kind, String name) {
   /** Each kind has its own names. */
   public enum Kind {
-    NODE("node", "/nodes/*"),
-    GUEST("guest", "/vms/*"),
-    STORAGE("storage", "/storage/*"),
-    POOL("pool", "/pool/*"),
-    USER("user", "/access"),
-    TOKEN("API token", "/access"),
-    GROUP("group", "/access/groups/*"),
-    ROLE("role", "/access"),
-    REALM("realm", "/access/realm/*"),
-    HA_RESOURCE("HA resource", "/vms/*"),
-    HA_GROUP("HA group", "/"),
-    TARGET("target", "/mapping/notifications"),
-    JOB("job", "/"),
-    PCI_MAPPING("PCI mapping", "/mapping/pci/*"),
-    USB_MAPPING("USB mapping", "/mapping/usb/*"),
-    DIRECTORY_MAPPING("directory mapping", "/mapping/dir/*"),
-    CPU_MODEL("CPU model", "/mapping/cpu/*");
+    NODE(Message.of("reference.noun.node", "node"), "/nodes/*"),
+    GUEST(Message.of("reference.noun.guest", "guest"), "/vms/*"),
+    STORAGE(Message.of("reference.noun.storage", "storage"), "/storage/*"),
+    POOL(Message.of("reference.noun.pool", "pool"), "/pool/*"),
+    USER(Message.of("reference.noun.user", "user"), "/access"),
+    TOKEN(Message.of("reference.noun.api-token", "API token"), "/access"),
+    GROUP(Message.of("reference.noun.group", "group"), "/access/groups/*"),
+    ROLE(Message.of("reference.noun.role", "role"), "/access"),
+    REALM(Message.of("reference.noun.realm", "realm"), "/access/realm/*"),
+    HA_RESOURCE(Message.of("reference.noun.ha-resource", "HA resource"), "/vms/*"),
+    HA_GROUP(Message.of("reference.noun.ha-group", "HA group"), "/"),
+    TARGET(Message.of("reference.noun.target", "target"), "/mapping/notifications"),
+    JOB(Message.of("reference.noun.job", "job"), "/"),
+    PCI_MAPPING(Message.of("reference.noun.pci-mapping", "PCI mapping"), "/mapping/pci/*"),
+    USB_MAPPING(Message.of("reference.noun.usb-mapping", "USB mapping"), "/mapping/usb/*"),
+    DIRECTORY_MAPPING(
+        Message.of("reference.noun.directory-mapping", "directory mapping"), "/mapping/dir/*"),
+    CPU_MODEL(Message.of("reference.noun.cpu-model", "CPU model"), "/mapping/cpu/*");
 
-    private final String noun;
+    private final Message noun;
     private final String accessPath;
 
-    Kind(String noun, String accessPath) {
+    Kind(Message noun, String accessPath) {
       this.noun = noun;
       this.accessPath = accessPath;
+    }
+
+    Message noun() {
+      return noun;
     }
 
     public NamedObject named(String name) {
@@ -45,6 +51,15 @@ public record NamedObject(Kind kind, String name) {
   /** As in messages: {@code storage 'nas'}. */
   @Override
   public String toString() {
-    return kind.noun + " '" + Quoted.of(name) + "'";
+    return label().text();
+  }
+
+  public Message label() {
+    return label(kind.noun, name);
+  }
+
+  /** As in messages: {@code storage 'local'}. */
+  public static Message label(Message noun, String name) {
+    return Message.of("reference.object", "{noun} '{name}'", noun, Quoted.of(name));
   }
 }

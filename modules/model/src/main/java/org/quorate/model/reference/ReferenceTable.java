@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.DriveKeys;
 import org.quorate.model.config.Sites;
@@ -49,7 +50,7 @@ public final class ReferenceTable {
       file(
           "",
           LocatedValue::inGuest,
-          entries(ANY, "snapshot")
+          entries(ANY, Message.of("reference.noun.snapshot", "snapshot"))
               .needs(
                   Kind.STORAGE,
                   DriveKeys.VOLUME_REFERENCE + "|hookscript",
@@ -62,7 +63,7 @@ public final class ReferenceTable {
               .needs(Kind.CPU_MODEL, "cpu", property("(?:cputype=)?custom-" + WORD)));
 
   private static final EntryRules BACKUP_JOB =
-      entries("vzdump", "backup job")
+      entries("vzdump", Message.of("reference.noun.backup-job", "backup job"))
           .defines(Kind.JOB)
           .needs(Kind.NODE, "node")
           .needs(Kind.POOL, "pool")
@@ -70,51 +71,55 @@ public final class ReferenceTable {
           .needs(Kind.GUEST, "vmid|exclude", item(VMID));
 
   private static final EntryRules HA_RULE =
-      entries(ANY, "HA rule")
+      entries(ANY, Message.of("reference.noun.ha-rule", "HA rule"))
           .needs(Kind.HA_RESOURCE, "resources", RESOURCES)
           .needs(Kind.NODE, "nodes", RANKED_NODES);
 
   private static final EntryRules SDN =
-      entries(ANY, "SDN entry").needs(Kind.NODE, "nodes?|exitnodes(-primary)?");
+      entries(ANY, Message.of("reference.noun.sdn-entry", "SDN entry"))
+          .needs(Kind.NODE, "nodes?|exitnodes(-primary)?");
 
   private static final List<ConfigFile> FILES =
       List.of(
           sections(
               "storage.cfg",
-              entries(ANY, "storage")
+              entries(ANY, Kind.STORAGE.noun())
                   .defines(Kind.STORAGE)
                   .needs(Kind.NODE, "nodes")
                   .needs(Kind.STORAGE, "base", property(VOLUME))),
           sections(
               "jobs.cfg",
               BACKUP_JOB,
-              entries("realm-sync", "realm sync job").needs(Kind.REALM, "realm")),
+              entries("realm-sync", Message.of("reference.noun.realm-sync-job", "realm sync job"))
+                  .needs(Kind.REALM, "realm")),
           file("vzdump.cron", LocatedValue::inCrontab, BACKUP_JOB),
           sections(
               "replication.cfg",
-              entries(ANY, "replication job")
+              entries(ANY, Message.of("reference.noun.replication-job", "replication job"))
                   .defines(Kind.JOB)
                   .shownOn(id -> Kind.GUEST.named(id.split("-", 2)[0]).accessPath())
                   .needs(Kind.GUEST, ID, "^" + VMID + "-")
                   .needs(Kind.NODE, "target")
                   .records(Kind.NODE, "source")),
-          sections("domains.cfg", entries(ANY, "realm").defines(Kind.REALM)),
+          sections("domains.cfg", entries(ANY, Kind.REALM.noun()).defines(Kind.REALM)),
           file(
               "user.cfg",
               LocatedValue::inUsers,
-              entries("user", "user")
+              entries("user", Kind.USER.noun())
                   .defines(Kind.USER)
                   .needs(Kind.REALM, ID, "@" + WORD + "\\s*+$"),
-              entries("token", "API token")
+              entries("token", Kind.TOKEN.noun())
                   .defines(Kind.TOKEN)
                   .needs(Kind.USER, ID, "^\\s*+(\\S+)!"),
-              entries("group", "group").defines(Kind.GROUP).needs(Kind.USER, "users", account("")),
-              entries("role", "role").defines(Kind.ROLE),
-              entries("pool", "pool")
+              entries("group", Kind.GROUP.noun())
+                  .defines(Kind.GROUP)
+                  .needs(Kind.USER, "users", account("")),
+              entries("role", Kind.ROLE.noun()).defines(Kind.ROLE),
+              entries("pool", Kind.POOL.noun())
                   .defines(Kind.POOL)
                   .needs(Kind.GUEST, "vms", item(VMID))
                   .needs(Kind.STORAGE, "storage"),
-              entries("acl", "the permission on")
+              entries("acl", Message.of("reference.noun.permission", "the permission on"))
                   .shownLike(Kind.USER)
                   .needs(Kind.USER, "users", account(""))
                   .needs(Kind.TOKEN, "users", account("![\\w.-]++"))
@@ -132,55 +137,65 @@ public final class ReferenceTable {
                   .needs(Kind.CPU_MODEL, ID, below("mapping/cpu"))),
           sections(
               "notifications.cfg",
-              entries("(?!matcher$).*", "target")
+              entries("(?!matcher$).*", Kind.TARGET.noun())
                   .defines(Kind.TARGET)
                   .needs(Kind.USER, "mailto-user", account("")),
-              entries("matcher", "matcher")
+              entries("matcher", Message.of("reference.noun.matcher", "matcher"))
                   .shownLike(Kind.TARGET)
                   .needs(Kind.TARGET, "target", "^(.*[^\\h\\s])")
                   .needs(Kind.NODE, "match-field", exactly("hostname"))
                   .needs(Kind.JOB, "match-field", exactly("job-id"))),
           sections(
               "ha/resources.cfg",
-              entries("vm|ct", "HA resource")
+              entries("vm|ct", Kind.HA_RESOURCE.noun())
                   .defines(Kind.HA_RESOURCE)
                   .defines(Kind.HA_RESOURCE, TYPE_AND_ID)
                   .needs(Kind.GUEST, TYPE_AND_ID)
                   .needs(Kind.HA_GROUP, "group")),
           sections(
               "ha/groups.cfg",
-              entries("group", "HA group")
+              entries("group", Kind.HA_GROUP.noun())
                   .defines(Kind.HA_GROUP)
                   .needs(Kind.NODE, "nodes", RANKED_NODES)),
           sections("ha/rules.cfg", HA_RULE),
           sections("ha/quorate-rules.cfg", HA_RULE),
           sections(
               "ha/quorate-order.cfg",
-              entries(ANY, "start order rule")
+              entries(ANY, Message.of("reference.noun.start-order-rule", "start order rule"))
                   .needs(Kind.HA_RESOURCE, "resources|after", RESOURCES)),
           sections(
               "ha/quorate-probes.cfg",
-              entries(ANY, "the probe of").needs(Kind.HA_RESOURCE, ID, RESOURCES)),
+              entries(ANY, Message.of("reference.noun.probe", "the probe of"))
+                  .needs(Kind.HA_RESOURCE, ID, RESOURCES)),
           sections(
               "ha/quorate-priorities.cfg",
-              entries(ANY, "the priority of").needs(Kind.HA_RESOURCE, ID, RESOURCES)),
+              entries(ANY, Message.of("reference.noun.priority", "the priority of"))
+                  .needs(Kind.HA_RESOURCE, ID, RESOURCES)),
           sections(
               "ha/quorate-default.cfg",
-              entries("scope", "HA by default for").needs(Kind.POOL, ID, "^pool/(.+)"),
-              entries("guest", "HA by default for").records(Kind.GUEST, ID)),
-          sections(Sites.PATH, entries(ANY, "site").needs(Kind.NODE, "nodes")),
+              entries("scope", Message.of("reference.noun.ha-by-default", "HA by default for"))
+                  .needs(Kind.POOL, ID, "^pool/(.+)"),
+              entries("guest", Message.of("reference.noun.ha-by-default", "HA by default for"))
+                  .records(Kind.GUEST, ID)),
+          sections(
+              Sites.PATH,
+              entries(ANY, Message.of("reference.noun.site", "site")).needs(Kind.NODE, "nodes")),
           file(
               "ha/fence.cfg",
               LocatedValue::inFenceDevices,
-              entries("connect", "fence device").needs(Kind.NODE, "node"),
-              entries("options", "a line of fencing options").needs(Kind.NODE, "node")),
+              entries("connect", Message.of("reference.noun.fence-device", "fence device"))
+                  .needs(Kind.NODE, "node"),
+              entries(
+                      "options",
+                      Message.of("reference.noun.fencing-options", "a line of fencing options"))
+                  .needs(Kind.NODE, "node")),
           mappings("pci", Kind.PCI_MAPPING),
           mappings("usb", Kind.USB_MAPPING),
           mappings("dir", Kind.DIRECTORY_MAPPING),
           mappings("directory", Kind.DIRECTORY_MAPPING),
           sections(
               "virtual-guest/cpu-models.conf",
-              entries("cpu-model", "CPU model").defines(Kind.CPU_MODEL)),
+              entries("cpu-model", Kind.CPU_MODEL.noun()).defines(Kind.CPU_MODEL)),
           sections("sdn/zones.cfg", SDN),
           sections("sdn/controllers.cfg", SDN));
 
@@ -199,7 +214,7 @@ public final class ReferenceTable {
     return file(
         "mapping/" + name + ".cfg",
         LocatedValue::inMappings,
-        entries(ANY, "mapping")
+        entries(ANY, Message.of("reference.noun.mapping", "mapping"))
             .defines(kind)
             .needs(Kind.NODE, "map", property("node\\h*+=\\h*+" + WORD)));
   }
@@ -273,7 +288,7 @@ public final class ReferenceTable {
               0,
               0,
               new ConfigEntry("", "", false),
-              label,
+              Message.verbatim(label),
               accessPath,
               ID,
               Kind.NODE.named(guest.group(1)),

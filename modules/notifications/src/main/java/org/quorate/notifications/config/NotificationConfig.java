@@ -159,23 +159,24 @@ public final class NotificationConfig {
    * Why a valid, enabled entry that an administrator has made or changed delivers nothing, unless
    * it names a missing target.
    */
-  public Optional<String> whyIdle(Section entry) {
+  public Optional<Message> whyIdle(Section entry) {
     if (!isEnabled(entry) || error(entry).isPresent() || origin(entry).equals("builtin")) {
       return Optional.empty();
     }
     if (!entry.type().equals(EntryType.MATCHER.word())) {
       return targetsInUse().contains(entry)
           ? Optional.empty()
-          : Optional.of("is used by no enabled matcher");
+          : Optional.of(Message.of("notification.idle.unused", "is used by no enabled matcher"));
     }
     NotificationMatcher matcher = NotificationMatcher.of(entry);
     if (matcher.targets().stream()
         .allMatch(name -> target(name).filter(target -> !isEnabled(target)).isPresent())) {
-      return Optional.of("has no enabled target");
+      return Optional.of(Message.of("notification.idle.no-target", "has no enabled target"));
     }
     return matcher.canMatch()
         ? Optional.empty()
-        : Optional.of("has rules that no notification can meet");
+        : Optional.of(
+            Message.of("notification.idle.never", "has rules that no notification can meet"));
   }
 
   private static boolean isEnabled(Section entry) {

@@ -110,7 +110,7 @@ public record UpdateControl(UpdateContext context, RunFile file, Consumer<String
     }
     boolean reboot =
         options.reboots(
-            !report.rebootReason().orElse("").isEmpty()
+            !report.rebootReason().orElse(Message.EMPTY).isEmpty()
                 || changes.stream().anyMatch(PackageChange::needsReboot));
     List<UpdatePlanGuest> guests = new ArrayList<>();
     if (reboot || !changes.isEmpty()) {

@@ -2,8 +2,6 @@ package org.quorate.ha.manage.live;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,6 @@ import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.json.JsonData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -168,12 +165,6 @@ public final class AdmissionControl {
       throw new Refused(objection.get());
     }
     objection.ifPresent(sentence -> LOG.warn("{}", sentence));
-  }
-
-  /** The JSON data of {@link #report}. */
-  @SuppressWarnings("unchecked")
-  public Map<String, Object> data() throws IOException {
-    return (Map<String, Object>) Objects.requireNonNull(JsonData.of(report()));
   }
 
   public CapacityReport report() throws IOException {

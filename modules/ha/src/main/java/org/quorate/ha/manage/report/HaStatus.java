@@ -52,7 +52,6 @@ import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
-import org.quorate.model.json.JsonData;
 
 /** The rows of {@code ha-manager status}, one fact each, in Proxmox VE's wording. */
 public final class HaStatus {
@@ -108,12 +107,6 @@ public final class HaStatus {
   /** Whether the status of a master's or LRM's row says that it has stopped reporting. */
   public static boolean isUnresponsive(String status) {
     return status.contains(STALE);
-  }
-
-  /** The JSON data of {@link #report}. */
-  @SuppressWarnings("unchecked")
-  public List<Map<String, Object>> rows() throws IOException, InterruptedException {
-    return (List<Map<String, Object>>) Objects.requireNonNull(JsonData.of(report()));
   }
 
   public List<HaStatusRow> report() throws IOException, InterruptedException {
