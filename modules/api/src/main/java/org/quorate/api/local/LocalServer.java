@@ -85,7 +85,13 @@ public final class LocalServer implements AutoCloseable {
             (verb, method, parameters) -> {
               Object data =
                   dispatcher.answer(
-                      new Request(verb, method, parameters, Caller.LOCAL_ROOT, null, warnings));
+                      new Request(
+                          verb,
+                          method,
+                          parameters,
+                          Caller.LOCAL_ROOT,
+                          null,
+                          warning -> warnings.accept(warning.text())));
               return switch (data) {
                 case Page page -> page.rows();
                 case PlainText(String text, _) -> text;

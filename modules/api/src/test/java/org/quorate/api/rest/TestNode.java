@@ -32,6 +32,7 @@ import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeTls;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.tls.TicketKeys;
 import org.quorate.model.tree.Tree;
@@ -98,7 +99,7 @@ public final class TestNode implements AutoCloseable {
             sets,
             access.store(),
             new ReserveQuotas(tree),
-            (_, call) -> () -> call.list("warnings"));
+            (_, call) -> () -> call.list("warnings").stream().map(Message::verbatim).toList());
     Dispatcher dispatcher = new Dispatcher(name, table, tasks, others, ChangeAttributor.NOBODY);
     server =
         RestServer.start(

@@ -18,7 +18,6 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.reference.ConfigReference;
 import org.quorate.model.reference.NamedObject;
 import org.quorate.model.reference.ReferenceTable;
 import org.quorate.model.replication.LocalData;
@@ -204,7 +203,7 @@ public final class NodeCleanup {
         List<String> holders =
             ReferenceTable.read(file, tree.read(file).orElse("")).references().stream()
                 .filter(reference -> reference.required() && reference.target().equals(removed))
-                .map(ConfigReference::holder)
+                .map(reference -> reference.holder().text())
                 .distinct()
                 .toList();
         if (!holders.isEmpty()) {

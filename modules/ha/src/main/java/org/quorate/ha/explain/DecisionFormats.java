@@ -9,7 +9,7 @@ import org.quorate.ha.text.TextFormats.Format;
 import org.quorate.model.Message;
 
 /** The sentences of a guest's history. */
-final class DecisionFormats {
+public final class DecisionFormats {
   private static final TextFormats ALL = new TextFormats();
 
   static final Format WAITED_FOR_MEMORY =
@@ -171,7 +171,7 @@ final class DecisionFormats {
 
   private DecisionFormats() {}
 
-  static Message parse(String text) {
+  public static Message parse(String text) {
     Message known = ALL.parse(text);
     return known.code().equals(Message.VERBATIM) ? ProbeReasons.parse(text) : known;
   }

@@ -48,7 +48,7 @@ public final class ResumeRule {
    */
   public static Verdict decide(Facts facts, Optional<DiskEvidence> disks) {
     if (facts.now().isEmpty()) {
-      return new Discard("its configuration is no longer on this node");
+      return new Discard(DiscardReasons.MOVED_AWAY.text());
     }
     // The master moves such a guest without taking this node's lock again.
     boolean recovering =
@@ -60,19 +60,15 @@ public final class ResumeRule {
       return new Wait();
     }
     if (facts.before().filter(facts.now().get()::continues).isEmpty()) {
-      return new Discard("its configuration was moved or changed while it was held");
+      return new Discard(DiscardReasons.CHANGED.text());
     }
     if (disks.isEmpty()) {
       return new CheckDisks();
     }
     return switch (disks.get()) {
-      case CHANGED -> new Discard("another host has used its disks");
+      case CHANGED -> new Discard(DiscardReasons.DISKS_USED.text());
       case UNCHANGED -> new Resume();
-      case NONE ->
-          facts.complete()
-              ? new Resume()
-              : new Discard(
-                  "without a majority of the nodes, it is unknown whether it ran elsewhere");
+      case NONE -> facts.complete() ? new Resume() : new Discard(DiscardReasons.UNKNOWN.text());
     };
   }
 }

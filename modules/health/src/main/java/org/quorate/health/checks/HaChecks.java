@@ -114,7 +114,7 @@ public record HaChecks(
       HaStatusRow any, ManagerStatus manager, Set<String> members, ClusterInfo info) {
     return switch (any) {
       case HaArmingRow row -> arming(row.armedState());
-      case HaDaemonRow row when HaStatus.isUnresponsive(row.head().status().toString()) ->
+      case HaDaemonRow row when HaStatus.isUnresponsive(row.head().status().text()) ->
           silent(row.head().node().value(), members, info);
       // An LRM whose status cannot be read has no timestamp.
       case HaLine row when row.type().equals("lrm") -> silent(row.node().value(), members, info);
@@ -187,7 +187,7 @@ public record HaChecks(
                 Message.EMPTY)
             .causedBy(QuorumChecks.offlineOrSick(info, node))
             .causedBy("ha/daemon:" + node)
-            .causedBy(storagesIn(row.head().status().toString()));
+            .causedBy(storagesIn(row.head().status().text()));
   }
 
   private static @Nullable Finding probe(HaProbeRow row) {
@@ -267,7 +267,7 @@ public record HaChecks(
     Situation situation = new SituationFiles(cluster.ha()).read(new LiveCluster(cluster.view()));
     List<Finding> findings = new ArrayList<>();
     for (ServiceId sid : new TreeSet<>(situation.services().keySet())) {
-      FailoverLimits.of(situation, sid)
+      FailoverLimits.reason(situation, sid)
           .ifPresent(
               why ->
                   findings.add(
@@ -277,7 +277,7 @@ public record HaChecks(
                                   "finding.failover.guest",
                                   "{sid} cannot fail over: {reason}",
                                   sid,
-                                  Message.verbatim(why)),
+                                  why),
                               Message.of(
                                   "remedy.failover.guest",
                                   "Run 'ha-manager why {sid}' for details.",

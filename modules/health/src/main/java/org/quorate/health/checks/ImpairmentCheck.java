@@ -64,7 +64,8 @@ public record ImpairmentCheck(ClusterFacts cluster) {
 
   private static Optional<Finding> wear(NodeEntry entry) {
     return entry.worn().stream()
-        .reduce((some, next) -> some + ", " + next)
+        .map(SensorTexts::parse)
+        .reduce((some, next) -> some.then(", ", next))
         .map(
             parts ->
                 Finding.warning(
@@ -73,7 +74,7 @@ public record ImpairmentCheck(ClusterFacts cluster) {
                             "finding.impairments.wear",
                             "node {node} has worn-out parts: {parts}",
                             entry.node(),
-                            Message.verbatim(parts)),
+                            parts),
                         Message.of("remedy.impairments.wear", "Plan their replacement."))
                     .about(Finding.NODE, new NodeName(entry.node())));
   }

@@ -39,7 +39,7 @@ record MaintenanceFindings(ClusterFacts cluster) {
         if (service == null || service.requested() == RequestedState.IGNORED) {
           unmanaged.add(sid.name());
         } else {
-          findings.add(stuck(node, sid, Message.verbatim(guest.reason())));
+          findings.add(stuck(node, sid, guest.reason()));
         }
       }
       findings.add(

@@ -2,6 +2,7 @@ package org.quorate.health.incident;
 
 import java.util.List;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 
@@ -19,7 +20,7 @@ public record ImpairmentIncident(
     int number,
     String node,
     String fault,
-    String detail,
+    Message detail,
     long beganMs,
     List<Move> moves,
     boolean notified,

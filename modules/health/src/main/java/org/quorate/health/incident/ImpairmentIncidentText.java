@@ -3,6 +3,7 @@ package org.quorate.health.incident;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.IntPredicate;
+import org.quorate.ha.impairment.FaultTexts;
 import org.quorate.health.Words;
 import org.quorate.health.incident.ImpairmentIncident.Move;
 import org.quorate.health.incident.ImpairmentIncident.Outcome;
@@ -19,7 +20,7 @@ public record ImpairmentIncidentText(ImpairmentIncident incident, ZoneId zone) {
         "incident.impaired",
         "node {node} {fault}",
         incident.node(),
-        Message.verbatim(incident.fault()));
+        FaultTexts.parse(incident.fault()));
   }
 
   private long moved() {
@@ -109,7 +110,7 @@ public record ImpairmentIncidentText(ImpairmentIncident incident, ZoneId zone) {
             incident.quarantine() ? "quarantine" : "evacuation",
             incident.node(),
             cause(),
-            Message.verbatim(incident.detail()),
+            incident.detail(),
             moved(),
             seconds(),
             incident.endedMs() / 1000,

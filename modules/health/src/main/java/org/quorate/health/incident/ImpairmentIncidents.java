@@ -8,11 +8,13 @@ import org.quorate.ha.explain.ImpairmentText;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.NodeFailures;
+import org.quorate.ha.impairment.SensorTexts;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.health.incident.ImpairmentIncident.Move;
 import org.quorate.health.incident.ImpairmentIncident.Outcome;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -90,14 +92,14 @@ final class ImpairmentIncidents {
         open(
             node.value(),
             one.fault(),
-            ImpairmentText.effect(facts.impairments(), one, facts.status(), false).text(),
+            ImpairmentText.effect(facts.impairments(), one, facts.status(), false),
             beganMs);
       }
     }
   }
 
   /** The index of the open incident about this fault, which is added if there is none. */
-  private int open(String node, String fault, String detail, long beganMs) {
+  private int open(String node, String fault, Message detail, long beganMs) {
     for (int i = 0; i < incidents.size(); i++) {
       ImpairmentIncident one = incidents.get(i);
       if (one.open() && one.node().equals(node) && one.fault().equals(fault)) {
@@ -122,7 +124,7 @@ final class ImpairmentIncidents {
       return;
     }
     String evidence = facts.fault(order.node(), order.fault()).map(Impairment::detail).orElse("");
-    int index = open(order.node(), order.fault(), evidence, order.timeMs());
+    int index = open(order.node(), order.fault(), SensorTexts.parse(evidence), order.timeMs());
     ImpairmentIncident incident = incidents.get(index);
     List<Move> moves = new ArrayList<>(incident.moves());
     moves.removeIf(move -> move.vmid() == vmid);

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.explain.DecisionFormats;
+import org.quorate.ha.hold.DiscardReasons;
 import org.quorate.health.Words;
 import org.quorate.health.incident.IncidentReport.IncidentCounts;
 import org.quorate.health.incident.IncidentReport.IncidentDisplacement;
@@ -350,7 +352,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
   }
 
   private static IncidentDisplacement row(Incident.DisplacedGuest guest) {
-    return new IncidentDisplacement(guest.sid(), guest.vmid(), Message.verbatim(guest.what()));
+    return new IncidentDisplacement(guest.sid(), guest.vmid(), DecisionFormats.parse(guest.what()));
   }
 
   private static IncidentNode row(Incident.LostNode node) {
@@ -366,7 +368,14 @@ public record IncidentText(Incident incident, ZoneId zone) {
 
   private static IncidentEvidence row(Incident.LedgerEntry entry) {
     return new IncidentEvidence(
-        entry.timeMs() / 1000.0, entry.kind(), entry.by(), Message.verbatim(entry.detail()));
+        entry.timeMs() / 1000.0,
+        entry.kind(),
+        entry.by(),
+        entry.kind().equals("guests-held")
+            ? Message.of(
+                "incident.evidence.guests-held",
+                "it confirmed over another network that its lease has ended and its HA guests are held")
+            : Message.verbatim(entry.detail()));
   }
 
   private static IncidentHold row(Incident.Hold hold) {
@@ -376,7 +385,7 @@ public record IncidentText(Incident incident, ZoneId zone) {
         hold.node(),
         hold.sinceMs() / 1000.0,
         hold.durationMs() / 1000.0,
-        Message.verbatim(hold.reason()));
+        DiscardReasons.parse(hold.reason()));
   }
 
   private IncidentGuest row(Incident.AffectedGuest guest) {
@@ -397,6 +406,6 @@ public record IncidentText(Incident incident, ZoneId zone) {
         downtimeMs.isPresent() ? guest.to() : null,
         downtimeMs.isPresent() ? guest.runningMs() / 1000.0 : null,
         inSeconds(downtimeMs),
-        guest.dataLoss().isEmpty() ? null : Message.verbatim(guest.dataLoss()));
+        guest.dataLoss().isEmpty() ? null : DecisionFormats.parse(guest.dataLoss()));
   }
 }

@@ -58,6 +58,6 @@ public record IneffectiveSetting(
   }
 
   public FileNotice notice() {
-    return new FileNotice(file, line, text());
+    return new FileNotice(file, line, message());
   }
 }

@@ -32,6 +32,7 @@ import org.quorate.health.HealthStatus;
 import org.quorate.health.incident.ImpairmentIncident;
 import org.quorate.health.incident.ImpairmentIncidentText;
 import org.quorate.model.ServiceId;
+import org.quorate.model.json.JsonData;
 
 /** How impairments appear in findings, metrics and incidents. */
 class ImpairmentCheckTest {
@@ -245,6 +246,10 @@ class ImpairmentCheckTest {
     assertThat(notifiedAfter(2)).hasSize(2).endsWith("incident 1 is closed");
     assertThat(notifiedAfter(2)).hasSize(2);
     assertThat(onlyIncident().text(_ -> true)).contains("HA only reports this", "Ended:");
+    assertThat(JsonData.of(onlyIncident().data(_ -> true)))
+        .asString()
+        .contains("detail-coded=")
+        .doesNotContain("code=verbatim");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package org.quorate.model.config;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
@@ -11,7 +12,7 @@ import org.quorate.model.NodeName;
  * @param line counted from 1; 0 = the whole file
  * @param message what is wrong, without a final full stop
  */
-public record FileNotice(String file, int line, Message message) {
+public record FileNotice(String file, int line, @JsonProperty("reason") Message message) {
   /** With a reason that has no code. */
   public FileNotice(String file, int line, String reason) {
     this(file, line, Message.verbatim(reason));

@@ -19,6 +19,7 @@ import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.reference.NamedObject;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.EventType;
 import org.quorate.notifications.Notification;
@@ -209,22 +210,20 @@ public final class NotificationConfig {
         .filter(problem -> !isRepeatedListKey(problem.reason()))
         .forEach(problem -> notices.add(problem.in(FILE)));
     for (Section entry : file.sections()) {
-      String subject = "%s '%s'".formatted(entry.type(), Quoted.of(entry.id()));
+      Message subject = NamedObject.label(Message.verbatim(entry.type()), entry.id());
       error(entry)
-          .ifPresent(why -> notices.add(entry.notice(FILE, subject + " is not used: " + why)));
-      unknownKeys(entry)
-          .forEach(
-              key ->
+          .ifPresent(
+              why ->
                   notices.add(
                       entry.notice(
                           FILE,
-                          "%s: option '%s' has no effect%s"
-                              .formatted(
-                                  subject,
-                                  Quoted.of(key),
-                                  key.startsWith("match")
-                                      ? ", so the matcher may select all events"
-                                      : ""))));
+                          Message.of(
+                              "notification.notice.unused",
+                              "{entry} is not used: {reason}",
+                              subject,
+                              why))));
+      unknownKeys(entry)
+          .forEach(key -> notices.add(entry.notice(FILE, unknownOption(subject, key))));
     }
     return notices;
   }
@@ -245,7 +244,11 @@ public final class NotificationConfig {
       } else {
         notices.add(
             entry.notice(
-                PRIVATE_FILE, "this section has no effect: " + FILE + " has no such target"));
+                PRIVATE_FILE,
+                Message.of(
+                    "notification.notice.no-target",
+                    "this section has no effect: {file} has no such target",
+                    FILE)));
       }
     }
     return notices;
@@ -268,5 +271,18 @@ public final class NotificationConfig {
                                 && !type.listKeys().contains(key)
                                 && !key.equals("origin")))
         .toList();
+  }
+
+  private static Message unknownOption(Message entry, String key) {
+    Message ignored =
+        Message.of(
+            "notification.notice.option",
+            "{entry}: option '{key}' has no effect",
+            entry,
+            Quoted.of(key));
+    return key.startsWith("match")
+        ? Message.of(
+            "notification.notice.rule", "{ignored}, so the matcher may select all events", ignored)
+        : ignored;
   }
 }
