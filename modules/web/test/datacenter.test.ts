@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { localCds } from '../src/nodes/maintenance';
 import { fieldRule, fieldText, namedText, namedValue } from '../src/notifications/rules';
 import { changes, valueOf, WITHOUT_EFFECT } from '../src/options/options';
+import { driveObstacle } from './mock/codedFields';
 
 test('an option keeps its other parts, and goes with its last one', () => {
   const options = { migration: { type: 'secure', network: '10.0.0.0/24' }, bwlimit: '500,clone=100', ha: { shutdown_policy: 'migrate' } };
@@ -29,9 +30,11 @@ test('headers, secrets and field rules are written as they were read', () => {
   assert.equal(fieldText(fieldRule('regex:hostname=^a=b,c')), 'regex:hostname=^a=b,c');
 });
 
-test('only a CD is ejected, in the words of the server', () => {
+test('only a CD is ejected, by the code of the server', () => {
   const source = readFileSync('../guest/src/main/java/org/quorate/guest/migration/check/MigrationPreconditions.java', 'utf8');
-  assert.ok(source.includes("' is on local storage: ") && source.includes('"eject it first"'));
-  const reason = "scsi0: 'local:1/a.raw' is on local storage: move it to shared storage first, ide2: 'local:iso/a.iso' is on local storage: eject it first";
-  assert.deepEqual(localCds({ sid: 'vm:100', reason, stays: 1 }), ['ide2']);
+  assert.ok(source.includes('"migration.local-image"') && source.includes('"migration.drive-obstacle", "{key}: {reason}"'));
+  const parts = [driveObstacle('scsi0', 'migration.local-disk', '', 'local:1/a.raw'), driveObstacle('ide2', 'migration.local-image', '', 'local:iso/a.iso')];
+  const left = { sid: 'vm:100', reason: '', stays: 1 as const };
+  assert.deepEqual(localCds({ ...left, 'reason-coded': { code: 'joined', args: { separator: ', ', parts }, text: '' } }), ['ide2']);
+  assert.deepEqual(localCds(left), []);
 });

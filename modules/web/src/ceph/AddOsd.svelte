@@ -1,8 +1,9 @@
 <script lang="ts">
+  import type { PhysicalDisk } from '../api/answers';
   import { filled } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
-  import { diskLabel, isUnused, type Disk } from '../nodes/disks/disks';
+  import { diskLabel, isUnused } from '../nodes/disks/disks';
   import Awaited from '../ui/Awaited.svelte';
   import Check from '../ui/Check.svelte';
   import Confirm from '../ui/Confirm.svelte';
@@ -17,7 +18,7 @@
   // svelte-ignore state_referenced_locally
   let node = $state(nodes[0] ?? '');
   const chosen = $state({ dev: '', db: '', deviceClass: '', encrypted: false });
-  const disks = needed(live<Disk[]>(() => `/nodes/${node}/disks/list`, 15));
+  const disks = needed(live<PhysicalDisk[]>(() => `/nodes/${node}/disks/list`, 15));
   const free = $derived((disks.data ?? []).filter(isUnused).map(disk => ({ value: disk.devpath, label: diskLabel(disk) })));
   const dev = $derived(free.some(disk => disk.value === chosen.dev) ? chosen.dev : (free[0]?.value ?? ''));
   const others = $derived(free.filter(disk => disk.value !== dev));

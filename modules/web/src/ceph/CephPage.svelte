@@ -1,5 +1,6 @@
 <script lang="ts">
   // Ceph's health with its remedies, and tabs for its parts.
+  import type { CephProblem } from '../api/answers';
   import { live, type Answer } from '../api/live.svelte';
   import { isRoot } from '../api/session.svelte';
   import { isOpen, open } from '../frame/dialogs.svelte';
@@ -8,8 +9,9 @@
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Tabs from '../ui/Tabs.svelte';
-  import { n, t, told } from '../ui/words';
-  import { hasMonitor, type Trouble } from './ceph';
+  import { say } from '../ui/messages';
+  import { n, t } from '../ui/words';
+  import { hasMonitor } from './ceph';
   import Daemons from './Daemons.svelte';
   import FileSystems from './FileSystems.svelte';
   import Flags from './Flags.svelte';
@@ -26,7 +28,7 @@
   const config = live<string>(() => (node ? `/nodes/${node}/ceph/cfg/raw` : ''), 30);
   /** During the setup, requests hang until a manager runs, and would delay the dialog's own. */
   const isSetUp = $derived(!isOpen(SetUpCeph) && hasMonitor(config.data ?? ''));
-  const health = live<Trouble[]>(() => (isSetUp ? '/cluster/ceph/health' : ''), 10);
+  const health = live<CephProblem[]>(() => (isSetUp ? '/cluster/ceph/health' : ''), 10);
   const troubles = $derived(health.error || health.stale ? undefined : health.data);
 
   const heading = $derived.by(() => {
@@ -61,7 +63,7 @@
         <section class="notice" class:is-bad={trouble.severity === 'error'}>
           <Icon shape="warn" word={t('needs attention')} />
           <h2>{trouble.summary}</h2>
-          <p class="text">{told(trouble.remedy)}</p>
+          <p class="text">{say(trouble, 'remedy')}</p>
         </section>
       {/each}
     </div>

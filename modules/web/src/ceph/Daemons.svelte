@@ -1,5 +1,6 @@
 <script lang="ts">
   // Ceph's monitors, managers or metadata servers.
+  import type { CephDaemon } from '../api/answers';
   import { filled } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
@@ -10,7 +11,7 @@
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
-  import { finished, mayChange, type CephProperties, type Daemon } from './ceph';
+  import { finished, mayChange, type CephProperties } from './ceph';
   import { serviceActions } from './services';
 
   const { kind, node, nodes }: CephProperties & { kind: 'mon' | 'mgr' | 'mds' } = $props();
@@ -34,9 +35,9 @@
   };
 
   const words = $derived(WORDS[kind]);
-  const daemons = live<Daemon[]>(() => `/nodes/${node}/ceph/${kind}`, 15);
+  const daemons = live<CephDaemon[]>(() => `/nodes/${node}/ceph/${kind}`, 15);
   const free = $derived(daemons.data ? nodes.filter(each => !daemons.data?.some(daemon => daemon.host === each)) : []);
-  const runs = (daemon: Daemon) => daemon.state !== 'stopped';
+  const runs = (daemon: CephDaemon) => daemon.state !== 'stopped';
 
   const add = () =>
     openForm({
@@ -62,7 +63,7 @@
       save: ({ host, ...values }) => finished(call('POST', `/nodes/${host}/ceph/${kind}/${host}`, filled(values))),
     });
 
-  const destroy = ({ name, host }: Daemon) =>
+  const destroy = ({ name, host }: CephDaemon) =>
     confirm({
       title: t('Destroy {name} on {node}', { name: `${kind}.${name}`, node: host }),
       text: `${t('The daemon is stopped and its data is deleted.')} ${words.about}`,
@@ -71,14 +72,14 @@
     });
 
   /** Ceph lists only the managers and metadata servers that run, so a stopped one could not be started here. */
-  const services = (daemon: Daemon) =>
+  const services = (daemon: CephDaemon) =>
     serviceActions(`${kind}.${daemon.name}`, daemon.host, runs(daemon)).slice(0, kind === 'mon' ? undefined : 1);
-  const actions = (daemon: Daemon): Choice[] =>
+  const actions = (daemon: CephDaemon): Choice[] =>
     mayChange() && nodes.includes(daemon.host)
       ? [...services(daemon), { label: t('Destroy…'), danger: true, run: () => destroy(daemon) }]
       : [];
 
-  const columns: Column<Daemon>[] = [
+  const columns: Column<CephDaemon>[] = [
     { id: 'name', label: t('Name'), text: daemon => daemon.name },
     { id: 'host', label: t('Node'), text: daemon => daemon.host },
     { id: 'state', label: t('Status'), text: daemon => STATES[daemon.state] ?? daemon.state },
@@ -86,7 +87,7 @@
   ];
 </script>
 
-{#snippet name(daemon: Daemon)}<Icon shape={runs(daemon) ? 'ok' : 'warn'} tone={runs(daemon) ? 'ok' : 'bad'} />
+{#snippet name(daemon: CephDaemon)}<Icon shape={runs(daemon) ? 'ok' : 'warn'} tone={runs(daemon) ? 'ok' : 'bad'} />
   <span class="name">{daemon.name}</span>{/snippet}
 
 <TableSection

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { CephFileSystem } from '../api/answers';
   import { filled } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
@@ -10,13 +11,7 @@
 
   const { node }: { node: string } = $props();
 
-  interface FileSystem {
-    name: string;
-    data_pool: string;
-    metadata_pool: string;
-  }
-
-  const systems = live<FileSystem[]>(() => `/nodes/${node}/ceph/fs`, 15);
+  const systems = live<CephFileSystem[]>(() => `/nodes/${node}/ceph/fs`, 15);
 
   const add = () =>
     openForm({
@@ -32,7 +27,7 @@
       save: ({ name, ...values }) => finished(call('POST', `/nodes/${node}/ceph/fs/${encodeURIComponent(name)}`, filled(values))),
     });
 
-  const destroy = ({ name }: FileSystem) =>
+  const destroy = ({ name }: CephFileSystem) =>
     openForm({
       title: t('Destroy the CephFS {name}', { name }),
       text: t('All files in it are lost.'),
@@ -47,12 +42,12 @@
       save: values => finished(call('DELETE', `/nodes/${node}/ceph/fs/${encodeURIComponent(name)}`, values)),
     });
 
-  const columns: Column<FileSystem>[] = [
+  const columns: Column<CephFileSystem>[] = [
     { id: 'name', label: t('Name'), text: each => each.name },
     { id: 'data', label: t('Data pool'), text: each => each.data_pool },
     { id: 'metadata', label: t('Metadata pool'), text: each => each.metadata_pool },
   ];
-  const actions = (each: FileSystem) => (mayChange() ? [{ label: t('Destroy…'), danger: true, run: () => destroy(each) }] : []);
+  const actions = (each: CephFileSystem) => (mayChange() ? [{ label: t('Destroy…'), danger: true, run: () => destroy(each) }] : []);
 </script>
 
 <TableSection

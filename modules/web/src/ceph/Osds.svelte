@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { CephOsd, OsdTree } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { call, isRoot } from '../api/session.svelte';
   import { confirm, open } from '../frame/dialogs.svelte';
@@ -11,16 +12,16 @@
   import { sizeOf } from '../ui/units';
   import { t } from '../ui/words';
   import AddOsd from './AddOsd.svelte';
-  import { finished, mayChange, osdsIn, type CephProperties, type Osd } from './ceph';
+  import { finished, mayChange, osdsIn, type CephProperties } from './ceph';
   import { serviceActions } from './services';
 
   const { node, nodes }: CephProperties = $props();
 
-  const tree = live<{ root: Parameters<typeof osdsIn>[0] }>(() => `/nodes/${node}/ceph/osd`, 10);
+  const tree = live<OsdTree>(() => `/nodes/${node}/ceph/osd`, 10);
   const rows = $derived(osdsIn(tree.data?.root).sort((a, b) => a.host.localeCompare(b.host) || a.id - b.id));
-  const isUp = (osd: Osd) => osd.status === 'up';
+  const isUp = (osd: CephOsd) => osd.status === 'up';
 
-  const markOut = (osd: Osd) =>
+  const markOut = (osd: CephOsd) =>
     confirm({
       title: t('Mark {name} on {node} out', { name: osd.name, node: osd.host }),
       text: t('Ceph moves its data to other OSDs, which loads the disks and the network until it is done.'),
@@ -28,7 +29,7 @@
       run: () => finished(call('POST', `/nodes/${node}/ceph/osd/${osd.id}/out`)),
     });
 
-  const destroy = (osd: Osd) =>
+  const destroy = (osd: CephOsd) =>
     confirm({
       title: t('Destroy {name} on {node}', { name: osd.name, node: osd.host }),
       text: t('The OSD is removed and its disk is wiped. This is refused while its data is still needed.'),
@@ -37,7 +38,7 @@
       run: () => finished(call('DELETE', `/nodes/${osd.host}/ceph/osd/${osd.id}`, { cleanup: '1' })),
     });
 
-  function actions(osd: Osd): Choice[] {
+  function actions(osd: CephOsd): Choice[] {
     const failed = t('Could not change {name}', { name: osd.name });
     const reachable = nodes.includes(osd.host);
     return [
@@ -53,8 +54,8 @@
     ];
   }
 
-  const used = (osd: Osd) => (osd.total_space ? sizeOf(osd.bytes_used, osd.total_space) : '');
-  const columns: Column<Osd>[] = [
+  const used = (osd: CephOsd) => (osd.total_space ? sizeOf(osd.bytes_used, osd.total_space) : '');
+  const columns: Column<CephOsd>[] = [
     { id: 'name', label: 'OSD', text: osd => osd.name },
     { id: 'host', label: t('Node'), text: osd => osd.host },
     { id: 'status', label: t('Status'), text: osd => [isUp(osd) ? t('up') : t('down'), ...(osd.in ? [] : [t('marked out')])].join(', ') },
@@ -64,9 +65,9 @@
   ];
 </script>
 
-{#snippet name(osd: Osd)}<Icon shape={isUp(osd) ? 'ok' : 'warn'} tone={isUp(osd) ? 'ok' : 'bad'} />
+{#snippet name(osd: CephOsd)}<Icon shape={isUp(osd) ? 'ok' : 'warn'} tone={isUp(osd) ? 'ok' : 'bad'} />
   <span class="name">{osd.name}</span>{/snippet}
-{#snippet usage(osd: Osd)}{#if osd.total_space}<Meter share={osd.bytes_used / osd.total_space} text={used(osd)} />{/if}{/snippet}
+{#snippet usage(osd: CephOsd)}{#if osd.total_space}<Meter share={osd.bytes_used / osd.total_space} text={used(osd)} />{/if}{/snippet}
 
 <TableSection
   name="ceph-osds"

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { CephPool, CephPoolSettings, CrushRule } from '../api/answers';
   import { edits, filled } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
@@ -10,12 +11,12 @@
   import TableSection from '../ui/TableSection.svelte';
   import { percent, size } from '../ui/units';
   import { t } from '../ui/words';
-  import { finished, mayChange, type Pool } from './ceph';
+  import { finished, mayChange } from './ceph';
 
   const { node }: { node: string } = $props();
 
-  const pools = live<Pool[]>(() => `/nodes/${node}/ceph/pool`, 15);
-  const rules = live<{ name: string }[]>(() => (mayChange() ? `/nodes/${node}/ceph/rules` : ''), 120);
+  const pools = live<CephPool[]>(() => `/nodes/${node}/ceph/pool`, 15);
+  const rules = live<CrushRule[]>(() => (mayChange() ? `/nodes/${node}/ceph/rules` : ''), 120);
 
   const SCALING = [
     { value: 'on', label: t('Automatic') },
@@ -23,7 +24,7 @@
     { value: 'off', label: t('Disabled') },
   ];
 
-  const settings = (pool?: Pool): FormField[] => [
+  const settings = (pool?: CephPool): FormField[] => [
     {
       name: 'size',
       label: t('Size (replicas)'),
@@ -67,7 +68,7 @@
       save: values => finished(call('POST', `/nodes/${node}/ceph/pool`, filled(values))),
     });
 
-  async function edit(pool: Pool) {
+  async function edit(pool: CephPool) {
     const path = `/nodes/${node}/ceph/pool/${encodeURIComponent(pool.pool_name)}`;
     openForm({
       title: t('Edit the pool {name}', { name: pool.pool_name }),
@@ -75,7 +76,7 @@
       action: t('Save'),
       danger: true,
       fields: settings(pool),
-      initial: asValues(await call<object>('GET', `${path}/status`)),
+      initial: asValues(await call<CephPoolSettings>('GET', `${path}/status`)),
       // The method has no `delete`: Ceph takes the ratio 0 as none.
       save: (values, before) =>
         finished(
@@ -84,7 +85,7 @@
     });
   }
 
-  const destroy = ({ pool_name: name }: Pool) =>
+  const destroy = ({ pool_name: name }: CephPool) =>
     openForm({
       title: t('Destroy the pool {name}', { name }),
       text: t('All data in the pool is lost. This is refused while it contains guest disks.'),
@@ -96,13 +97,13 @@
       save: values => finished(call('DELETE', `/nodes/${node}/ceph/pool/${encodeURIComponent(name)}`, values)),
     });
 
-  const actions = (pool: Pool): Choice[] => [
+  const actions = (pool: CephPool): Choice[] => [
     { label: t('Edit…'), run: () => attempt(t('Could not change {name}', { name: pool.pool_name }), () => edit(pool)) },
     { label: t('Destroy…'), danger: true, run: () => destroy(pool) },
   ];
 
-  const used = (pool: Pool) => t('{size}, {share} used', { size: size(pool.bytes_used), share: percent(pool.percent_used) });
-  const columns: Column<Pool>[] = [
+  const used = (pool: CephPool) => t('{size}, {share} used', { size: size(pool.bytes_used), share: percent(pool.percent_used) });
+  const columns: Column<CephPool>[] = [
     { id: 'name', label: t('Name'), text: pool => pool.pool_name },
     { id: 'size', label: t('Size (replicas)'), text: pool => String(pool.size) },
     { id: 'min', label: t('Min. size'), text: pool => String(pool.min_size) },
@@ -118,7 +119,7 @@
   ];
 </script>
 
-{#snippet usage(pool: Pool)}<Meter share={pool.percent_used} text={used(pool)} />{/snippet}
+{#snippet usage(pool: CephPool)}<Meter share={pool.percent_used} text={used(pool)} />{/snippet}
 
 <TableSection
   name="ceph-pools"

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Sets up Ceph with monitors on three nodes. Completed steps are skipped, so it can be retried.
+  import type { CephDaemon } from '../api/answers';
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import { ended } from '../guests/operations';
@@ -7,7 +8,7 @@
   import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
   import { list, t } from '../ui/words';
-  import { hasMonitor, type Daemon } from './ceph';
+  import { hasMonitor } from './ceph';
 
   const { nodes, close }: { nodes: string[]; close: () => void } = $props();
 
@@ -38,11 +39,11 @@
         task(`/nodes/${first}/ceph/init`, { ...(network ? { network } : {}), ...(copies ? { 'cluster-network': copies } : {}) }),
       );
     }
-    const there = hasMonitor(begun) ? await call<Daemon[]>('GET', `/nodes/${first}/ceph/mon`) : [];
+    const there = hasMonitor(begun) ? await call<CephDaemon[]>('GET', `/nodes/${first}/ceph/mon`) : [];
     for (const node of nodes.slice(0, MONITORS).filter(each => !there.some(monitor => monitor.host === each))) {
       await step(t('Monitor on {node}', { node }), () => task(`/nodes/${node}/ceph/mon/${node}`));
     }
-    const managers = await call<Daemon[]>('GET', `/nodes/${first}/ceph/mgr`);
+    const managers = await call<CephDaemon[]>('GET', `/nodes/${first}/ceph/mgr`);
     if (second && managers.length < 2) {
       await step(t('Standby manager on {node}', { node: second }), () => task(`/nodes/${second}/ceph/mgr/${second}`));
     }

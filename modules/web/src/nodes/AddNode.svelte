@@ -1,5 +1,6 @@
 <script lang="ts">
   // The join information, ready to copy.
+  import type { IssuedJoinToken } from '../api/answers';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import { duration } from '../ui/units';
@@ -12,7 +13,7 @@
   let trouble = $state('');
   let copied = $state(false);
 
-  call<{ information: string; seconds: number }>('POST', '/cluster/quorate/join-token').then(
+  call<IssuedJoinToken>('POST', '/cluster/quorate/join-token').then(
     made => ({ information, seconds } = made),
     (error: Error) => (trouble = error.message),
   );

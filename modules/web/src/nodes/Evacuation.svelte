@@ -1,13 +1,14 @@
 <script lang="ts">
   // The progress of a node in maintenance mode, and what holds it up.
+  import type { RemainingGuest } from '../api/answers';
   import type { Answer } from '../api/live.svelte';
   import { guestsIn, type Resource } from '../guests/guests';
   import Icon from '../ui/Icon.svelte';
   import { list, n, t } from '../ui/words';
   import LeftGuests from './LeftGuests.svelte';
-  import { vmidOf, type LeftGuest } from './maintenance';
+  import { vmidOf } from './maintenance';
 
-  const { node, left, resources }: { node: string; left: LeftGuest[]; resources: Answer<Resource[]> } = $props();
+  const { node, left, resources }: { node: string; left: RemainingGuest[]; resources: Answer<Resource[]> } = $props();
 
   const staying = $derived(left.filter(guest => guest.stays));
   const guests = $derived(guestsIn(resources.data));

@@ -1,19 +1,21 @@
 <script lang="ts">
   // Guests that do not leave a node by themselves, each with the server's reason and its remedy.
+  import type { RemainingGuest } from '../api/answers';
   import { lookAgain, type Answer } from '../api/live.svelte';
   import { mayOn } from '../api/session.svelte';
   import { close, openLazily } from '../frame/dialogs.svelte';
   import { ejectCds } from '../guests/configure';
   import { guestsIn, type Guest, type Resource } from '../guests/guests';
-  import { t, told } from '../ui/words';
-  import { localCds, vmidOf, type LeftGuest } from './maintenance';
+  import { say } from '../ui/messages';
+  import { t } from '../ui/words';
+  import { localCds, vmidOf } from './maintenance';
 
-  const { left, resources }: { left: LeftGuest[]; resources: Answer<Resource[]> } = $props();
+  const { left, resources }: { left: RemainingGuest[]; resources: Answer<Resource[]> } = $props();
 
   const guests = $derived(guestsIn(resources.data));
   const failures = $state<Record<string, string>>({});
 
-  async function eject(guest: Guest, each: LeftGuest) {
+  async function eject(guest: Guest, each: RemainingGuest) {
     failures[each.sid] = '';
     try {
       await ejectCds(guest, localCds(each));
@@ -31,7 +33,7 @@
     <li>
       <span>
         <a class="name" href="#/guest/{vmid}" onclick={close}>{guest?.name ? `${guest.name} (${vmid})` : vmid}</a>
-        {told(each.reason)}
+        {say(each, 'reason')}
         {#if failures[each.sid]}<span class="bad" role="alert">{failures[each.sid]}</span>{/if}
       </span>
       {#if guest && localCds(each).length}

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Before maintenance mode: which guests the server will migrate, and which it cannot.
+  import type { MaintenancePreview } from '../api/answers';
   import { live, lookAgain, type Answer } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
   import { guestsIn, type Resource } from '../guests/guests';
@@ -7,22 +8,20 @@
   import Check from '../ui/Check.svelte';
   import Confirm from '../ui/Confirm.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { list, n, t, told } from '../ui/words';
+  import { say } from '../ui/messages';
+  import { list, n, t } from '../ui/words';
   import LeftGuests from './LeftGuests.svelte';
-  import { vmidOf, type LeftGuest } from './maintenance';
+  import { vmidOf } from './maintenance';
 
   const { node, resources, close }: { node: string; resources: Answer<Resource[]>; close: () => void } = $props();
 
   const audits = mayOn('/', 'Sys.Audit');
-  const preview = live<{ guests: LeftGuest[]; 'ceph-obstacle': string }>(
-    () => (audits ? `/cluster/ha/quorate/node-maintenance/${node}` : ''),
-    5,
-  );
+  const preview = live<MaintenancePreview>(() => (audits ? `/cluster/ha/quorate/node-maintenance/${node}` : ''), 5);
   const staying = $derived(preview.data?.guests.filter(guest => guest.stays) ?? []);
   const guests = $derived(guestsIn(resources.data));
   const leaving = $derived(preview.data?.guests.filter(guest => !guest.stays).map(vmidOf) ?? []);
   const named = (vmid: number) => `${guests.find(guest => guest.vmid === vmid)?.name ?? ''} (${vmid})`;
-  const ceph = $derived(preview.data?.['ceph-obstacle']);
+  const ceph = $derived(preview.data && say(preview.data, 'ceph-obstacle'));
   let force = $state(false);
 
   async function run() {
@@ -51,7 +50,7 @@
     <LeftGuests left={staying} {resources} />
   {/if}
   {#if ceph}
-    <p><Icon shape="warn" tone="bad" /> {t('Ceph cannot tolerate the downtime of {node} now: {reason}', { node, reason: told(ceph) })}</p>
+    <p><Icon shape="warn" tone="bad" /> {t('Ceph cannot tolerate the downtime of {node} now: {reason}', { node, reason: ceph })}</p>
     <Check
       name="force"
       label={t('Enter maintenance mode anyway')}

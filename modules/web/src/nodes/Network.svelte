@@ -1,5 +1,6 @@
 <script lang="ts">
   // A node's interfaces and their pending changes.
+  import type { HostInterface } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { call, callWhole, mayOn } from '../api/session.svelte';
   import { confirm } from '../frame/dialogs.svelte';
@@ -8,12 +9,12 @@
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
   import { t } from '../ui/words';
-  import { editInterface, typeLabel, type Interface } from './network';
+  import { editInterface, typeLabel } from './network';
   import type { NodeProperties } from './node';
 
   const { node, path }: NodeProperties = $props();
 
-  const network = live<Interface[]>(() => `${path}/network`, 60);
+  const network = live<HostInterface[]>(() => `${path}/network`, 60);
   const modifies = $derived(mayOn(path, 'Sys.Modify'));
   const all = $derived(network.data ?? []);
   let pending = $state('');
@@ -51,7 +52,7 @@
       run: () => refreshed(call('DELETE', `${path}/network`)),
     });
 
-  const remove = (card: Interface) =>
+  const remove = (card: HostInterface) =>
     confirm({
       title: t('Remove the interface {name} on {node}', { name: card.iface, node }),
       text: t('The removal is pending until you apply it. Guests and services that use the interface then lose their connection.'),
@@ -59,7 +60,7 @@
       run: () => refreshed(call('DELETE', `${path}/network/${encodeURIComponent(card.iface)}`)),
     });
 
-  const actions = (card: Interface): Choice[] =>
+  const actions = (card: HostInterface): Choice[] =>
     modifies
       ? [
           { label: t('Edit…'), run: () => editInterface(node, all, card) },
@@ -68,7 +69,7 @@
       : [];
 
   const yes = (on?: number) => (on ? t('yes') : t('no'));
-  const columns: Column<Interface>[] = [
+  const columns: Column<HostInterface>[] = [
     { id: 'iface', label: t('Name'), text: card => card.iface },
     { id: 'type', label: t('Type'), text: card => typeLabel(card.type) },
     { id: 'active', label: t('Active'), text: card => yes(card.active) },

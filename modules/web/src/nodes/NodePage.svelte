@@ -1,5 +1,6 @@
 <script lang="ts">
   // One node: its state, its actions and its tabs.
+  import type { HaDaemonRow } from '../api/answers';
   import { live, type Answer } from '../api/live.svelte';
   import { mayOn } from '../api/session.svelte';
   import { fenceChoices, FENCING, mayPower, type Connection } from '../fencing/power';
@@ -17,14 +18,16 @@
   import { t } from '../ui/words';
   import { nodeActions } from './actions';
   import Evacuation from './Evacuation.svelte';
-  import type { LrmRow } from './maintenance';
   import { TABS, type NodeProperties } from './node';
 
   const { resources, id, tab }: { resources: Answer<Resource[]>; id: string; tab: string } = $props();
 
   const row = $derived(nodesIn(resources.data).find(each => each.node === id));
   const online = $derived(row?.status === 'online');
-  const ha = live<LrmRow[]>(() => (mayOn('/', 'Sys.Audit') ? '/cluster/ha/status/current' : ''), 3);
+  const ha = live<Partial<Pick<HaDaemonRow, 'type' | 'node' | 'guests-left'>>[]>(
+    () => (mayOn('/', 'Sys.Audit') ? '/cluster/ha/status/current' : ''),
+    3,
+  );
   const lrm = $derived(ha.data?.find(each => each.type === 'lrm' && each.node === id));
   const left = $derived(lrm?.['guests-left']);
   const inMaintenance = $derived(left !== undefined || cluster().maintenance.includes(id));

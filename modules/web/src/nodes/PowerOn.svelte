@@ -1,5 +1,6 @@
 <script lang="ts">
   // Powers on an offline node through its fence device, or else with Wake-on-LAN.
+  import type { WakeOnLanState } from '../api/answers';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
   import { FENCING, hasDevice, type Connection } from '../fencing/power';
@@ -13,7 +14,7 @@
   const devices = live<Connection[]>(() => (fences ? FENCING : ''), 30);
   const fenced = $derived(hasDevice(devices.data, node));
   const asked = $derived(!fences || devices.data !== undefined);
-  const wake = live<{ configured: number }>(() => (asked && !fenced ? `/nodes/${node}/wakeonlan` : ''), 60);
+  const wake = live<WakeOnLanState>(() => (asked && !fenced ? `/nodes/${node}/wakeonlan` : ''), 60);
   let sent = $state(false);
 
   async function run() {

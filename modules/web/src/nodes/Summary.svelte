@@ -1,5 +1,6 @@
 <script lang="ts">
   // A node at a glance. An offline node shows only what the cluster knows about it.
+  import type { HostDetails } from '../api/answers';
   import { edits } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
@@ -14,37 +15,28 @@
   import Section from '../ui/Section.svelte';
   import { sizeOf } from '../ui/units';
   import { decimal, n, t } from '../ui/words';
-  import type { NodeProperties } from './node';
+  import type { NodeConfig, NodeProperties } from './node';
 
   const { node, path, online, resources }: NodeProperties = $props();
-
-  interface Status {
-    kversion: string;
-    pveversion: string;
-    loadavg: string[];
-    cpuinfo: { model: string; cpus: number };
-    rootfs: { used: number; total: number };
-    swap: { used: number; total: number };
-  }
 
   const GUESTS_SHOWN = 8;
 
   const readable = $derived(online && mayOn(path, 'Sys.Audit'));
   const hasNotes = $derived(online && mayOn('/', 'Sys.Audit'));
-  const status = live<Status>(() => (readable ? `${path}/status` : ''), 10);
-  const config = live<{ description?: string; digest: string }>(() => (hasNotes ? `${path}/config` : ''), 30);
+  const status = live<HostDetails>(() => (readable ? `${path}/status` : ''), 10);
+  const config = live<NodeConfig>(() => (hasNotes ? `${path}/config` : ''), 30);
   const row = $derived(nodesIn(resources.data).find(each => each.node === node));
   const guests = $derived(guestsIn(resources.data).filter(guest => guest.node === node && !guest.template));
   const storages = $derived(storagesIn(resources.data).filter(storage => storage.node === node));
 
-  const editNotes = (stored: { digest: string }) =>
+  const editNotes = (stored: NodeConfig) =>
     openForm({
       title: t('Notes of {node}', { node }),
       action: t('Save'),
       fields: [{ name: 'description', label: t('Notes'), type: 'area', hint: t('Markdown is supported.') }],
       initial: asValues(stored),
       save: async (values, before) => {
-        await call('PUT', `${path}/config`, { ...edits(before, values), digest: stored.digest });
+        await call('PUT', `${path}/config`, { ...edits(before, values), digest: String(stored.digest) });
         lookAgain(/config/);
       },
     });
@@ -138,7 +130,7 @@
       <Section title={t('Notes')} end={edit}>
         <Awaited of={config} rows={1} />
         {#if config.data}<div class="notes">
-            {#if config.data.description}<Markdown text={config.data.description} />{:else}<p class="dim">
+            {#if config.data.description}<Markdown text={String(config.data.description)} />{:else}<p class="dim">
                 {t('No notes for this node.')}
               </p>{/if}
           </div>{/if}

@@ -1,6 +1,7 @@
 <script lang="ts">
   // QDevice setup for two nodes. Without SSH, the user runs two commands on the QDevice host and
   // pastes their output here.
+  import type { QDeviceStep } from '../api/answers';
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -8,14 +9,6 @@
   import { t } from '../ui/words';
 
   const { close }: { close: () => void } = $props();
-
-  interface Step {
-    /** A command for the QDevice host. */
-    paste?: string;
-    /** What the command prints comes back as this parameter. */
-    answer?: string;
-    done?: string;
-  }
 
   let address = $state('');
   let command = $state('');
@@ -25,7 +18,7 @@
 
   async function next() {
     given = wanted ? { ...given, [wanted]: printed } : given;
-    const step = await call<Step>('POST', '/cluster/config/qdevice', { address, ...(wanted ? given : { manual: '1' }) });
+    const step = await call<QDeviceStep>('POST', '/cluster/config/qdevice', { address, ...(wanted ? given : { manual: '1' }) });
     if (step.done) {
       lookAgain(/./);
       return true;

@@ -1,23 +1,22 @@
 // What the server says about the guests of a node that is being emptied.
+import type { RemainingGuest } from '../api/answers';
+import { coded, type Coded } from '../ui/messages';
 
-export interface LeftGuest {
-  sid: string;
-  /** Why it is still there. */
-  reason: string;
-  /** 1 if it does not leave by itself. */
-  stays: number;
+export const vmidOf = (left: RemainingGuest) => Number(left.sid.split(':')[1]);
+
+/** A drive's obstacle can be at any depth of a reason. */
+function drivesWithLocalImage(value?: Coded['args'][string]): string[] {
+  if (typeof value !== 'object') {
+    return [];
+  }
+  if (Array.isArray(value)) {
+    return value.flatMap(drivesWithLocalImage);
+  }
+  const { code, args } = value;
+  return code === 'migration.drive-obstacle' && (args.reason as Coded).code === 'migration.local-image'
+    ? [String(args.key)]
+    : drivesWithLocalImage(Object.values(args));
 }
-
-/** A row of /cluster/ha/status/current. Only the LRM of a node in maintenance mode has `guests-left`. */
-export interface LrmRow {
-  type: string;
-  node?: string;
-  status: string;
-  'guests-left'?: LeftGuest[];
-}
-
-export const vmidOf = (left: LeftGuest) => Number(left.sid.split(':')[1]);
 
 /** The drives whose local CD image prevents the migration. */
-export const localCds = (left: LeftGuest) =>
-  [...left.reason.matchAll(/\b((?:ide|sata|scsi)\d+): '[^']*' is on local storage: eject it first/g)].map(([, drive]) => drive);
+export const localCds = (left: RemainingGuest) => drivesWithLocalImage(coded(left, 'reason'));

@@ -1,28 +1,10 @@
 // A node's network interfaces, and the form that stages a change of one.
+import type { HostInterface } from '../api/answers';
 import { edits, filled, type Values } from '../api/edit';
 import { lookAgain } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import { asValues, openForm, plain, type FormField } from '../ui/forms';
 import { t } from '../ui/words';
-
-export interface Interface {
-  iface: string;
-  type: string;
-  active?: number;
-  autostart?: number;
-  cidr?: string;
-  gateway?: string;
-  cidr6?: string;
-  gateway6?: string;
-  mtu?: string;
-  bridge_ports?: string;
-  bridge_vlan_aware?: number;
-  slaves?: string;
-  bond_mode?: string;
-  'vlan-raw-device'?: string;
-  'vlan-id'?: string;
-  comments?: string;
-}
 
 export const typeLabel = (type: string) =>
   ({ bridge: t('Linux bridge'), bond: t('Linux bond'), vlan: t('Linux VLAN'), eth: t('Network device'), unknown: t('Unknown') })[type] ??
@@ -30,7 +12,7 @@ export const typeLabel = (type: string) =>
 
 const BOND_MODES = ['active-backup', '802.3ad', 'balance-rr', 'balance-xor', 'balance-tlb', 'balance-alb', 'broadcast'];
 
-function fields(all: Interface[], stored?: Interface): FormField[] {
+function fields(all: HostInterface[], stored?: HostInterface): FormField[] {
   const known = all.filter(card => card.type === 'eth' || card.type === 'bond').map(card => card.iface);
   const of = (type: string) => (values: Values) => (stored?.type ?? values.type) === type;
   return [
@@ -64,7 +46,7 @@ function fields(all: Interface[], stored?: Interface): FormField[] {
 }
 
 /** @param stored absent for a new interface */
-export const editInterface = (node: string, all: Interface[], stored?: Interface) =>
+export const editInterface = (node: string, all: HostInterface[], stored?: HostInterface) =>
   openForm({
     title: stored ? t('{name} on {node}', { name: stored.iface, node }) : t('Add an interface on {node}', { node }),
     action: t('Save as pending'),

@@ -1,4 +1,5 @@
 // A node in the API, and its tabs.
+import type { Answers } from '../api/answers';
 import { mayPermit } from '../access/rights';
 import type { Answer } from '../api/live.svelte';
 import { mayOn } from '../api/session.svelte';
@@ -14,6 +15,8 @@ export interface NodeProperties {
   online: boolean;
   resources: Answer<Resource[]>;
 }
+
+export type NodeConfig = Answers['GET /nodes/{node}/config'];
 
 export interface NodeTab {
   id: string;

@@ -14,7 +14,8 @@ export const ceph: Answers = {
     if (!cephOf(cluster).setUp) {
       throw new Refusal('Ceph is not initialized on this cluster', 400);
     }
-    return [{ check: 'OSD_NEARFULL', severity: 'warning', summary: '1 nearfull osd(s)', remedy: "Delete unused data, or add a disk with 'pveceph osd create', before the OSD is full and writes are blocked." }];
+    const remedy = "Delete unused data, or add a disk with 'pveceph osd create', before the OSD is full and writes are blocked.";
+    return [{ check: 'OSD_NEARFULL', severity: 'warning', summary: '1 nearfull osd(s)', remedy, 'remedy-coded': { code: 'ceph.remedy.osd-nearfull', args: {}, text: remedy } }];
   },
   'GET /nodes/\\w+/ceph/osd': ({ nodes }) => ({
     flags: '',

@@ -1,8 +1,11 @@
 // A node's host: network, settings, certificates, disks, services and packages.
 import { stateOf, type Answers } from './api';
 import { GIB, now, type Cluster } from './cluster';
+import { driveObstacle } from './codedFields';
 
 const DAY = 86400;
+const CD = 'local:iso/virtio-win.iso';
+const LOCAL_CD = driveObstacle('ide2', 'migration.local-image', `'${CD}' is on local storage: eject it first`, CD);
 
 export const hosts = stateOf(() => ({
   systemd: true,
@@ -18,8 +21,8 @@ export const leftOn = (cluster: Cluster, node: string) =>
     .filter(guest => guest.node === node && guest.status === 'running')
     .map(({ vmid, type, hastate }) => {
       const cd = hosts(cluster).withCd.includes(vmid) && !String(cluster.config(String(vmid)).ide2).startsWith('none');
-      const obstacle = hastate ? cd && "ide2: 'local:iso/virtio-win.iso' is on local storage: eject it first" : 'is not managed by HA';
-      return { sid: `${type === 'lxc' ? 'ct' : 'vm'}:${vmid}`, reason: obstacle || 'is about to migrate', stays: obstacle ? 1 : 0 };
+      const obstacle = hastate ? cd && LOCAL_CD.text : 'is not managed by HA';
+      return { sid: `${type === 'lxc' ? 'ct' : 'vm'}:${vmid}`, reason: obstacle || 'is about to migrate', stays: obstacle ? 1 : 0, ...(hastate && cd ? { 'reason-coded': LOCAL_CD } : {}) };
     });
 
 const certificate = (filename: string, name: string, days: number) => ({

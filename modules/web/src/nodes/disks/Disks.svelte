@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { PhysicalDisk } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { call, isRoot, mayOn } from '../../api/session.svelte';
   import { confirm, open } from '../../frame/dialogs.svelte';
@@ -9,15 +10,15 @@
   import { percent, size } from '../../ui/units';
   import { t } from '../../ui/words';
   import type { NodeProperties } from '../node';
-  import { diskLabel, finished, isUnused, type Disk } from './disks';
+  import { diskLabel, finished, isUnused } from './disks';
   import Smart from './Smart.svelte';
   import Volumes from './Volumes.svelte';
 
   const { node, path }: NodeProperties = $props();
 
-  const disks = live<Disk[]>(() => `${path}/disks/list?include-partitions=1`, 120);
+  const disks = live<PhysicalDisk[]>(() => `${path}/disks/list?include-partitions=1`, 120);
 
-  const initialise = (disk: Disk) =>
+  const initialise = (disk: PhysicalDisk) =>
     confirm({
       title: t('Initialize {disk} on {node} with GPT', { disk: disk.devpath, node }),
       text: t('An empty partition table is written to the disk.'),
@@ -26,7 +27,7 @@
       run: () => finished(call('POST', `${path}/disks/initgpt`, { disk: disk.devpath })),
     });
 
-  const wipe = (disk: Disk) =>
+  const wipe = (disk: PhysicalDisk) =>
     confirm({
       title: t('Wipe {disk} on {node}', { disk: disk.devpath, node }),
       text: t('All data on it is lost. This is refused while it is in use.'),
@@ -36,7 +37,7 @@
       run: () => finished(call('PUT', `${path}/disks/wipedisk`, { disk: disk.devpath })),
     });
 
-  function actions(disk: Disk): Choice[] {
+  function actions(disk: PhysicalDisk): Choice[] {
     const whole = disk.type !== 'partition';
     const offered: [boolean, Choice][] = [
       [whole && mayOn('/', 'Sys.Audit'), { label: t('Show SMART values'), run: () => open(Smart, { node, disk: disk.devpath }) }],
@@ -46,8 +47,8 @@
     return offered.flatMap(([allowed, choice]) => (allowed ? [choice] : []));
   }
 
-  const smart = (disk: Disk) => (disk.health === 'UNKNOWN' ? t('unknown') : (disk.health ?? ''));
-  const columns: Column<Disk>[] = [
+  const smart = (disk: PhysicalDisk) => (disk.health === 'UNKNOWN' ? t('unknown') : (disk.health ?? ''));
+  const columns: Column<PhysicalDisk>[] = [
     { id: 'devpath', label: t('Device'), text: disk => disk.devpath },
     { id: 'type', label: t('Type'), text: disk => disk.type },
     {
@@ -68,7 +69,7 @@
   ];
 </script>
 
-{#snippet health(disk: Disk)}{#if disk.health && !/^(?:PASSED|OK|UNKNOWN)$/i.test(disk.health)}<Icon
+{#snippet health(disk: PhysicalDisk)}{#if disk.health && !/^(?:PASSED|OK|UNKNOWN)$/i.test(disk.health)}<Icon
       shape="warn"
       tone="bad"
     />&nbsp;{/if}{smart(disk)}{/snippet}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { SmartAttribute, SmartData } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import Awaited from '../../ui/Awaited.svelte';
   import type { Column } from '../../ui/columns';
@@ -8,12 +9,7 @@
 
   const { node, disk, close }: { node: string; disk: string; close: () => void } = $props();
 
-  type Attribute = Record<string, string | number>;
-
-  const smart = live<{ health: string; attributes?: Attribute[]; text?: string }>(
-    () => `/nodes/${node}/disks/smart?disk=${encodeURIComponent(disk)}`,
-    300,
-  );
+  const smart = live<SmartData>(() => `/nodes/${node}/disks/smart?disk=${encodeURIComponent(disk)}`, 300);
   const labels = {
     name: t('Attribute'),
     id: t('ID'),
@@ -23,7 +19,11 @@
     threshold: t('Threshold'),
     fail: t('Failing'),
   };
-  const columns = Object.entries(labels).map(([id, label]): Column<Attribute> => ({ id, label, text: row => String(row[id]) }));
+  const columns = Object.entries(labels).map(([id, label]): Column<SmartAttribute> => ({
+    id,
+    label,
+    text: row => String(row[id as keyof typeof labels]),
+  }));
 </script>
 
 <Dialog title={t('SMART values of {disk} on {node}', { disk, node })} wide {close}>

@@ -1,5 +1,6 @@
 <script lang="ts">
   // The directories, volume groups, thin pools and ZFS pools on a node's disks.
+  import type { DirectoryMount, LvmTree, PhysicalDisk, ThinPoolUsage, ZfsPoolUsage } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { mayOn } from '../../api/session.svelte';
   import type { Column } from '../../ui/columns';
@@ -8,17 +9,14 @@
   import TableSection from '../../ui/TableSection.svelte';
   import { sizeOf } from '../../ui/units';
   import { t } from '../../ui/words';
-  import { createVolume, isUnused, kindLabel, removeVolume, type Disk, type Volume } from './disks';
+  import { createVolume, isUnused, kindLabel, removeVolume, type Volume } from './disks';
 
-  const { node, disks }: { node: string; disks: Disk[] } = $props();
+  const { node, disks }: { node: string; disks: PhysicalDisk[] } = $props();
 
-  const directories = live<{ path: string; device: string }[]>(() => `/nodes/${node}/disks/directory`, 60);
-  const groups = live<{ children: { name: string; size: number; free: number; children: { name: string }[] }[] }>(
-    () => `/nodes/${node}/disks/lvm`,
-    60,
-  );
-  const thin = live<{ vg: string; lv: string; lv_size: number; used: number }[]>(() => `/nodes/${node}/disks/lvmthin`, 60);
-  const pools = live<{ name: string; size: number; alloc: number; health: string }[]>(() => `/nodes/${node}/disks/zfs`, 60);
+  const directories = live<DirectoryMount[]>(() => `/nodes/${node}/disks/directory`, 60);
+  const groups = live<LvmTree>(() => `/nodes/${node}/disks/lvm`, 60);
+  const thin = live<ThinPoolUsage[]>(() => `/nodes/${node}/disks/lvmthin`, 60);
+  const pools = live<ZfsPoolUsage[]>(() => `/nodes/${node}/disks/zfs`, 60);
   const answers = [directories, groups, thin, pools];
 
   const rows = $derived<Volume[]>([

@@ -1,24 +1,11 @@
 // A node's local disks, and the kinds of storage that can be created on them.
+import type { PhysicalDisk } from '../../api/answers';
 import { filled, type Values } from '../../api/edit';
 import { call, mayOn } from '../../api/session.svelte';
 import { finishing } from '../../guests/operations';
 import { openForm, plain, type FormField } from '../../ui/forms';
 import { size } from '../../ui/units';
 import { t } from '../../ui/words';
-
-export interface Disk {
-  devpath: string;
-  size: number;
-  type: string;
-  gpt?: number;
-  mounted?: number;
-  used?: string;
-  model?: string;
-  serial?: string;
-  health?: string;
-  /** The remaining life, in percent. */
-  wearout?: number | string;
-}
 
 export type Kind = 'directory' | 'lvm' | 'lvmthin' | 'zfs';
 
@@ -36,9 +23,9 @@ export interface Volume {
 
 export const kindLabel = (kind: Kind) => ({ directory: t('Directory'), lvm: 'LVM', lvmthin: 'LVM-Thin', zfs: 'ZFS' })[kind];
 
-export const isUnused = (disk: Disk) => !disk.used && !disk.mounted;
+export const isUnused = (disk: PhysicalDisk) => !disk.used && !disk.mounted;
 
-export const diskLabel = (disk: Disk) => [disk.devpath, size(disk.size), disk.model, disk.serial].filter(Boolean).join(', ');
+export const diskLabel = (disk: PhysicalDisk) => [disk.devpath, size(disk.size), disk.model, disk.serial].filter(Boolean).join(', ');
 
 /** Waits for the task that a request starts. */
 export const finished = finishing(/disks|resources|storage/);
@@ -54,7 +41,7 @@ const RAID_LEVELS = () => [
 
 const managesStorages = () => mayOn('/storage', 'Datastore.Allocate');
 
-export function createVolume(node: string, disks: Disk[]) {
+export function createVolume(node: string, disks: PhysicalDisk[]) {
   const options = disks.filter(isUnused).map(disk => ({ value: disk.devpath, label: diskLabel(disk) }));
   const zfs = (values: Values) => values.kind === 'zfs';
   const fields: FormField[] = [

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { CertificateRow } from '../../api/answers';
   import { live, lookAgain } from '../../api/live.svelte';
   import { nodesTime } from '../../api/request';
   import { call, mayOn } from '../../api/session.svelte';
@@ -14,17 +15,6 @@
 
   const { node, path }: NodeProperties = $props();
 
-  interface Certificate {
-    filename: string;
-    subject: string;
-    issuer: string;
-    notbefore: number;
-    notafter: number;
-    san: string[];
-    fingerprint: string;
-    pem: string;
-  }
-
   const CUSTOM = 'pveproxy-ssl.pem';
   const USES: Record<string, string> = {
     'pve-root-ca.pem': t('Cluster CA'),
@@ -32,14 +22,14 @@
     [CUSTOM]: t('Custom certificate'),
   };
 
-  const certificates = live<Certificate[]>(() => `${path}/certificates/info`, 60);
+  const certificates = live<CertificateRow[]>(() => `${path}/certificates/info`, 60);
   const modifies = $derived(mayOn(path, 'Sys.Modify'));
   const replaces = $derived(certificates.data?.some(each => each.filename === CUSTOM) ?? false);
 
   const day = (seconds: number) => new Date(seconds * 1000).toLocaleDateString(language(), { dateStyle: 'medium' });
-  const remaining = (each: Certificate) => each.notafter - nodesTime() / 1000;
+  const remaining = (each: CertificateRow) => each.notafter - nodesTime() / 1000;
 
-  const columns: Column<Certificate>[] = [
+  const columns: Column<CertificateRow>[] = [
     { id: 'use', label: t('Certificate'), text: each => USES[each.filename] ?? each.filename },
     { id: 'subject', label: t('Subject'), text: each => each.subject },
     { id: 'issuer', label: t('Issuer'), optional: true, text: each => each.issuer },
@@ -59,7 +49,7 @@
       run: () => call('DELETE', `${path}/certificates/custom`).then(() => lookAgain(/certificates/)),
     });
 
-  const actions = (each: Certificate): Choice[] => [
+  const actions = (each: CertificateRow): Choice[] => [
     { label: t('Download'), run: () => download(each.filename, 'application/x-pem-file', each.pem) },
     ...(modifies && each.filename === CUSTOM ? [{ label: t('Remove…'), danger: true, run: remove }] : []),
   ];
@@ -70,14 +60,14 @@
   );
 </script>
 
-{#snippet notafter(each: Certificate)}
+{#snippet notafter(each: CertificateRow)}
   <span class="nowrap">{day(each.notafter)}</span>
   {#if remaining(each) > 0}<span class="dim nowrap">{t('in {time}', { time: duration(remaining(each)) })}</span>{:else}<span
       class="badge is-bad">{t('expired')}</span
     >{/if}
 {/snippet}
-{#snippet subject(each: Certificate)}<span class="long">{each.subject}</span>{/snippet}
-{#snippet fingerprint(each: Certificate)}<span class="long">{each.fingerprint}</span>{/snippet}
+{#snippet subject(each: CertificateRow)}<span class="long">{each.subject}</span>{/snippet}
+{#snippet fingerprint(each: CertificateRow)}<span class="long">{each.fingerprint}</span>{/snippet}
 
 <TableSection
   name="certificates"

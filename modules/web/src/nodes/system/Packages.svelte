@@ -1,5 +1,6 @@
 <script lang="ts">
   // A node's available updates, installed versions and repositories. The rolling update installs them.
+  import type { AptPackage, AptRepositories } from '../../api/answers';
   import { flag } from '../../api/edit';
   import { live, lookAgain } from '../../api/live.svelte';
   import { call, isRoot, mayOn } from '../../api/session.svelte';
@@ -14,26 +15,12 @@
 
   const { node, path }: NodeProperties = $props();
 
-  interface Package {
-    Package: string;
-    Title: string;
-    OldVersion?: string;
-    Version: string;
-  }
-
-  interface Source {
-    Enabled: number;
-    URIs: string[];
-    Suites: string[];
-    Components: string[];
-  }
-
-  type Repository = Source & { file: string; index: number };
+  type Repository = AptRepositories['files'][number]['repositories'][number] & { file: string; index: number };
 
   const modifies = $derived(mayOn(path, 'Sys.Modify'));
-  const updates = live<Package[]>(() => (modifies ? `${path}/apt/update` : ''), 300);
-  const versions = live<Package[]>(() => `${path}/apt/versions`, 300);
-  const sources = live<{ digest: string; files: { path: string; repositories: Source[] }[] }>(() => `${path}/apt/repositories`, 300);
+  const updates = live<AptPackage[]>(() => (modifies ? `${path}/apt/update` : ''), 300);
+  const versions = live<AptPackage[]>(() => `${path}/apt/versions`, 300);
+  const sources = live<AptRepositories>(() => `${path}/apt/repositories`, 300);
   const repositories = $derived(
     sources.data?.files.flatMap(file => file.repositories.map((source, index) => ({ ...source, file: file.path, index }))),
   );
@@ -75,9 +62,9 @@
     { label: t('Refresh the package lists'), run: refresh },
     ...(isRoot() ? [{ label: t('Install with a rolling update'), run: () => (location.hash = '#/update') }] : []),
   ];
-  const name: Column<Package> = { id: 'package', label: t('Package'), text: each => each.Package };
-  const installed: Column<Package> = { id: 'old', label: t('Installed version'), text: each => each.OldVersion ?? '' };
-  const title: Column<Package> = { id: 'title', label: t('Description'), text: each => each.Title };
+  const name: Column<AptPackage> = { id: 'package', label: t('Package'), text: each => each.Package };
+  const installed: Column<AptPackage> = { id: 'old', label: t('Installed version'), text: each => each.OldVersion ?? '' };
+  const title: Column<AptPackage> = { id: 'title', label: t('Description'), text: each => each.Title };
   const columns: Column<Repository>[] = [
     { id: 'uris', label: 'URI', text: each => each.URIs.join(' ') },
     { id: 'suites', label: t('Suites'), text: each => each.Suites.join(' ') },

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { UnitStatus } from '../../api/answers';
   import { live, lookAgain } from '../../api/live.svelte';
   import { call, mayOn } from '../../api/session.svelte';
   import { confirm } from '../../frame/dialogs.svelte';
@@ -13,13 +14,6 @@
 
   const { node, path }: NodeProperties = $props();
 
-  interface Service {
-    service: string;
-    desc: string;
-    'active-state': string;
-    'unit-state': string;
-  }
-
   const API = 'quorate-api';
   const STATES: Record<string, string> = {
     active: t('active'),
@@ -29,7 +23,7 @@
     disabled: t('disabled'),
   };
 
-  const services = live<Service[]>(() => `${path}/services`, 15);
+  const services = live<UnitStatus[]>(() => `${path}/services`, 15);
 
   function effect(service: string) {
     if (['corosync', 'quorate-clusterfs', 'quorate-ha'].includes(service)) {
@@ -50,7 +44,7 @@
     lookAgain(/services/);
   }
 
-  function actions({ service, 'active-state': state }: Service): Choice[] {
+  function actions({ service, 'active-state': state }: UnitStatus): Choice[] {
     if (!mayOn(path, 'Sys.Modify')) {
       return [];
     }
@@ -74,7 +68,7 @@
   }
 
   const word = (state: string) => STATES[state] ?? state;
-  const columns: Column<Service>[] = [
+  const columns: Column<UnitStatus>[] = [
     { id: 'service', label: t('Service'), text: each => each.service },
     { id: 'state', label: t('Status'), text: each => word(each['active-state']) },
     { id: 'unit', label: t('Start at boot'), text: each => word(each['unit-state']) },
@@ -82,7 +76,7 @@
   ];
 </script>
 
-{#snippet state({ 'active-state': is }: Service)}<Icon
+{#snippet state({ 'active-state': is }: UnitStatus)}<Icon
     shape={is === 'active' ? 'ok' : is === 'failed' ? 'warn' : 'stop'}
     tone={is === 'active' ? 'ok' : is === 'failed' ? 'bad' : 'off'}
   />

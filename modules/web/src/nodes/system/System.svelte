@@ -1,5 +1,6 @@
 <script lang="ts">
   // A node's DNS settings, clock, options and hosts file.
+  import type { DnsSettings, HostTime, HostsContent } from '../../api/answers';
   import { edits, filled } from '../../api/edit';
   import { live, lookAgain } from '../../api/live.svelte';
   import { call, mayOn } from '../../api/session.svelte';
@@ -8,18 +9,18 @@
   import { asValues, openForm, type FormField } from '../../ui/forms';
   import Section from '../../ui/Section.svelte';
   import { language, t } from '../../ui/words';
-  import type { NodeProperties } from '../node';
+  import type { NodeConfig, NodeProperties } from '../node';
 
   const { node, path }: NodeProperties = $props();
 
   const audits = mayOn('/', 'Sys.Audit');
   const modifies = $derived(mayOn(path, 'Sys.Modify'));
-  const dns = live<Record<string, string>>(() => `${path}/dns`, 60);
-  const time = live<{ localtime: number; timezone: string }>(() => `${path}/time`, 10);
-  const hosts = live<{ data: string; digest: string }>(() => (audits ? `${path}/hosts` : ''), 60);
-  const config = live<{ wakeonlan?: string; digest: string }>(() => (audits ? `${path}/config` : ''), 60);
+  const dns = live<DnsSettings>(() => `${path}/dns`, 60);
+  const time = live<HostTime>(() => `${path}/time`, 10);
+  const hosts = live<HostsContent>(() => (audits ? `${path}/hosts` : ''), 60);
+  const config = live<NodeConfig>(() => (audits ? `${path}/config` : ''), 60);
 
-  const wake = $derived(partsOf(config.data?.wakeonlan ?? '', 'mac'));
+  const wake = $derived(partsOf(String(config.data?.wakeonlan ?? ''), 'mac'));
   const options = $derived<Record<string, string>>({ ...asValues(config.data), wakeonlan: wake.get('mac') ?? '' });
 
   const DNS: FormField[] = [
@@ -48,7 +49,12 @@
   const form = (part: string) => ({ title: t('{name} on {node}', { name: part, node }), action: t('Save') });
 
   const editDns = () =>
-    openForm({ ...form('DNS'), fields: DNS, initial: dns.data, save: values => saved(call('PUT', `${path}/dns`, filled(values))) });
+    openForm({
+      ...form('DNS'),
+      fields: DNS,
+      initial: asValues(dns.data),
+      save: values => saved(call('PUT', `${path}/dns`, filled(values))),
+    });
 
   const editTime = () =>
     openForm({
@@ -86,7 +92,7 @@
       save: (values, before) => {
         const changes = edits(before, values);
         if (changes.wakeonlan) {
-          changes.wakeonlan = written(partsOf(config.data?.wakeonlan ?? '', 'mac').set('mac', changes.wakeonlan), 'mac', {
+          changes.wakeonlan = written(partsOf(String(config.data?.wakeonlan ?? ''), 'mac').set('mac', changes.wakeonlan), 'mac', {
             mac: 'wakeonlan',
           });
         }
@@ -115,7 +121,7 @@
   <Section title="DNS">
     {#snippet end()}{@render edit(modifies && dns.data, 'DNS', editDns)}{/snippet}
     <Awaited of={dns} />
-    {#if dns.data}{@render values(DNS, dns.data, t('none'))}{/if}
+    {#if dns.data}{@render values(DNS, asValues(dns.data), t('none'))}{/if}
   </Section>
   <Section title={t('Date and time')}>
     {#snippet end()}{@render edit(modifies && time.data, t('Time zone'), editTime)}{/snippet}
