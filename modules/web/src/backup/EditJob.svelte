@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds a backup job, or edits one.
+  import type { ResourcePool } from '../api/answers';
   import { filled, flag, isOn, type Values } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { ApiError } from '../api/request';
@@ -53,7 +54,7 @@
   const guests = guestsIn(resources);
   const storages = placesIn(resources).filter(place => place.content.includes('backup'));
   const active = storages.filter(place => place.fullest.status === 'available');
-  const pools = live<{ poolid: string }[]>(() => '/pools', 60);
+  const pools = live<ResourcePool[]>(() => '/pools', 60);
 
   const fresh = {
     schedule: SCHEDULES[0],

@@ -11,7 +11,7 @@
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import { moment } from '../ui/units';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import BackupTable from './BackupTable.svelte';
   import { isEnabled, nameOf, type Job } from './jobs';
   import Result from './Result.svelte';
@@ -48,7 +48,7 @@
       .filter(({ definition, states }) => (definition.shared ? !states.some(state => state.active) : states.some(state => !state.active)))
       .map(entry => ({ storage: entry.name, why: worstOf(entry).text })),
     ...lists.answers.flatMap(({ error }, index) =>
-      error ? [{ storage: places[index].storage, why: t('{what}: {why}', { what: places[index].node, why: told(error.message) }) }] : [],
+      error ? [{ storage: places[index].storage, why: t('{what}: {why}', { what: places[index].node, why: error.message }) }] : [],
     ),
   ]);
 

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Each guest's last backup, and the guests that no job covers.
+  import type { UncoveredGuest } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { nodesTime } from '../api/request';
   import { mayOn } from '../api/session.svelte';
@@ -27,7 +28,7 @@
     outcome: Outcome;
   }
 
-  const missing = live<{ vmid: number }[]>(() => '/cluster/backup-info/not-backed-up', 15);
+  const missing = live<UncoveredGuest[]>(() => '/cluster/backup-info/not-backed-up', 15);
   const uncovered = $derived(new Set(missing.data?.map(each => Number(each.vmid))));
   const recorded = $derived(new Map(results.map(result => [result.vmid, result])));
 

@@ -1,5 +1,6 @@
 <script lang="ts">
   // The guests of a backup job, and which of their disks it backs up.
+  import type { BackupJobContents, BackupJobVolume } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { label } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
@@ -7,28 +8,20 @@
   import Dialog from '../ui/Dialog.svelte';
   import Icon from '../ui/Icon.svelte';
   import Table from '../ui/Table.svelte';
-  import { t, told } from '../ui/words';
+  import { say } from '../ui/messages';
+  import { t } from '../ui/words';
   import { nameOf, type Job } from './jobs';
 
   const { job, close }: { job: Job; close: () => void } = $props();
 
-  interface Disk {
-    id: string;
-    name: string;
-    included: number;
-    reason: string;
-  }
-  type Row = Disk & { guest: string };
+  type Row = BackupJobVolume & { guest: string };
 
-  const answer = live<{ children: { id: number; name: string; children: Disk[] }[] }>(
-    () => `/cluster/backup/${encodeURIComponent(job.id)}/included_volumes`,
-    30,
-  );
+  const answer = live<BackupJobContents>(() => `/cluster/backup/${encodeURIComponent(job.id)}/included_volumes`, 30);
   const rows = $derived(
     answer.data?.children.flatMap(({ id, name, children }) => children.map(disk => ({ ...disk, guest: label({ name, vmid: id }) }))),
   );
 
-  const said = (row: Row) => (row.included ? t('yes') : t('{what}: {why}', { what: t('no'), why: told(row.reason) }));
+  const said = (row: Row) => (row.included ? t('yes') : t('{what}: {why}', { what: t('no'), why: say(row, 'reason') }));
   const columns: Column<Row>[] = [
     { id: 'guest', label: t('Guest'), text: row => row.guest },
     { id: 'disk', label: t('Disk'), text: row => row.id },

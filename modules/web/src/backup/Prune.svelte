@@ -1,5 +1,6 @@
 <script lang="ts">
   // Removes the backups that a retention does not keep, and shows beforehand which.
+  import type { PruneMark } from '../api/answers';
   import { live, lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import { ended } from '../guests/operations';
@@ -15,14 +16,12 @@
   /** Without a guest, the backups of all guests are pruned. */
   const { places, guest, retention = '', close }: { places: Location[]; guest?: Guest; retention?: string; close: () => void } = $props();
 
-  interface Marked {
-    volid: string;
-    ctime: number;
-    vmid?: number;
-    mark: 'keep' | 'remove' | 'protected' | 'renamed';
-  }
-
-  const MARKS = { keep: t('keep'), remove: t('remove'), protected: t('keep (protected)'), renamed: t('keep (renamed)') };
+  const MARKS: Record<string, string> = {
+    keep: t('keep'),
+    remove: t('remove'),
+    protected: t('keep (protected)'),
+    renamed: t('keep (renamed)'),
+  };
   const nameOf = ({ storage, node, shared }: Location) => (shared ? storage : t('{state} on {nodes}', { state: storage, nodes: node }));
 
   let index = $state('0');
@@ -31,11 +30,11 @@
 
   const place = $derived(places[Number(index)]);
   const parameters = $derived({ 'prune-backups': rule, ...(guest && { vmid: String(guest.vmid), type: guest.type }) });
-  const preview = live<Marked[]>(
+  const preview = live<PruneMark[]>(
     () => (/^(?:[\w-]+=\d{1,6},?)+$/.test(rule) ? `${storagePath(place)}/prunebackups?${new URLSearchParams(parameters)}` : ''),
     3600,
   );
-  const doomed = (marks: Marked[] = []) => marks.filter(each => each.mark === 'remove').map(each => each.volid);
+  const doomed = (marks: PruneMark[] = []) => marks.filter(each => each.mark === 'remove').map(each => each.volid);
   const count = $derived(doomed(preview.data).length);
 
   async function run() {
@@ -43,7 +42,7 @@
     if (shown.length === 0) {
       throw new Error(t('Enter a retention that removes at least one backup.'));
     }
-    if (doomed(await call<Marked[]>('GET', `${storagePath(place)}/prunebackups`, parameters)).some(volid => !shown.includes(volid))) {
+    if (doomed(await call<PruneMark[]>('GET', `${storagePath(place)}/prunebackups`, parameters)).some(volid => !shown.includes(volid))) {
       lookAgain(/prunebackups/);
       throw new Error(t('The backups have changed. Check the list again.'));
     }

@@ -1,10 +1,11 @@
 <script lang="ts">
   // A schedule, with its next runs as the server reads it.
+  import type { ScheduledTime } from '../api/answers';
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
   import Field from '../ui/Field.svelte';
   import { moment } from '../ui/units';
-  import { capital, t, told } from '../ui/words';
+  import { capital, t } from '../ui/words';
 
   /** `usual` applies while the field is empty. */
   let { value = $bindable(), known, usual = '' }: { value: string; known: string[]; usual?: string } = $props();
@@ -15,12 +16,12 @@
 
   async function analyzed(schedule: string) {
     try {
-      const runs = await call<{ timestamp: number }[]>('GET', '/cluster/jobs/schedule-analyze', { schedule, iterations: '3' });
+      const runs = await call<ScheduledTime[]>('GET', '/cluster/jobs/schedule-analyze', { schedule, iterations: '3' });
       return runs.length
         ? { hint: t('Next runs: {times}', { times: runs.map(run => moment(run.timestamp)).join('; ') }) }
         : { warning: t('This schedule has no future run.') };
     } catch (error) {
-      return { warning: capital(told((error instanceof ApiError && error.fields.schedule) || (error as Error).message)) };
+      return { warning: capital((error instanceof ApiError && error.fields.schedule) || (error as Error).message) };
     }
   }
 

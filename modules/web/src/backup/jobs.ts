@@ -1,17 +1,12 @@
 // Backup jobs: what they select, and the requests that edit and run them.
+import type { BackupJobRow } from '../api/answers';
 import { edits, filled, isOn, type Values } from '../api/edit';
 import type { Guest } from '../guests/guests';
 import type { Option } from '../ui/Field.svelte';
 import { list, n, t } from '../ui/words';
 
 /** A row of /cluster/backup, with any options of vzdump. */
-export interface Job {
-  id: string;
-  enabled: number;
-  /** In seconds since 1970. */
-  'next-run'?: number;
-  [option: string]: string | number | undefined;
-}
+export type Job = BackupJobRow;
 
 export const text = (job: Job | undefined, option: string) => String(job?.[option] ?? '');
 

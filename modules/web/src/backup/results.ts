@@ -1,40 +1,14 @@
 // The last results of backups, as the server has recorded them. Times are seconds since 1970.
+import type { BackupGuestResult, BackupNodeResult, BackupResultsAnswer } from '../api/answers';
 import type { Sign } from '../guests/guests';
+import { say } from '../ui/messages';
 import { moment } from '../ui/units';
-import { n, t, told } from '../ui/words';
+import { n, t } from '../ui/words';
 
 /** One node's last run of a job. */
-export interface Run {
-  node: string;
-  endtime?: number;
-  guests?: number;
-  failed?: number;
-  error?: string;
-  upid?: string;
-  /** A scheduled run without a result: it was missed, or has not ended. */
-  due?: number;
-}
-
-export interface GuestResult {
-  vmid: number;
-  /** The jobs that select it, also disabled ones. */
-  jobs: string[];
-  /** The newest backup that still exists. */
-  success?: number;
-  /** A later backup, whose archive is gone. */
-  removed?: number;
-  /** Only if the last attempt failed. */
-  failure?: number;
-  error?: string;
-  upid?: string;
-  due?: number;
-}
-
-/** The response of /cluster/quorate/backups. */
-export interface Results {
-  jobs: { id: string; nodes: Run[] }[];
-  guests: GuestResult[];
-}
+export type Run = BackupNodeResult;
+export type GuestResult = BackupGuestResult;
+export type Results = BackupResultsAnswer;
 
 /** A result in words, and the task whose log has the details. */
 export type Outcome = Sign & { upid?: string };
@@ -47,7 +21,8 @@ const pending = (due: number, running?: string): Outcome =>
     ? { shape: 'busy', tone: '', word: t('in progress'), upid: running }
     : { shape: 'warn', tone: 'warn', word: t('no result for the run due at {time}', { time: moment(due) }) };
 
-export function runOutcome({ endtime, guests = 0, failed, error, upid, due }: Run, running?: string): Outcome {
+export function runOutcome(result: Run, running?: string): Outcome {
+  const { endtime, guests = 0, failed, error, upid, due } = result;
   if (due) {
     return pending(due, running);
   }
@@ -56,7 +31,7 @@ export function runOutcome({ endtime, guests = 0, failed, error, upid, due }: Ru
       shape: 'warn',
       tone: 'bad',
       word: error
-        ? t('failed: {why}', { why: told(error) })
+        ? t('failed: {why}', { why: say(result, 'error') })
         : n(guests, '{failed} of {n} guest failed', '{failed} of {n} guests failed', { failed: failed ?? 0 }),
       upid,
     };
@@ -66,9 +41,10 @@ export function runOutcome({ endtime, guests = 0, failed, error, upid, due }: Ru
     : never(t('no run recorded'));
 }
 
-export function guestOutcome({ success, removed, failure, error = '', upid, due }: GuestResult, running?: string): Outcome {
+export function guestOutcome(result: GuestResult, running?: string): Outcome {
+  const { success, removed, failure, upid, due } = result;
   if (failure && !(due && running)) {
-    return { shape: 'warn', tone: 'bad', word: t('failed at {time}: {why}', { time: moment(failure), why: told(error) }), upid };
+    return { shape: 'warn', tone: 'bad', word: t('failed at {time}: {why}', { time: moment(failure), why: say(result, 'error') }), upid };
   }
   if (due) {
     return pending(due, running);

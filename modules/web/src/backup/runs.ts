@@ -2,7 +2,7 @@
 import type { Values } from '../api/edit';
 import { lookAgain } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
-import { t, told } from '../ui/words';
+import { t } from '../ui/words';
 
 /**
  * Shows the tasks once all have started.
@@ -18,7 +18,7 @@ export async function startOn(requests: [node: string, parameters: Values][], st
         try {
           started.set(node, await call<string>('POST', `/nodes/${node}/vzdump`, parameters));
         } catch (error) {
-          refusals.push(t('{what}: {why}', { what: node, why: told((error as Error).message) }));
+          refusals.push(t('{what}: {why}', { what: node, why: (error as Error).message }));
         }
       }),
   );

@@ -1,31 +1,15 @@
 // A node's storages and their content.
+import type { StorageStatusRow, StorageVolume } from '../api/answers';
 import { call, ownPermissions } from '../api/session.svelte';
 import type { Option } from '../ui/Field.svelte';
 import { size } from '../ui/units';
 import { t } from '../ui/words';
 import { allocatable } from './allowed';
 
-export interface Storage {
-  storage: string;
-  type: string;
-  content: string;
-  enabled: number;
-  active: number;
-  shared: number;
-  total: number;
-  used: number;
-  avail: number;
-}
+/** A row of a node's list, which always has the name. */
+export type Storage = StorageStatusRow & { storage: string };
 
-export interface Volume {
-  volid: string;
-  content: string;
-  format: string;
-  size: number;
-  ctime?: number;
-  vmid?: number;
-  notes?: string;
-}
+export type Volume = StorageVolume;
 
 export const usable = (storages: Storage[] | undefined, content: string) =>
   (storages ?? []).filter(each => each.enabled && each.active && each.content.split(',').includes(content));

@@ -1,5 +1,6 @@
 <script lang="ts">
   // The log of a replication job's last run.
+  import type { TaskLogLine } from '../api/answers';
   import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -8,7 +9,7 @@
 
   const { job, node, name, close }: { job: Job; node: string; name: string; close: () => void } = $props();
 
-  const log = live<{ n: number; t: string }[]>(() => `/nodes/${node}/replication/${job.id}/log?limit=0`, 3);
+  const log = live<TaskLogLine[]>(() => `/nodes/${node}/replication/${job.id}/log?limit=0`, 3);
 </script>
 
 <Dialog title={t('Log of the replication of {name}', { name })} wide {close}>

@@ -1,40 +1,24 @@
 // Replication jobs: their configuration, and their status on the source node.
+import type { ReplicationJobRow, ReplicationStatusRow } from '../api/answers';
 import type { Sign } from '../guests/guests';
-import { t, told } from '../ui/words';
+import { say } from '../ui/messages';
+import { t } from '../ui/words';
 
 export const USUAL_SCHEDULE = '*/15';
 
-export interface Job {
-  /** GUEST-NUMBER */
-  id: string;
+/** The options of a valid job. One with `remove_job` is marked for removal, and `rate` is in MB/s. */
+export type Job = ReplicationJobRow & {
   guest: number;
   target: string;
   source?: string;
   schedule?: string;
-  /** MB/s */
   rate?: number;
   disable?: number;
   comment?: string;
-  /** It is marked for removal, which the guest's node carries out. */
   remove_job?: string;
-}
+};
 
-export interface State {
-  id: string;
-  /** Seconds since 1970; 0 = never. */
-  last_sync?: number;
-  next_sync?: number;
-  /** Seconds. */
-  duration?: number;
-  fail_count?: number;
-  error?: string;
-  /** Why the guest cannot fail over to the replica although the job works. */
-  warning?: string;
-  /** Each sync freezes the container for a whole copy. */
-  'freeze-warning'?: string;
-  /** While it runs. */
-  pid?: number;
-}
+export type State = Partial<ReplicationStatusRow>;
 
 /** Only a replica that the guest can fail over to is ok. */
 export function health(state: State | undefined): 'busy' | 'bad' | 'warn' | 'ok' {
@@ -47,8 +31,8 @@ export function health(state: State | undefined): 'busy' | 'bad' | 'warn' | 'ok'
   return state?.last_sync && !state.warning ? 'ok' : 'warn';
 }
 
-function working(warning: string | undefined): Sign {
-  return warning ? { shape: 'warn', tone: 'warn', word: told(warning) } : { shape: 'ok', tone: 'ok', word: t('OK') };
+function working(warning: string): Sign {
+  return warning ? { shape: 'warn', tone: 'warn', word: warning } : { shape: 'ok', tone: 'ok', word: t('OK') };
 }
 
 /**
@@ -57,9 +41,9 @@ function working(warning: string | undefined): Sign {
  * @param unknown why it has not
  */
 export function statusOf(job: Job, state: State | undefined, unknown: string, targetOnline: boolean): Sign {
-  const because = (what: string, why?: string) => (why ? t('{what}: {why}', { what, why: told(why) }) : what);
+  const because = (what: string, why?: string) => (why ? t('{what}: {why}', { what, why }) : what);
   if (job.remove_job) {
-    return { shape: 'close', tone: 'off', word: because(t('being removed'), state?.error) };
+    return { shape: 'close', tone: 'off', word: because(t('being removed'), state && say(state, 'error')) };
   }
   if (job.disable) {
     return { shape: 'stop', tone: 'off', word: t('disabled') };
@@ -71,12 +55,12 @@ export function statusOf(job: Job, state: State | undefined, unknown: string, ta
     case 'busy':
       return { shape: 'busy', tone: '', word: t('in progress') };
     case 'bad':
-      return { shape: 'warn', tone: 'bad', word: state.error ? t('failed: {why}', { why: told(state.error) }) : t('failed') };
+      return { shape: 'warn', tone: 'bad', word: state.error ? t('failed: {why}', { why: say(state, 'error') }) : t('failed') };
     case 'warn':
-      return { shape: 'warn', tone: 'warn', word: state.warning ? told(state.warning) : t('no replica yet') };
+      return { shape: 'warn', tone: 'warn', word: state.warning ? say(state, 'warning') : t('no replica yet') };
     default:
       return targetOnline
-        ? working(state['freeze-warning'])
+        ? working(say(state, 'freeze-warning'))
         : { shape: 'warn', tone: 'warn', word: t('{node} is offline', { node: job.target }) };
   }
 }

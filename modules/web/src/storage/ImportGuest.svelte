@@ -1,5 +1,6 @@
 <script lang="ts">
   // Creates a VM from an OVA archive or an OVF descriptor.
+  import type { ImportMetadata } from '../api/answers';
   import { filled } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
@@ -20,14 +21,9 @@
 
   const { volume, guests, close }: { volume: Stored; guests: Guest[]; close: () => void } = $props();
 
-  interface Metadata {
-    'create-args': { name?: string; cores: number; memory?: number; bios?: string };
-    /** The source of each disk, by its option. */
-    disks: Record<string, string>;
-    net: Record<string, { model: string }>;
-  }
-
-  const metadata = needed(live<Metadata>(() => `${storagePath(volume)}/import-metadata?volume=${encodeURIComponent(volume.volid)}`, 3600));
+  const metadata = needed(
+    live<ImportMetadata>(() => `${storagePath(volume)}/import-metadata?volume=${encodeURIComponent(volume.volid)}`, 3600),
+  );
   const networks = needed(live<{ iface: string }[]>(() => `/nodes/${volume.node}/network?type=any_bridge`, 60));
   const bridges = $derived(
     (networks.data ?? []).map(each => each.iface).filter(name => mayOn(`/sdn/zones/localnetwork/${name}`, 'SDN.Use')),

@@ -5,7 +5,7 @@
   import Check from '../ui/Check.svelte';
   import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { capital, t, told } from '../ui/words';
+  import { capital, t } from '../ui/words';
   import type { Property, Scan } from './kinds';
 
   /** `node` runs the scan; `all` has the values of all options. */
@@ -44,7 +44,7 @@
       found = [...new Set(rows.map(row => row[field]))];
       value ||= found.length === 1 ? found[0] : '';
     } catch (error) {
-      trouble = capital(told((error as Error).message));
+      trouble = capital((error as Error).message);
     }
     busy = false;
   }

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Gets a container template: downloads one from the mirrors, or builds one from Debian's packages.
+  import type { OfferedTemplate } from '../api/answers';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, isRoot, mayOn } from '../api/session.svelte';
   import { ended, taskWaiter } from '../guests/operations';
@@ -7,7 +8,7 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field, { type Option } from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { capital, t, told } from '../ui/words';
+  import { capital, t } from '../ui/words';
   import { needed } from '../ui/choices.svelte';
   import { lastLine } from '../tasks/lastLine.svelte';
   import AddMirror from './AddMirror.svelte';
@@ -31,7 +32,7 @@
     headline: t('Debian 13, built on this node from Debian’s signed packages. This takes a few minutes.'),
   };
 
-  const offered = needed(live<{ template: string; section: string; headline?: string }[]>(() => `/nodes/${node}/aplinfo`, 300));
+  const offered = needed(live<OfferedTemplate[]>(() => `/nodes/${node}/aplinfo`, 300));
 
   const mirrors = live<unknown[]>(() => (mayOn('/', 'Sys.Audit') ? '/cluster/template-mirrors' : ''), 60);
   const wait = taskWaiter();
@@ -67,7 +68,7 @@
     trouble = '';
     await call<string>('POST', `/nodes/${node}/aplinfo/update`)
       .then(ended)
-      .catch((error: Error) => (trouble = capital(told(error.message))));
+      .catch((error: Error) => (trouble = capital(error.message)));
     updating = false;
     lookAgain(/aplinfo|template-mirrors/);
   }

@@ -1,20 +1,16 @@
 // A storage's definition in storage.cfg, and what the nodes report about it.
+import type { StorageConfigRow } from '../api/answers';
 import { flag, isOn, type Values } from '../api/edit';
 import { nodesIn, type NodeRow, type Resource, type Sign, type StorageRow } from '../guests/guests';
-import { t, told } from '../ui/words';
+import { say } from '../ui/messages';
+import { t } from '../ui/words';
 import type { Kind } from './kinds';
 import { placesIn, type Place } from './storages';
 
 /** A row of /storage. */
-export interface Definition {
-  storage: string;
-  type: string;
-  content: string;
-  digest: string;
-  [option: string]: string | number | undefined;
-}
+export type Definition = StorageConfigRow;
 
-export const wordsOf = (list: string | number | undefined) =>
+export const wordsOf = (list: Definition[string]) =>
   String(list ?? '')
     .split(/[,; ]+/)
     .filter(Boolean);
@@ -51,7 +47,7 @@ export interface NodeState extends Sign {
   row?: StorageRow;
 }
 
-function stateOn(definition: Definition, { node, status }: NodeRow, row?: StorageRow & { reason?: string }): NodeState {
+function stateOn(definition: Definition, { node, status }: NodeRow, row?: StorageRow): NodeState {
   if (isOn(definition.disable)) {
     return { node, active: false, shape: 'stop', tone: 'off', word: t('disabled'), reason: '' };
   }
@@ -62,7 +58,7 @@ function stateOn(definition: Definition, { node, status }: NodeRow, row?: Storag
   }
   return row.status === 'available'
     ? { node, row, active: true, shape: 'ok', tone: 'ok', word: t('active'), reason: '' }
-    : { node, row, active: false, shape: 'warn', tone: 'bad', word: t('inactive'), reason: told(row.reason ?? '') };
+    : { node, row, active: false, shape: 'warn', tone: 'bad', word: t('inactive'), reason: say(row, 'reason') };
 }
 
 export interface Entry {

@@ -8,12 +8,7 @@ export interface Location {
   shared: boolean;
 }
 
-export interface Stored extends Volume, Location {
-  /** Of a backup. */
-  protected?: number;
-  /** The guest type of a backup. */
-  subtype?: 'qemu' | 'lxc';
-}
+export type Stored = Volume & Location;
 
 export const storagePath = ({ node, storage }: Pick<Location, 'node' | 'storage'>) =>
   `/nodes/${node}/storage/${encodeURIComponent(storage)}`;

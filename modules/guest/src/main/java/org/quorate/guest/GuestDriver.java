@@ -45,6 +45,9 @@ public interface GuestDriver {
   /** The node that has the guest's configuration; empty if the guest does not exist. */
   Optional<NodeName> owner(VmId vmid) throws IOException;
 
+  /** Whether any node has a guest of this type with the ID. */
+  boolean exists(VmId vmid) throws IOException;
+
   /** The guests that run on this node, wherever their configuration is. */
   SortedSet<VmId> runningHere() throws IOException;
 

@@ -81,6 +81,9 @@ class ScheduledRunsTest {
   /** Whether the first backup ignores a stop, as on a dead storage. */
   private volatile boolean hung;
 
+  /** Guests with a lower ID do not count as the first backup. */
+  private volatile int slowFrom;
+
   private Node one;
   private Node two;
 
@@ -137,7 +140,7 @@ class ScheduledRunsTest {
     private VolumeId archive(VmId vmid, BackupOptions options, LocalDateTime time, Progress log)
         throws IOException, InterruptedException {
       log.line("copying");
-      if (copying.compareAndSet(false, true)) {
+      if (vmid.value() >= slowFrom && copying.compareAndSet(false, true)) {
         if (hung) {
           Uninterruptible.run(proceed::await);
         } else {
@@ -281,6 +284,28 @@ class ScheduledRunsTest {
     restarted.look();
     restarted.awaitIdle();
     assertThat(failures(restarted)).hasSize(1);
+  }
+
+  @Test
+  void aRestartedDaemonReportsTheResultsOfTheLastOneOnce() throws Exception {
+    slowFrom = 101;
+    due("all 1", one);
+    await().untilTrue(copying);
+    long ended = now.atZone(ZoneId.systemDefault()).toEpochSecond();
+    now = now.plusSeconds(20);
+    List<BackupReport> reports = new ArrayList<>();
+    for (int restart = 0; restart < 2; restart++) {
+      Node restarted = new Node("node1");
+      restarted.look();
+      restarted.awaitIdle();
+      reports.addAll(restarted.reports);
+    }
+    assertThat(reports)
+        .flatMap(BackupReport::guests)
+        .map(guest -> guest.vmid() + " " + guest.failed())
+        .containsExactly("100 false", "101 true");
+    assertThat(reports).map(BackupReport::due).containsOnly(ended - START.getSecond());
+    assertThat(reports.getFirst().guests().getFirst().end()).isEqualTo(ended);
   }
 
   @Test
@@ -490,6 +515,12 @@ class ScheduledRunsTest {
     }
     assertThat(saved).containsExactly("100 node2", "101 node2");
     assertThat(four.tasks.archive()).hasSize(1);
+    assertThat(three.tasks.archive())
+        .anySatisfy(
+            task ->
+                assertThat(three.tasks.log(task.upid()))
+                    .content()
+                    .contains("VM 100 has moved", "CT 101 has moved"));
   }
 
   @Test

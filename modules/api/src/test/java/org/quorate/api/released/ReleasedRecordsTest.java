@@ -262,7 +262,7 @@ class ReleasedRecordsTest {
                 1_798_580_591,
                 1_798_580_684,
                 0,
-                "",
+                Message.EMPTY,
                 "UPID:node1:0000006E:00000008:6B3429BA:vzdump:203:root@pam:",
                 new KeptArchive(archive, archive, 1_798_580_684)));
   }

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.HelpCommand;
 import org.quorate.cli.schema.Options;
@@ -73,7 +74,7 @@ public final class Vzdump implements Program {
     }
     for (var row :
         JsonData.readList(
-            session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm")),
+            Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"))),
             ReportedGuest.class)) {
       String node = row.node().value();
       if (row.vmid().toString().equals(vmid) && !node.equals(session.node().value())) {

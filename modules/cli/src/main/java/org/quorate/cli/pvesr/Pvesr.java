@@ -11,6 +11,8 @@ import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Program;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cli.schema.Unsupported;
+import org.quorate.cluster.status.ReportedGuest;
+import org.quorate.cluster.status.ReportedNode;
 import org.quorate.guest.replication.job.ReplicationJobRow;
 import org.quorate.guest.replication.job.ReplicationStatusRow;
 import org.quorate.model.json.JsonData;
@@ -121,17 +123,19 @@ public final class Pvesr implements Program {
 
   /** The guest's node if it is online, and otherwise this one. */
   private static String nodeFor(CommandSession session, String vmid) throws Exception {
-    var rows = Rows.by("id", session.calls().call(Verb.GET, "/cluster/resources", Map.of()));
-    return rows.stream()
-        .filter(row -> vmid.equals(String.valueOf(row.get("vmid"))))
-        .map(row -> String.valueOf(row.get("node")))
+    List<ReportedNode> nodes =
+        JsonData.readList(
+            Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "node"))),
+            ReportedNode.class);
+    return JsonData.readList(
+            Rows.of(session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"))),
+            ReportedGuest.class)
+        .stream()
+        .filter(guest -> vmid.equals(guest.vmid().toString()))
         .filter(
-            node ->
-                rows.stream()
-                    .anyMatch(
-                        row ->
-                            ("node/" + node).equals(row.get("id"))
-                                && !"offline".equals(row.get("status"))))
+            guest ->
+                nodes.stream().anyMatch(node -> node.node().equals(guest.node()) && node.online()))
+        .map(guest -> guest.node().value())
         .findFirst()
         .orElse(session.node().value());
   }

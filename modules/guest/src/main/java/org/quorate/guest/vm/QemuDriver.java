@@ -72,6 +72,11 @@ public final class QemuDriver implements GuestDriver {
   }
 
   @Override
+  public boolean exists(VmId vmid) throws IOException {
+    return wiring.runtime.store.readOnAnyNode(vmid).isPresent();
+  }
+
+  @Override
   public SortedSet<VmId> runningHere() throws IOException {
     SortedSet<VmId> known = new TreeSet<>(wiring.runtime.processes.started());
     known.addAll(wiring.runtime.store.localToStop());

@@ -75,7 +75,7 @@ public record BackupNotifications(
                     "logs",
                     logs,
                     "error",
-                    report.error(),
+                    report.error().text(),
                     "status-text",
                     report.failed() ? "backup failed" : "backup successful"));
     if (recipients.jobId().isPresent()) {
@@ -149,7 +149,7 @@ public record BackupNotifications(
                         TemplateHelpers.duration(guest.seconds()),
                         ByteSize.text(guest.bytes()),
                         guest.failed()
-                            ? guest.error().substring(0, Math.min(guest.error().length(), 200))
+                            ? BackupReport.shortened(guest.error()).text()
                             : guest.archive())));
     return rows;
   }

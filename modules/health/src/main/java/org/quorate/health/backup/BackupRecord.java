@@ -1,6 +1,7 @@
 package org.quorate.health.backup;
 
 import java.util.Objects;
+import org.quorate.model.Message;
 
 /**
  * What is known about one guest's backups. Times are seconds since 1970, or 0 for never.
@@ -11,7 +12,7 @@ import java.util.Objects;
  * @param kept what is left of the successful backups
  */
 public record BackupRecord(
-    long coveredSince, long success, long failure, String error, String task, KeptArchive kept) {
+    long coveredSince, long success, long failure, Message error, String task, KeptArchive kept) {
   public static final BackupRecord NONE = new BackupRecord(0, 0, 0, "");
 
   public BackupRecord {
@@ -20,7 +21,13 @@ public record BackupRecord(
   }
 
   public BackupRecord(long coveredSince, long success, long failure, String error) {
-    this(coveredSince, success, failure, error, "", new KeptArchive("", "", success));
+    this(
+        coveredSince,
+        success,
+        failure,
+        Message.verbatim(error),
+        "",
+        new KeptArchive("", "", success));
   }
 
   BackupRecord with(KeptArchive archive) {

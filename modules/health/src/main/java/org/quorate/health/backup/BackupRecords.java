@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.health.run.JsonFile;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
@@ -27,7 +28,6 @@ import org.quorate.operations.tasks.CurrentTask;
 
 /** {@code priv/health/backups-NODE.json}: the results of the backups that each node has made. */
 public final class BackupRecords {
-  private static final int ERROR_MAX = 200;
 
   /**
    * The file's content, by VMID and by job ID.
@@ -119,10 +119,6 @@ public final class BackupRecords {
     return jobs;
   }
 
-  private static String shortened(String error) {
-    return error.substring(0, Math.min(error.length(), ERROR_MAX));
-  }
-
   /** Call from the backup's task, which is recorded with the results. */
   public void add(BackupReport report) {
     long now = clock.instant().getEpochSecond();
@@ -130,27 +126,33 @@ public final class BackupRecords {
     int failed = (int) report.guests().stream().filter(BackupReport.GuestResult::failed).count();
     JobRecord.Run run =
         new JobRecord.Run(
-            now, task, report.guests().size(), failed, shortened(report.error()), report.due());
+            now,
+            task,
+            report.guests().size(),
+            failed,
+            BackupReport.shortened(report.error()),
+            report.due());
     report
         .recipients()
         .jobId()
         .ifPresent(id -> unsavedRuns.put(id, totals.merge(id, run, JobRecord.Run::plus)));
     for (BackupReport.GuestResult guest : report.guests()) {
-      String error = shortened(guest.error());
+      long end = guest.end() == 0 ? now : guest.end();
+      Message error = BackupReport.shortened(guest.error());
       unsaved.put(
           guest.vmid(),
           unsaved
               .getOrDefault(guest.vmid(), BackupRecord.NONE)
               .merged(
                   guest.failed()
-                      ? new BackupRecord(0, 0, now, error, task, BackupRecord.NONE.kept())
+                      ? new BackupRecord(0, 0, end, error, task, BackupRecord.NONE.kept())
                       : new BackupRecord(
                           0,
-                          now,
+                          end,
                           0,
-                          "",
+                          Message.EMPTY,
                           task,
-                          new KeptArchive(guest.archive(), guest.archive(), now))));
+                          new KeptArchive(guest.archive(), guest.archive(), end))));
     }
   }
 

@@ -114,7 +114,7 @@ public record BackupResults(
                   ended.map(JobRecord.Run::end),
                   ended.map(JobRecord.Run::guests),
                   ended.map(JobRecord.Run::failed),
-                  ended.flatMap(last -> text(last.error())),
+                  ended.map(JobRecord.Run::error).filter(error -> !error.isEmpty()),
                   ended.flatMap(last -> text(last.task())),
                   next.filter(time -> expected && hasPassed(time))));
         });

@@ -2,6 +2,7 @@ package org.quorate.health.backup;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -16,7 +17,7 @@ public record BackupResultsAnswer(List<BackupJobResult> jobs, List<BackupGuestRe
       Optional<Long> endtime,
       Optional<Integer> guests,
       Optional<Integer> failed,
-      Optional<String> error,
+      Optional<Message> error,
       Optional<String> upid,
       Optional<Long> due) {}
 
@@ -31,7 +32,7 @@ public record BackupResultsAnswer(List<BackupJobResult> jobs, List<BackupGuestRe
       Optional<Long> success,
       Optional<Long> removed,
       Optional<Long> failure,
-      Optional<String> error,
+      Optional<Message> error,
       Optional<String> upid,
       Optional<Long> due,
       List<String> jobs) {}

@@ -1,6 +1,7 @@
 package org.quorate.health.backup;
 
 import java.util.Objects;
+import org.quorate.model.Message;
 
 /**
  * One node's part in a backup job. Times are seconds since 1970, or 0 for never.
@@ -10,7 +11,7 @@ import java.util.Objects;
  * @param last the last run
  */
 record JobRecord(String schedule, long expectedSince, Run last) {
-  static final JobRecord NONE = new JobRecord("", 0, new Run(0, "", 0, 0, "", 0L));
+  static final JobRecord NONE = new JobRecord("", 0, new Run(0, "", 0, 0, Message.EMPTY, 0L));
 
   /**
    * A run that has ended.
@@ -21,7 +22,7 @@ record JobRecord(String schedule, long expectedSince, Run last) {
    * @param error why the run as a whole failed; empty text if it came to its end
    * @param due when it was scheduled; 0 for a manual run
    */
-  record Run(long end, String task, int guests, int failed, String error, Long due) {
+  record Run(long end, String task, int guests, int failed, Message error, Long due) {
     Run {
       due = Objects.requireNonNullElse(due, 0L); // older files have none
     }

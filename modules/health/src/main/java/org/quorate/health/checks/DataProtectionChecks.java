@@ -188,7 +188,7 @@ public record DataProtectionChecks(
                 "finding.backups.failed",
                 "the last backup of {guest} failed: {reason}",
                 type.label(vmid),
-                Message.verbatim(record.error())),
+                record.error()),
             Message.of(
                 "remedy.backups.failed",
                 "Read the log of its vzdump task, correct the cause, and run the backup again."))

@@ -18,6 +18,7 @@ import org.quorate.guest.backup.job.BackupCoverage;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.guest.backup.job.BackupRecipients;
 import org.quorate.guest.backup.job.BackupReport;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -61,8 +62,8 @@ class BackupResultsTest {
   private static BackupReport report(String error, Map<String, String> options) {
     return new BackupReport(
         BackupRecipients.of(options),
-        List.of(new BackupReport.GuestResult(VM, "web", error, 3, ARCHIVE, 1024)),
-        "",
+        List.of(new BackupReport.GuestResult(VM, "web", Message.verbatim(error), 3, ARCHIVE, 1024)),
+        Message.EMPTY,
         List.of("INFO: done"));
   }
 
@@ -234,7 +235,8 @@ class BackupResultsTest {
       List<String> shown = new ArrayList<>();
       for (long due : List.of(900L, 900L, 960L)) {
         BackupReport task = report(shown.isEmpty() ? "no space" : "", Map.of("job-id", "often"));
-        records.add(new BackupReport(task.recipients(), task.guests(), "", task.log(), due));
+        records.add(
+            new BackupReport(task.recipients(), task.guests(), Message.EMPTY, task.log(), due));
         records.save(Map.of(VM, NODE1), jobs(tree));
         shown.add(shown(records, tree, NODE1));
       }
@@ -260,7 +262,8 @@ class BackupResultsTest {
       for (long due : List.of(900L, 900L, 840L)) {
         BackupRecords restarted = records(tree, NODE1, "UTC");
         BackupReport task = report(tasks++ == 0 ? "no space" : "", Map.of("job-id", "often"));
-        restarted.add(new BackupReport(task.recipients(), task.guests(), "", task.log(), due));
+        restarted.add(
+            new BackupReport(task.recipients(), task.guests(), Message.EMPTY, task.log(), due));
         restarted.save(Map.of(VM, NODE1), jobs(tree));
         assertThat(shown(restarted, tree, NODE1)).contains("guests=" + tasks + ", failed=1");
       }

@@ -1075,8 +1075,10 @@ class ChecksTest {
     cluster.module.backupFinished(
         new BackupReport(
             BackupRecipients.of(Map.of()),
-            List.of(new BackupReport.GuestResult(new VmId(200), "db", error, 1, archive, 1)),
-            "",
+            List.of(
+                new BackupReport.GuestResult(
+                    new VmId(200), "db", Message.verbatim(error), 1, archive, 1)),
+            Message.EMPTY,
             List.of()),
         Progress.SILENT);
     cluster.module.saveBackups();

@@ -15,7 +15,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.MountSource;
 import org.quorate.storage.Storage;
@@ -297,7 +297,7 @@ final class RbdPool implements Pool {
         return new Storage.Space(used + available, used, available);
       }
     }
-    throw new ExplainedIoException(
+    throw new ExplainedIOException(
         Message.of(
             "storage.rbd.pool-missing",
             "Ceph pool '{pool}' does not exist: see 'ceph osd pool ls'",

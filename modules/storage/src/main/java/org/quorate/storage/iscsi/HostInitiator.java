@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.DiskSize;
 import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
@@ -188,7 +188,7 @@ final class HostInitiator implements Initiator {
       found.add(Path.of(address(device.getKey(), id(device.getValue()))));
     }
     if (found.isEmpty()) {
-      throw new ExplainedIoException(
+      throw new ExplainedIOException(
           Message.of(
               "storage.iscsi.no-lun", "iSCSI target '{target}' shows no LUN", target.name()));
     }

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.block.ProgramRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +63,7 @@ record Sessions(ProgramRunner programs, IscsiTarget target) {
       }
     }
     if (!usable && listed("session").isEmpty()) { // a concurrent call may have logged in first
-      throw new ExplainedIoException(
+      throw new ExplainedIOException(
           Message.of(
               "storage.iscsi.login-failed",
               "cannot log in to iSCSI target '{target}': {errors}",

@@ -11,7 +11,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.ProbeRequests;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
@@ -56,7 +56,7 @@ record ProbeFile(StorageDefinition storage, NodeName node) {
                 "storage.test-write-no-space", "it is full")); // which no relocation would change
       }
       if (!isRefusal(why.text())) {
-        throw new ExplainedIoException(why, failed);
+        throw new ExplainedIOException(why, failed);
       }
       if (!Files.notExists(path(), LinkOption.NOFOLLOW_LINKS)) {
         return refusesNewFiles() ? Reachability.unreachable(why) : Reachability.unknown(why);

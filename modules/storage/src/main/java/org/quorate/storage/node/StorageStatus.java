@@ -13,7 +13,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.CodedText;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
@@ -44,14 +44,14 @@ public final class StorageStatus {
   private Storage.Space query(StorageDefinition storage) throws IOException {
     Optional<Message> refusal = storage.refusal(node);
     if (refusal.isPresent()) {
-      throw new ExplainedIoException(refusal.get());
+      throw new ExplainedIOException(refusal.get());
     }
     if (directories.isPresent()) {
       directories.get().createIfNew(storage);
     }
     Storage.Space space = storages.space(storage);
     if (space.total() == 0 && storage.isDirectory() && Files.notExists(storage.directory())) {
-      throw new ExplainedIoException(StorageUnavailable.noDirectory(storage.directory()));
+      throw new ExplainedIOException(StorageUnavailable.noDirectory(storage.directory()));
     }
     return space;
   }

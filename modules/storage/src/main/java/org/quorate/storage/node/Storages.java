@@ -18,7 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.process.OperationGuard;
 import org.quorate.model.tree.Mount;
@@ -702,7 +702,7 @@ public final class Storages {
     }
     createBasePath(definition);
     if (storage(definition).space().total() == 0) {
-      throw new ExplainedIoException(
+      throw new ExplainedIOException(
           Message.of(
               "storage.offline",
               "storage '{storage}' is not online on node '{node}'",

@@ -10,7 +10,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.Secret;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 import org.quorate.storage.block.ProgramRunner;
 
@@ -64,7 +64,7 @@ public final class Scan {
       return programs.run(argv);
     } catch (IOException failed) {
       throw isMissing(failed)
-          ? new ExplainedIoException(
+          ? new ExplainedIOException(
               Message.of(
                   "storage.scan.not-installed",
                   "'{program}' is not installed on this node: install the package '{package}'",

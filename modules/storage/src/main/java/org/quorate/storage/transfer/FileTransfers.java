@@ -12,7 +12,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.Content;
 import org.quorate.storage.Storage;
 import org.quorate.storage.VolumeId;
@@ -142,7 +142,7 @@ public final class FileTransfers {
 
   private static void requireRoom(long bytes, long room) throws IOException {
     if (bytes > room) {
-      throw new ExplainedIoException(
+      throw new ExplainedIOException(
           Message.of(
               "storage.too-little-space",
               "the storage has only {free} MiB of free space: free up space, or use another storage",

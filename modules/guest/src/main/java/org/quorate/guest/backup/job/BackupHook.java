@@ -15,7 +15,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Quoted;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 
@@ -146,7 +146,7 @@ record BackupHook(
   private List<String> command() throws IOException {
     Optional<Message> refusal = refusal(script);
     if (refusal.isPresent()) {
-      throw new ExplainedIoException(refusal.get());
+      throw new ExplainedIOException(refusal.get());
     }
     List<String> command =
         Files.exists(Path.of(script)) ? List.of(script) : List.of(script.split(" +"));

@@ -104,6 +104,10 @@ public final class BackupJobs {
       runs.refresh(jobs.stream().map(Section::id).collect(Collectors.toSet()));
       places.values().removeIf(place -> !place.isWaiting());
       for (Section job : jobs) {
+        runs.reportInherited(
+            job.id(),
+            (results, time) ->
+                backups.reportInterrupted(BackupRecipients.of(options(job)), results, time));
         Optional<LocalDateTime> due =
             JobSchedule.lastDue(job, seen, now).filter(time -> !time.equals(started.get(job.id())));
         if (due.isPresent() || runs.isOpen(job.id())) {
@@ -120,6 +124,12 @@ public final class BackupJobs {
     }
   }
 
+  private static Map<String, String> options(Section job) {
+    Map<String, String> options = BackupRequest.options(job);
+    options.put("job-id", job.id());
+    return options;
+  }
+
   private boolean isHere(Section job) {
     return job.get("node").map(node.value()::equals).orElse(true);
   }
@@ -129,8 +139,7 @@ public final class BackupJobs {
    */
   private void check(Section job, Optional<LocalDateTime> due, LocalDateTime now, Tasks tasks) {
     boolean begins = due.isPresent() && isHere(job);
-    Map<String, String> options = BackupRequest.options(job);
-    options.put("job-id", job.id());
+    Map<String, String> options = options(job);
     if (!begins) {
       options.remove("stop");
     }
@@ -149,7 +158,7 @@ public final class BackupJobs {
             job,
             tasks,
             log -> {
-              backups.reportFailure(BackupRecipients.of(options), ErrorText.describe(reason), log);
+              backups.reportFailure(BackupRecipients.of(options), ErrorText.message(reason), log);
               throw reason;
             });
       }

@@ -6,6 +6,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 
@@ -18,17 +20,32 @@ import org.quorate.model.VmId;
 public record BackupReport(
     BackupRecipients recipients,
     List<GuestResult> guests,
-    String error,
+    Message error,
     List<String> log,
     long due) {
+  private static final int STORED_ERROR_MAX = 200;
+
+  static final Message INTERRUPTED = Message.of("backup.interrupted", "the backup was interrupted");
+  static final Message RESTARTED =
+      Message.of(
+          "backup.interrupted-by-restart",
+          "the backup was interrupted by a restart of the node or of quorate-api");
+
   public BackupReport(
-      BackupRecipients recipients, List<GuestResult> guests, String error, List<String> log) {
+      BackupRecipients recipients, List<GuestResult> guests, Message error, List<String> log) {
     this(recipients, guests, error, log, 0);
   }
 
   /** See {@link GuestClaims#due}. */
   BackupReport dueAt(long time) {
     return new BackupReport(recipients, guests, error, log, time);
+  }
+
+  /** An error within the size that files in {@code /etc/pve} give it. */
+  public static Message shortened(Message error) {
+    return error.text().length() <= STORED_ERROR_MAX
+        ? error
+        : Message.verbatim(error.text().substring(0, STORED_ERROR_MAX));
   }
 
   /** Receives the report of each run. */
@@ -44,9 +61,20 @@ public record BackupReport(
    * The backup of one guest.
    *
    * @param error empty text if it succeeded
+   * @param end seconds since 1970, if it is reported after a restart; otherwise 0
    */
   public record GuestResult(
-      VmId vmid, String name, String error, long seconds, String archive, long bytes) {
+      VmId vmid, String name, Message error, long seconds, String archive, long bytes, long end) {
+    public GuestResult(
+        VmId vmid, String name, Message error, long seconds, String archive, long bytes) {
+      this(vmid, name, error, seconds, archive, bytes, 0);
+    }
+
+    /** As it is stored until the end of the run. */
+    GuestResult storedAt(long time) {
+      return new GuestResult(vmid, name, shortened(error), seconds, archive, bytes, time);
+    }
+
     public boolean failed() {
       return !error.isEmpty();
     }
@@ -70,7 +98,7 @@ public record BackupReport(
     private long beganMs;
 
     /** Set by {@link #aborted}. */
-    private String error = "";
+    private Message error = Message.EMPTY;
 
     Recorder(Progress task, InstantSource clock) {
       this.task = task;
@@ -101,17 +129,23 @@ public record BackupReport(
     }
 
     void succeeded(VmId vmid, String name, String archive, long bytes) {
-      results.put(vmid, new GuestResult(vmid, name, "", seconds(), archive, bytes));
+      results.put(vmid, new GuestResult(vmid, name, Message.EMPTY, seconds(), archive, bytes));
     }
 
-    void failed(VmId vmid, String name, String error) {
+    void failed(VmId vmid, String name, Message error) {
       results.put(
           vmid,
-          new GuestResult(vmid, name, error.isEmpty() ? "unknown error" : error, seconds(), "", 0));
+          new GuestResult(
+              vmid,
+              name,
+              error.isEmpty() ? Message.of("backup.unknown-error", "unknown error") : error,
+              seconds(),
+              "",
+              0));
     }
 
     /** The run ends early; the guests that it did not reach have failed for this reason. */
-    void aborted(String reason, List<VmId> chosen) {
+    void aborted(Message reason, List<VmId> chosen) {
       error = reason;
       begin();
       for (VmId vmid : chosen) {
@@ -126,6 +160,10 @@ public record BackupReport(
       return Math.max(0, clock.millis() - beganMs) / 1000;
     }
 
+    Optional<GuestResult> result(VmId vmid) {
+      return Optional.ofNullable(results.get(vmid));
+    }
+
     long failures() {
       return results.values().stream().filter(GuestResult::failed).count();
     }
@@ -137,8 +175,7 @@ public record BackupReport(
           chosen.stream()
               .map(
                   vmid ->
-                      results.getOrDefault(
-                          vmid, new GuestResult(vmid, "", "the backup was interrupted", 0, "", 0)))
+                      results.getOrDefault(vmid, new GuestResult(vmid, "", INTERRUPTED, 0, "", 0)))
               .toList(),
           error,
           List.copyOf(lines));

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.quorate.guest.GuestWaits;
 import org.quorate.guest.backup.job.BackupHook.Phase;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -75,7 +76,7 @@ final class BackupRounds {
     }
     for (VmId vmid : List.copyOf(pending.keySet())) {
       if (claims.wasInterrupted(vmid) && !(state(vmid) instanceof GuestWaits.Moved)) {
-        fail(vmid, "the backup was interrupted by a restart of the node or of quorate-api");
+        fail(vmid, BackupReport.RESTARTED);
       }
     }
     try {
@@ -189,7 +190,7 @@ final class BackupRounds {
   private void settle(VmId vmid) throws InterruptedException {
     switch (state(vmid)) {
       case GuestWaits.Ready _, GuestWaits.Locked _ -> {}
-      case GuestWaits.TimedOut(String message) -> fail(vmid, message);
+      case GuestWaits.TimedOut(String message) -> fail(vmid, Message.verbatim(message));
       case GuestWaits.Gone _ -> omit(vmid, "is skipped: it no longer exists");
       case GuestWaits.Moved(NodeName node) -> {
         if (!leaveTo(node, vmid) && claim(vmid)) {
@@ -224,13 +225,16 @@ final class BackupRounds {
     } else if (state(vmid).equals(new GuestWaits.Moved(node))) {
       fail(
           vmid,
-          "it has moved to node '" + node + "', which did not confirm a backup: see the task log");
+          Message.of(
+              "backup.not-confirmed",
+              "it has moved to node '{node}', which did not confirm a backup: see the task log",
+              node));
     } else {
       claims.release(vmid); // it has moved again
     }
   }
 
-  private void fail(VmId vmid, String reason) {
+  private void fail(VmId vmid, Message reason) {
     report.begin();
     VzdumpLines.failed(vmid, reason, run.clock().instant()).forEach(report::line);
     report.failed(vmid, "", reason);
@@ -239,7 +243,7 @@ final class BackupRounds {
 
   private void finish(VmId vmid) {
     pending.remove(vmid);
-    claims.finish(vmid);
+    report.result(vmid).ifPresentOrElse(claims::finish, () -> claims.finish(vmid));
   }
 
   private void omit(VmId vmid, String why) {

@@ -22,7 +22,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.operations.journal.Journal;
 import org.quorate.storage.StoredFile;
 import org.quorate.storage.VolumeId;
@@ -153,7 +153,7 @@ public final class BackupRunner {
     return all;
   }
 
-  /** The first source for a guest that is not here, whose driver then says where it is. */
+  /** That of the guest's type, on whichever node it is; the first one if it does not exist. */
   private Source source(VmId vmid) {
     for (Source source : sources) {
       try {
@@ -162,6 +162,14 @@ public final class BackupRunner {
         }
       } catch (IOException unreadable) {
         // The guest's backup fails with the reason.
+      }
+    }
+    for (Source source : sources) {
+      try {
+        if (source.driver().exists(vmid)) {
+          return source;
+        }
+      } catch (IOException unreadable) { // Any driver can tell where the guest is.
       }
     }
     return sources.getFirst();
@@ -300,7 +308,7 @@ public final class BackupRunner {
       }
       rounds.run();
     } catch (IOException | InvalidInput | Refused reason) {
-      report.aborted(ErrorText.describe(reason), rounds.reported());
+      report.aborted(ErrorText.message(reason), rounds.reported());
       throw reason;
     } finally {
       place.close();
@@ -310,7 +318,7 @@ public final class BackupRunner {
       }
     }
     if (report.failures() > 0) {
-      throw new ExplainedIoException(
+      throw new ExplainedIOException(
           Message.of(
               "backup.job.errors",
               "job errors: {failed} of {count} {count|guest|guests} failed",
@@ -340,7 +348,15 @@ public final class BackupRunner {
   }
 
   /** Reports a job that failed before its first guest. */
-  void reportFailure(BackupRecipients recipients, String reason, Progress log) {
+  void reportFailure(BackupRecipients recipients, Message reason, Progress log) {
     listener.finished(new BackupReport(recipients, List.of(), reason, List.of()), log);
+  }
+
+  /** Reports the results of a run that the previous daemon did not end. */
+  void reportInterrupted(
+      BackupRecipients recipients, List<BackupReport.GuestResult> results, long due) {
+    listener.finished(
+        new BackupReport(recipients, results, BackupReport.RESTARTED, List.of(), due),
+        Progress.SILENT);
   }
 }

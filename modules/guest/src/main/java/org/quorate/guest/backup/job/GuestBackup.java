@@ -17,6 +17,7 @@ import org.quorate.guest.GuestDriver;
 import org.quorate.guest.GuestWaits;
 import org.quorate.guest.backup.job.BackupHook.Phase;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -103,11 +104,13 @@ final class GuestBackup {
         hook.runOrWarn(Phase.BACKUP_ABORT);
         return false;
       }
-      abort(name, ErrorText.describe(reason));
+      abort(name, ErrorText.message(reason));
     } catch (InterruptedException | RuntimeException fatal) {
       abort(
           name,
-          fatal instanceof InterruptedException ? "the backup was interrupted" : fatal.toString());
+          fatal instanceof InterruptedException
+              ? BackupReport.INTERRUPTED
+              : Message.verbatim(fatal.toString()));
       throw fatal;
     }
     if (Thread.interrupted()) {
@@ -119,7 +122,7 @@ final class GuestBackup {
     return true;
   }
 
-  private void abort(String name, String reason) throws InterruptedException {
+  private void abort(String name, Message reason) throws InterruptedException {
     VzdumpLines.failed(vmid, reason, run.clock().instant()).forEach(log::line);
     run.report().failed(vmid, name, reason);
     hook.runOrWarn(Phase.BACKUP_ABORT);

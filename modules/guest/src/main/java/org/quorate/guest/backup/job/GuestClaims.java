@@ -27,6 +27,9 @@ interface GuestClaims {
   /** The guest has its result, good or bad. */
   default void finish(VmId vmid) {}
 
+  /** The result is from this task, and must outlast a crash before the task reports it. */
+  default void finish(BackupReport.GuestResult result) {}
+
   /** Whether the node that now has the guest backs it up without being asked. */
   default boolean leaveTo(NodeName node, VmId vmid) {
     return false;

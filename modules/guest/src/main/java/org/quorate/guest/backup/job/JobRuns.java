@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,9 @@ final class JobRuns {
   /** Lets a guest's new node publish its part, and start the guest before a backup locks it. */
   private static final Duration ARRIVAL = Duration.ofMinutes(2);
 
-  /** This node's {@link Part} in a job. {@link #open} resets all but the tasks' guests. */
+  /**
+   * This node's {@link Part} in a job. {@link #open} resets all but the tasks' guests and results.
+   */
   private static final class Run {
     String localTime = "";
     long due;
@@ -61,6 +64,12 @@ final class JobRuns {
     /** Those that were active when the previous daemon ended. */
     final Set<Integer> interrupted = new HashSet<>();
 
+    /** The results of the tasks; each removes its own when it ends. */
+    final List<BackupReport.GuestResult> unreported = new ArrayList<>();
+
+    /** Those of the previous daemon's tasks; emptied by {@link #reportInherited}. */
+    final List<BackupReport.GuestResult> inherited = new ArrayList<>();
+
     /** Since when each guest has been found by every call of {@link #unattended}. */
     final Map<VmId, Instant> unattendedSince = new HashMap<>();
 
@@ -70,7 +79,15 @@ final class JobRuns {
     }
 
     Part part() {
-      return new Part(localTime, due, until, !queued.isEmpty(), owed, active.keySet(), done);
+      return new Part(
+          localTime,
+          due,
+          until,
+          !queued.isEmpty(),
+          owed,
+          active.keySet(),
+          done,
+          Stream.concat(inherited.stream(), unreported.stream()).toList());
     }
   }
 
@@ -136,6 +153,16 @@ final class JobRuns {
             run.owed.clear();
           }
         });
+  }
+
+  /** Passes on what the previous daemon did not report, with the time at which its run was due. */
+  synchronized void reportInherited(
+      String job, ObjLongConsumer<List<BackupReport.GuestResult>> report) {
+    Run run = runs.get(job);
+    if (run != null && !run.inherited.isEmpty()) {
+      report.accept(List.copyOf(run.inherited), run.due);
+      run.inherited.clear();
+    }
   }
 
   synchronized boolean isOpen(String job) {
@@ -241,6 +268,7 @@ final class JobRuns {
     run.done.addAll(part.done());
     run.owed.putAll(part.owed());
     run.interrupted.addAll(part.active());
+    run.inherited.addAll(part.unreported());
     return run;
   }
 
@@ -266,6 +294,9 @@ final class JobRuns {
 
     /** Those that are neither finished nor given back. */
     private final List<VmId> guests;
+
+    /** Its part of the unreported results. */
+    private final List<BackupReport.GuestResult> results = new ArrayList<>();
 
     private Share(String job, Run run, List<VmId> taken) {
       this.job = job;
@@ -358,6 +389,15 @@ final class JobRuns {
       }
     }
 
+    @Override
+    public void finish(BackupReport.GuestResult result) {
+      synchronized (JobRuns.this) {
+        results.add(result.storedAt(clock.instant().getEpochSecond()));
+        run.unreported.add(results.getLast());
+        finish(result.vmid());
+      }
+    }
+
     private void markDone(VmId vmid) {
       Long begunFor = run.active.remove(vmid.value());
       if (begunFor == null || begunFor == run.due) {
@@ -383,6 +423,7 @@ final class JobRuns {
     @Override
     public void close() {
       synchronized (JobRuns.this) {
+        run.unreported.removeAll(results);
         for (VmId vmid : guests()) {
           run.active.putIfAbsent(vmid.value(), takenFor); // a later run still owes it
           markDone(vmid);

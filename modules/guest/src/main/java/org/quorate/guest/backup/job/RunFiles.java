@@ -2,14 +2,15 @@ package org.quorate.guest.backup.job;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.NodeName;
+import org.quorate.model.json.StoredJson;
 import org.quorate.model.tree.Tree;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** {@code priv/backup-runs/NODE.json}: each node's part in the latest run of every backup job. */
 record RunFiles(Tree tree) {
@@ -25,6 +26,7 @@ record RunFiles(Tree tree) {
    * @param owed the selected guests without a result, with their nodes when the run was due
    * @param active the guests that it is backing up
    * @param done the guests that have a result from this node
+   * @param unreported the results of its tasks that have not ended
    */
   record Part(
       String localTime,
@@ -33,12 +35,14 @@ record RunFiles(Tree tree) {
       boolean busy,
       Map<Integer, String> owed,
       Set<Integer> active,
-      Set<Integer> done) {
+      Set<Integer> done,
+      List<BackupReport.GuestResult> unreported) {
     Part {
       Objects.requireNonNull(localTime);
       owed = Map.copyOf(owed);
       active = Set.copyOf(active);
       done = Set.copyOf(done);
+      unreported = List.copyOf(Objects.requireNonNullElse(unreported, List.of()));
     }
   }
 
@@ -52,7 +56,7 @@ record RunFiles(Tree tree) {
   /** A damaged file counts as empty: a second backup is better than none. */
   static Map<String, Part> parse(String text) {
     try {
-      Content content = JsonMapper.shared().readValue(text, Content.class);
+      Content content = StoredJson.read(text, Content.class);
       return content == null ? Map.of() : content.jobs();
     } catch (JacksonException damaged) {
       return Map.of();
@@ -72,8 +76,6 @@ record RunFiles(Tree tree) {
 
   void write(NodeName node, Map<String, Part> jobs) throws IOException {
     tree.directories(DIRECTORY);
-    tree.write(
-        DIRECTORY + "/" + node + SUFFIX,
-        JsonMapper.shared().writeValueAsString(new Content(jobs)) + "\n");
+    tree.write(DIRECTORY + "/" + node + SUFFIX, StoredJson.text(new Content(jobs)) + "\n");
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.quorate.model.ByteSize;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 
@@ -52,12 +53,12 @@ final class VzdumpLines {
         "INFO: Backup finished at " + time(now));
   }
 
-  static List<String> failed(VmId vmid, String reason, Instant now) {
+  static List<String> failed(VmId vmid, Message reason, Instant now) {
     return List.of(
         "ERROR: Backup of VM "
             + vmid
             + " failed - "
-            + reason.strip().replaceAll("\\s*\\R\\s*", "; "),
+            + reason.text().strip().replaceAll("\\s*\\R\\s*", "; "),
         "INFO: Failed at " + time(now));
   }
 

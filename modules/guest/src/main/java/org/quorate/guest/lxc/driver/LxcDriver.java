@@ -66,6 +66,11 @@ public final class LxcDriver implements GuestDriver {
   }
 
   @Override
+  public boolean exists(VmId vmid) throws IOException {
+    return wiring.store.readOnAnyNode(vmid).isPresent();
+  }
+
+  @Override
   public SortedSet<VmId> runningHere() throws IOException {
     return wiring.run.processes.running();
   }

@@ -22,7 +22,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 import org.quorate.storage.DiskFormat;
 import org.quorate.storage.StorageDefinition;
@@ -260,7 +260,7 @@ final class ReplicaFiles implements ReplicaStore {
     }
     long free = Files.getFileStore(changes).getUsableSpace();
     if (Files.size(changes) > free) {
-      throw new ExplainedIoException(
+      throw new ExplainedIOException(
           Message.of(
               "replica.no-space",
               "storage '{storage}' on node '{node}' does not have enough free space for the changed data: {free} MiB are free",

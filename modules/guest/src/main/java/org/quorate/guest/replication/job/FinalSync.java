@@ -92,8 +92,12 @@ public record FinalSync(
         return;
       }
       if (attempt == ATTEMPTS || (attempt > 1 && isOverdue(began))) {
+        Optional<String> absent = status(job).absentDisk().map(Message::text);
         throw new IOException(
-            failure.map(ErrorText::describe).orElse("the guest is locked by another operation"));
+            failure
+                .map(ErrorText::describe)
+                .or(() -> absent)
+                .orElse("the guest is locked by another operation"));
       }
       Thread.sleep(pause);
     }

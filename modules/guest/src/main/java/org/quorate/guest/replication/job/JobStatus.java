@@ -17,6 +17,7 @@ import org.quorate.model.replication.ReplicationJob;
  * @param job reversed already if the guest has come to its target
  * @param replicas empty for a job that is being removed or cannot be read
  * @param diskLoss the problem and its remedies, if this node has lost one of the disks
+ * @param absentDisk the warning about an unused disk that syncs skip
  * @param reinstalledSeconds when this node or the target was last reinstalled; 0 for never
  */
 public record JobStatus(
@@ -24,6 +25,7 @@ public record JobStatus(
     JobState state,
     Optional<GuestReplicas> replicas,
     Optional<Message> diskLoss,
+    Optional<Message> absentDisk,
     long reinstalledSeconds) {
   /** Clocks that NTP keeps in step differ by less. */
   private static final int CLOCK_TOLERANCE_SECONDS = 60;
@@ -103,7 +105,7 @@ public record JobStatus(
   }
 
   Optional<Message> warning() {
-    return gaps(false).or(() -> replicas.flatMap(GuestReplicas::imageWarning));
+    return gaps(false).or(() -> absentDisk).or(() -> replicas.flatMap(GuestReplicas::imageWarning));
   }
 
   private Optional<Message> gaps(boolean outdated) {

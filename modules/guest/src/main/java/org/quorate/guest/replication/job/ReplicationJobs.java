@@ -214,6 +214,13 @@ public final class ReplicationJobs {
               current ? state : JobState.NEW,
               replicas,
               diskLoss(lookup, guest),
+              replicas.isEmpty()
+                  ? Optional.empty()
+                  : guests
+                      .replication()
+                      .recovery()
+                      .lostDisks()
+                      .absenceWarning(guest, replicas.get().disks(), lookup.localData(node)),
               reinstalledSeconds(lookup, job)));
     }
     return statuses;

@@ -15,6 +15,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.replication.LocalData;
+import org.quorate.model.replication.LocalDisks;
 import org.quorate.model.replication.RecoveryPoint;
 import org.quorate.storage.VolumeId;
 import org.quorate.storage.node.Storages;
@@ -37,9 +38,13 @@ public final class LostDisks {
    * @param needed those that it still uses, or that a sync would send
    * @param absent unused ones whose storage may return
    * @param givenUp those that it goes on without
+   * @param unreadable unused ones, with or without a replica, whose storage does not answer
    */
   record Loss(
-      List<LocalData.Disk> needed, List<LocalData.Disk> absent, List<LocalData.Disk> givenUp) {}
+      List<LocalData.Disk> needed,
+      List<LocalData.Disk> absent,
+      List<LocalData.Disk> givenUp,
+      List<LocalData.Disk> unreadable) {}
 
   public LostDisks(
       GuestSettings settings,
@@ -80,7 +85,20 @@ public final class LostDisks {
             repair);
   }
 
-  private static Message unusedAdvice(LocalData.Disk disk) {
+  /** About an unused disk whose replica is not updated, as the last survey found it. */
+  public Optional<Message> absenceWarning(VmId guest, LocalDisks disks, LocalData published)
+      throws IOException {
+    for (LocalData.Disk disk : published.disks(guest)) {
+      if (!disk.isPresent()
+          && disks.disk(disk.volume()).filter(one -> one.use() == LocalDisks.Use.UNUSED).isPresent()
+          && mayReturn(disk)) {
+        return Optional.of(unusedAdvice(disk));
+      }
+    }
+    return Optional.empty();
+  }
+
+  public static Message unusedAdvice(LocalData.Disk disk) {
     return Message.of(
         "replica.unused-disk-absent",
         "unused disk {problem} on the guest's node, so its replica is kept: bring its storage back, or delete the disk's line from the guest's configuration file",
@@ -93,9 +111,12 @@ public final class LostDisks {
         ExpectedVolumes.read(settings, store, store.catalogs().lookup(), guest);
     List<LocalData.Disk> replicated =
         expected.disks(published).stream().filter(expected::isReplicated).toList();
+    List<LocalData.Disk> unused =
+        expected.disks(published).stream().filter(disk -> !expected.isRequired(disk)).toList();
     StorageReadings.Reading reading =
         readings.read(
-            Stream.concat(replicated.stream(), expected.formerDisks(published).stream())
+            Stream.of(replicated, unused, expected.formerDisks(published))
+                .flatMap(List::stream)
                 .map(LocalData.Disk::volume)
                 .toList());
     List<LocalData.Disk> absent = new ArrayList<>();
@@ -111,7 +132,14 @@ public final class LostDisks {
         (mayReturn(disk) ? absent : givenUp).add(disk);
       }
     }
-    return new Loss(needed, absent, givenUp);
+    return new Loss(
+        needed,
+        absent,
+        givenUp,
+        unused.stream()
+            .filter(disk -> reading.of(disk.volume()).isEmpty())
+            .map(LocalData.Disk::unavailable)
+            .toList());
   }
 
   /** Not if it was deleted from its storage, or the administrator took that storage out of use. */
@@ -127,22 +155,31 @@ public final class LostDisks {
   /** As {@link #of}, for a node that takes part in the survey. */
   private Loss surveyed(VmId guest) throws IOException, InterruptedException {
     return store.catalogs().localData().equals(LocalData.NONE)
-        ? new Loss(List.of(), List.of(), List.of())
+        ? new Loss(List.of(), List.of(), List.of(), List.of())
         : of(guest);
   }
 
-  /** Refuses a sync of lost disks. Replicas of those that were given up become conflict copies. */
-  public void beforeSync(VmId guest) throws IOException, InterruptedException {
+  /**
+   * Refuses a sync of lost disks. Replicas of those that were given up become conflict copies.
+   *
+   * @param migrating the replica becomes the guest's disks, so no part of it may be outdated
+   * @return the unused disks that the sync has to skip
+   */
+  public List<LocalData.Disk> beforeSync(VmId guest, boolean migrating)
+      throws IOException, InterruptedException {
     Loss loss = surveyed(guest);
     if (!loss.needed().isEmpty()) {
       throw new Refused(advice(loss.needed().getFirst()));
     }
-    if (!loss.absent().isEmpty()) {
+    if (migrating && !loss.absent().isEmpty()) {
       throw new Refused(unusedAdvice(loss.absent().getFirst()));
     }
     if (!loss.givenUp().isEmpty()) {
       keepReplicas(guest, loss.givenUp());
     }
+    return migrating
+        ? List.of()
+        : Stream.concat(loss.absent().stream(), loss.unreadable().stream()).distinct().toList();
   }
 
   /** Refuses to remove a replica of a lost disk. */

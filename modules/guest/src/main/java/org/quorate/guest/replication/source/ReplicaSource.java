@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.guest.GuestLocks;
 import org.quorate.guest.LockWaiters;
@@ -70,6 +71,9 @@ public final class ReplicaSource {
   private ReplicaInventory there = ReplicaInventory.NONE;
   private SyncPoint point = new SyncPoint("0000000000000000", 0);
 
+  /** The copies of absent disks, which the new point takes over unchanged; set by {@link #open}. */
+  private List<ReplicaDisk> kept = List.of();
+
   /** Whether the other node waits for this round. */
   private boolean announced;
 
@@ -110,7 +114,12 @@ public final class ReplicaSource {
     return point;
   }
 
-  /** The disks in the replica. */
+  /** The kept ones come last, because the position of a disk names its export. */
+  private List<ReplicaDisk> listed() {
+    return Stream.concat(copied().stream(), kept.stream()).toList();
+  }
+
+  /** The disks in the replica that this node has read. */
   List<ReplicaDisk> copied() {
     return disks.copies();
   }
@@ -245,18 +254,28 @@ public final class ReplicaSource {
     if (!request.migrating() && !wanted.obstacles().isEmpty()) {
       throw new Refused(wanted.obstacles().getFirst());
     }
-    if (!request.inPlace()) { // else an earlier round has checked, outside the downtime
-      lostDisks.beforeSync(vmid);
-    }
+    // Before a sync in place, an earlier round has checked, outside the downtime.
+    AbsentDisks absent =
+        AbsentDisks.among(
+            wanted,
+            request.inPlace() ? List.of() : lostDisks.beforeSync(vmid, request.migrating()));
+    wanted = absent.others();
     NodeName node = settings.node();
     List<String> volumes = wanted.disks().stream().map(LocalDisks.Disk::volume).toList();
+    // A point that skips a disk may lack writes, so it is never current.
     ReplicaCatalog catalog =
         change(
-            now -> now.identifying(volumes, ReplicaCatalogs::random).without(node).ownedBy(node));
+            now ->
+                (absent.disks().isEmpty() ? now : now.inUse())
+                    .identifying(volumes, ReplicaCatalogs::random)
+                    .without(node)
+                    .ownedBy(node));
     point = SyncPoint.of(RANDOM.nextLong(), System.currentTimeMillis() / 1000);
+    kept = absent.keptCopies(there, catalog, request.target());
+    absent.disks().forEach(disk -> progress.warn("skipping an unused disk: " + disk.problem()));
     disks.open(wanted, there, catalog, point);
     Map<String, Long> bytes = new HashMap<>();
-    copied().forEach(disk -> bytes.put(disk.volume().toString(), disk.bytes()));
+    listed().forEach(disk -> bytes.put(disk.volume().toString(), disk.bytes()));
     // A configured size above the real one must not make the replica look too small.
     wanted
         .disks()
@@ -265,11 +284,11 @@ public final class ReplicaSource {
         change(
             now ->
                 now.sending(request.target(), request.job(), point.id(), point.seconds(), bytes));
-    announce(new SyncRequest(vmid, settings.node(), request.job(), point, copied()));
+    announce(new SyncRequest(vmid, settings.node(), request.job(), point, listed()));
   }
 
   private void announce(SyncRequest arrival) throws IOException, InterruptedException {
-    List<VolumeId> volumes = arrival.disks().stream().map(ReplicaDisk::volume).toList();
+    List<VolumeId> volumes = copied().stream().map(ReplicaDisk::volume).toList();
     tokens.during(
         vmid,
         volumes,
@@ -317,7 +336,7 @@ public final class ReplicaSource {
     if (catalog.point(target, point.id()).isEmpty()) {
       return catalog;
     }
-    ReplicaCatalog complete = catalog.reported(target, Optional.of(point.id()), volumes(copied()));
+    ReplicaCatalog complete = catalog.reported(target, Optional.of(point.id()), volumes(listed()));
     return leaving ? complete.leaving(settings.node(), target) : complete;
   }
 

@@ -38,7 +38,7 @@ import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
-import org.quorate.model.io.ExplainedIoException;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaCatalog;
@@ -220,7 +220,7 @@ public final class Replication {
       progress.line(passed(vmid));
       return Optional.empty();
     }
-    throw new ExplainedIoException(end.reason());
+    throw new ExplainedIOException(end.reason());
   }
 
   /** Whether this node may be writing to the guest's disks. */

@@ -230,9 +230,13 @@ class JobStatusTest {
   void aFailureFromBeforeAReinstallationDoesNotDelayTheJob() throws Exception {
     Section job = jobs.here().getFirst();
     JobState failed = JobState.NEW.begun(1000).failed(Message.verbatim("no such cluster node"));
-    assertThat(new JobStatus(job, failed, Optional.empty(), Optional.empty(), 500).next(1010))
+    assertThat(
+            new JobStatus(job, failed, Optional.empty(), Optional.empty(), Optional.empty(), 500)
+                .next(1010))
         .contains(1300L);
-    assertThat(new JobStatus(job, failed, Optional.empty(), Optional.empty(), 1005).next(1010))
+    assertThat(
+            new JobStatus(job, failed, Optional.empty(), Optional.empty(), Optional.empty(), 1005)
+                .next(1010))
         .contains(1020L);
   }
 

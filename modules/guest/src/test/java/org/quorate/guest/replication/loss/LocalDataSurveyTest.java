@@ -278,7 +278,8 @@ vmstate: tank:100/vm-100-state-suspend.raw""");
     configure("unused0: " + VOLUME);
     var unused = owner.remove(absent);
     assertThat(disks()).doesNotContain(PRESENT);
-    assertThatThrownBy(() -> lostDisks().beforeSync(VM))
+assertThat(lostDisks().beforeSync(VM, false)).hasSize(1);
+    assertThatThrownBy(() -> lostDisks().beforeSync(VM, true))
         .hasMessageContaining("bring its storage back")
         .hasMessageNotContaining("recover");
     assertThatThrownBy(() -> lostDisks().beforeRemoval(VM, NODE2)).hasMessageContaining("--keep");
@@ -286,7 +287,7 @@ vmstate: tank:100/vm-100-state-suspend.raw""");
     assertThat(hasDiverged()).isFalse();
 
     configure("memory: 64");
-    lostDisks().beforeSync(VM);
+    lostDisks().beforeSync(VM, false);
     assertThat(hasDiverged()).isTrue();
   }
 
@@ -300,15 +301,15 @@ vmstate: tank:100/vm-100-state-suspend.raw""");
       Files.writeString(
           owner.root.resolve("storage.cfg"), "\tdisable 1\n", StandardOpenOption.APPEND);
     }
-    lostDisks().beforeSync(VM);
+    lostDisks().beforeSync(VM, false);
     assertThat(hasDiverged()).isTrue();
   }
 
   @Test
   void aReplicaOnARemovedNodeIsNoRemedy() throws Exception {
     var unused = owner.remove(FILE);
-    assertThatThrownBy(() -> lostDisks().beforeSync(VM)).hasMessageContaining("pvesr recover 100");
-    assertThatThrownBy(() -> lostDisks(NODE2).beforeSync(VM))
+    assertThatThrownBy(() -> lostDisks().beforeSync(VM, false)).hasMessageContaining("pvesr recover 100");
+    assertThatThrownBy(() -> lostDisks(NODE2).beforeSync(VM, false))
         .hasMessageContaining("from a backup")
         .hasMessageNotContaining("pvesr recover");
   }

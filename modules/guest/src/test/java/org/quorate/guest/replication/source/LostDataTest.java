@@ -119,6 +119,50 @@ class LostDataTest extends ReplicaScenario {
     holds(file(NODE2, DISK), DATA);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"own-node1", "own-node1/images"})
+  void anAbsentUnusedDiskKeepsItsReplicaWhileTheOthersAreSynced(String absent) throws Exception {
+    set(source, "scsi1", "other:0.004,format=qcow2");
+    fill(file(NODE1, DISK), "-P 3 1M 1M");
+    delete(source, "scsi0");
+    Path away = remove(absent);
+    for (String pattern : List.of("-P 4 0 1M", "-P 5 0 1M")) {
+      survey();
+      fill(dir.resolve("other-node1/images/100/" + DISK), pattern);
+      copy(source, NODE2);
+      holds(dir.resolve("other-node2/images/100/" + DISK), pattern);
+    }
+    holds(file(NODE2, DISK), DATA);
+    var lookup = source.replication().catalogs().lookup();
+    assertThat(
+            source
+                .replication()
+                .recovery()
+                .lostDisks()
+                .absenceWarning(
+                    VM, lookup.disks(source.config(VM).text()), lookup.localData(NODE1)))
+        .isPresent();
+    assertThat(lookup.of(VM, NODE1).orElseThrow().on(NODE2))
+        .get()
+        .matches(replica -> replica.canStart() && !replica.current());
+
+    Files.move(away, dir.resolve(absent));
+    copy(source, NODE2);
+    assertThat(files(NODE2)).containsExactly(DISK);
+    holds(file(NODE2, DISK), DATA, "-P 3 1M 1M");
+  }
+
+  @Test
+  void anAbsentUnusedDiskWithoutAReplicaIsSkipped() throws Exception {
+    set(source, "scsi1", "other:0.004,format=qcow2");
+    delete(source, "scsi1");
+    Path config = dir.resolve("pve/node1.cfg");
+    Files.writeString(config, Files.readString(config) + "\tis_mountpoint 1\n");
+    fill(file(NODE1, DISK), "-P 2 0 1M");
+    copy(source, NODE2);
+    holds(file(NODE2, DISK), "-P 2 0 1M");
+  }
+
   @Test
   void aReinstalledSourceWithItsDataDiskGoesOn() throws Exception {
     var unused = remove("run1/quorate/installation");
