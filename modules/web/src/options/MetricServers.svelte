@@ -82,7 +82,7 @@
   const columns: Column<Server>[] = [
     { id: 'id', label: t('Name'), text: each => each.id },
     { id: 'type', label: t('Type'), text: each => TYPES[each.type] ?? each.type },
-    { id: 'server', label: t('Server'), text: each => each.server },
+    { id: 'server', label: t('Server'), text: each => each.server ?? '' },
     { id: 'port', label: t('Port'), text: each => String(each.port ?? '') },
     { id: 'enabled', label: t('Enabled'), text: each => (each.disable ? t('no') : t('yes')) },
   ];

@@ -11,7 +11,7 @@
   import { n, t } from '../../ui/words';
   import { named, REFRESH_SECONDS } from '../access';
   import { mayPermit } from '../rights';
-  import { changePool, distinct, idOf, mayAllocate, nameOf, pathOfMember, type Member } from './pools';
+  import { changePool, distinct, idOf, mayAllocate, membersOf, nameOf, pathOfMember, type Member } from './pools';
 
   const { poolid, resources, close }: { poolid: string; resources: Answer<Resource[]>; close: () => void } = $props();
 
@@ -21,7 +21,7 @@
   let vms = $state<string[]>([]);
   let storages = $state<string[]>([]);
 
-  const members = $derived(new Set(found.data?.[0].members?.map(pathOfMember)));
+  const members = $derived(new Set(membersOf(found.data?.[0]).map(pathOfMember)));
   const mayAdd = (member: Member) => !members.has(pathOfMember(member)) && mayPermit(pathOfMember(member));
   const guests = $derived(guestsIn(resources.data).filter(guest => mayAdd(guest) && (!guest.pool || mayAllocate(guest.pool))));
   const matching = $derived(new Set(find(guests, wanted)));

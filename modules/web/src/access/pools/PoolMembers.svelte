@@ -13,7 +13,7 @@
   import { mayPermit } from '../rights';
   import AddMembers from './AddMembers.svelte';
   import MoveMember from './MoveMember.svelte';
-  import { changePool, distinct, idOf, mayAllocate, nameOf, pathOfMember, type Member } from './pools';
+  import { changePool, distinct, idOf, mayAllocate, membersOf, nameOf, pathOfMember, type Member } from './pools';
 
   const { poolid, resources }: { poolid: string; resources: Answer<Resource[]> } = $props();
 
@@ -51,7 +51,7 @@
   name="pool-members"
   title={t('Members of the pool {pool}', { pool: poolid })}
   of={found}
-  rows={distinct(pool?.members ?? [])}
+  rows={distinct(membersOf(pool))}
   key={pathOfMember}
   {columns}
   cells={{ name }}

@@ -1,9 +1,12 @@
 // Pools of guests and storages.
+import type { ResourcePool } from '../../api/answers';
 import { call, mayOn } from '../../api/session.svelte';
 import type { Guest, StorageRow } from '../../guests/guests';
 import { saved } from '../access';
 
 export type Member = Guest | StorageRow;
+
+export const membersOf = (pool?: ResourcePool) => (pool?.members ?? []).filter(row => row.type !== 'node' && row.type !== 'pool');
 
 export const poolAddress = (poolid: string) => `#/access/pools/${encodeURIComponent(poolid)}`;
 
