@@ -4,6 +4,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import ts from 'typescript';
+import { isGenerated, parsed } from './answerShapes';
 
 interface Asked {
   where: string;
@@ -67,4 +68,57 @@ test('every call is one that the API has, with names that it knows', () => {
     return meant.length && !unknown.length ? [] : [`${where}: ${verb} ${path} ${unknown.join()}`];
   });
   assert.deepEqual(wrong, []);
+});
+
+/** The type of each GET that declares one, by path; `unknown` is another program's JSON. */
+const DECLARED = new Map([...readFileSync('src/api/answers.ts', 'utf8').matchAll(/^ {2}'GET (\S+)': (.*)/gm)].map(([, path, type]) => [path, type]));
+
+/** The calls that have a type argument, in scripts and in markup. A constant that holds a path is written out. */
+function typedCalls(sources: [string, string][]) {
+  const constantsIn = (text: string) => [...text.matchAll(/const (\w+) = (?:\$derived\()?(['`][/$].*?['`])\)?;/g)].map(([, name, value]): [string, string] => [name, value]);
+  const shared = sources.flatMap(([, text]) => constantsIn(text)).filter(([name]) => /^[A-Z_]+$/.test(name));
+  const firstCall = (node: ts.Node): ts.CallExpression | undefined => (ts.isCallExpression(node) && ts.isIdentifier(node.expression) ? node : node.forEachChild(firstCall));
+  return sources.flatMap(([where, text]) => {
+    const constants = new Map([...shared, ...constantsIn(text)]);
+    return [...text.matchAll(/(?<!function )\b(live|liveEach|call|request)</g)].map(({ 1: callee, index }) => {
+      const { typeArguments, arguments: [first, second] } = firstCall(parsed(text.slice(index)))!;
+      const path = callee.startsWith('live') ? first.getText() : first.getText() === "'GET'" ? second.getText() : '';
+      const whole = path.replace(/\$\{(\w+)\}|(?<=^| )\w+(?=$| :)/g, (found, inside?: string) => (inside ? constants.get(inside)?.slice(1, -1) : constants.get(found)) ?? found);
+      return { where, type: typeArguments![0], reads: pathsIn(parsed(whole)).map(each => each.split('?')[0]) };
+    });
+  });
+}
+
+/** The GET methods that a path may lead to. As in the API, a fixed part wins over a variable. */
+function readsAt(path: string): string[] {
+  const distance = (method: string) => path.split('/').reverse().filter((part, index) => (part === '*') !== method.split('/').at(-1 - index)?.startsWith('{')).length;
+  const fitting = TABLE.filter(method => method.verb === 'GET' && leads(path, method.path)).map(method => method.path);
+  return fitting.filter(method => distance(method) === Math.min(...fitting.map(distance)));
+}
+
+test('every GET of the console has a declared answer type', () => {
+  const paths = new Set([...asked.filter(({ verb }) => verb === 'GET').map(({ path }) => path), ...typedCalls(SOURCES).flatMap(({ reads }) => reads)]);
+  assert.ok(paths.size > 60, `${paths.size} paths`);
+  // A path with an open part fits unrelated methods too. One must be declared, and for both types of guest.
+  const twin = (method: string) => method.replace(/\b(?:qemu|lxc)\b/, type => (type === 'lxc' ? 'qemu' : 'lxc'));
+  const undeclared = [...paths].filter(path => path !== '/').flatMap(path => {
+    const methods = readsAt(path);
+    return methods.some(method => DECLARED.has(method)) ? methods.filter(method => !DECLARED.has(method) && methods.includes(twin(method)) && DECLARED.has(twin(method))) : [path];
+  });
+  assert.deepEqual(undeclared, []);
+});
+
+const isForeign = (methods: string[]) => methods.some(method => DECLARED.get(method)?.includes('unknown'));
+
+const handwritten = (sources: [string, string][]) =>
+  typedCalls(sources)
+    .filter(({ where, type, reads }) => !isGenerated(new Map(sources), where, type) && !isForeign(reads.flatMap(readsAt)))
+    .map(({ where, type }) => `${where}: ${type.getText()}`);
+
+test('no call has a handwritten answer type', () => assert.deepEqual(handwritten(SOURCES), []));
+
+test('a handwritten type is found behind an import or an alias', () => {
+  const types = "import type { AclRow } from './api/answers'; export type Good = Pick<AclRow, 'path'>; interface Own { a: 1 } export type Bad = Own[];";
+  const page = "<script>import type { Good, Bad } from './types'; live<Good[]>(f); live<Bad>(f);</script>{call<{ a: 1 }>('POST', p)}";
+  assert.deepEqual(handwritten([['types.ts', types], ['A.svelte', page]]), ['A.svelte: Bad', 'A.svelte: { a: 1 }']);
 });

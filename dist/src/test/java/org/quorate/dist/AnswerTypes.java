@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorate.api.Method;
 import org.quorate.api.schema.OpenApi;
 import tools.jackson.databind.JsonNode;
@@ -36,6 +37,23 @@ final class AnswerTypes {
       }
     }
     return out.append("};\n").toString();
+  }
+
+  /** The places in the OpenAPI document whose schema allows any value. */
+  static List<String> untyped(List<Method> methods) {
+    return emptySchemas("", JsonMapper.shared().valueToTree(OpenApi.of(methods, "1")))
+        .filter(place -> !place.endsWith(" properties") && !place.contains(" CodedMessage "))
+        .toList();
+  }
+
+  private static Stream<String> emptySchemas(String place, JsonNode json) {
+    if (json.isArray()) {
+      return json.valueStream().flatMap(one -> emptySchemas(place, one));
+    }
+    return json.isObject() && json.isEmpty()
+        ? Stream.of(place.strip())
+        : json.propertyStream()
+            .flatMap(one -> emptySchemas(place + " " + one.getKey(), one.getValue()));
   }
 
   private static String type(JsonNode schema, String indent) {

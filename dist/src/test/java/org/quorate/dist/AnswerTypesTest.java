@@ -84,16 +84,28 @@ class AnswerTypesTest {
     assertThatThrownBy(() -> types(Clash.class)).hasMessageContaining("name the same schema");
   }
 
+  record Loose(List<Map<String, Object>> rows) {}
+
+  @Test
+  void anObjectInsideATypeIsFound() {
+    assertThat(AnswerTypes.untyped(methods(Row.class))).isEmpty();
+    assertThat(AnswerTypes.untyped(methods(Loose.class)))
+        .containsExactly("components schemas Loose properties rows items additionalProperties");
+  }
+
   private static String types(Class<?> row) {
-    return AnswerTypes.of(
-        List.of(
-            new Method(
-                Verb.GET,
-                "/rows",
-                "Rows.",
-                Parameters.none(),
-                Permission.anyUser(),
-                Answering.withRowsOf(row, _ -> List.of()))));
+    return AnswerTypes.of(methods(row));
+  }
+
+  private static List<Method> methods(Class<?> row) {
+    return List.of(
+        new Method(
+            Verb.GET,
+            "/rows",
+            "Rows.",
+            Parameters.none(),
+            Permission.anyUser(),
+            Answering.withRowsOf(row, _ -> List.of())));
   }
 
   @Test

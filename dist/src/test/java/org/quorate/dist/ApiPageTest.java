@@ -58,6 +58,12 @@ class ApiPageTest {
     assertThat(current).as("%s was outdated and has been regenerated", file).isTrue();
   }
 
+  /** Options are {@code OptionValue}s, and another program's JSON is a {@code JsonNode}. */
+  @Test
+  void noDeclaredAnswerContainsObject() {
+    assertThat(AnswerTypes.untyped(methods)).isEmpty();
+  }
+
   private static Set<String> lines(String page) {
     return page.lines().collect(Collectors.toSet());
   }

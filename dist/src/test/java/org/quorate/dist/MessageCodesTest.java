@@ -2,9 +2,15 @@ package org.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.tree.BinaryTree;
+import com.sun.source.tree.ConditionalExpressionTree;
 import com.sun.source.tree.ExpressionTree;
+import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.ParenthesizedTree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import java.io.IOException;
@@ -20,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.lang.model.element.Modifier;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
@@ -31,6 +38,11 @@ import tools.jackson.databind.json.JsonMapper;
 class MessageCodesTest {
   private static final Path FRENCH = Documents.ROOT.resolve("modules/web/src/ui/messages-fr");
   private static final Pattern FIELD = Pattern.compile("\\{(\\w+)(?:\\|[^|{}]*\\|[^|{}]*)?}");
+
+  /** Not a unit, a path, an option or an identifier. */
+  private static final Pattern WORD =
+      Pattern.compile("(?<![^\\s(])[A-Za-z][a-z]{2,}[.,:;)]?(?!\\S)");
+
   private static final Pattern CODE = Pattern.compile("[a-z0-9-]+(\\.[a-z0-9-]+)+");
 
   @Test
@@ -40,7 +52,7 @@ class MessageCodesTest {
         Documents.SOURCES.files().entrySet().stream()
             .filter(file -> file.getKey().toString().contains("/src/main/"))
             .map(Map.Entry::getValue)
-            .filter(source -> source.contains("Message.of("))
+            .filter(source -> source.contains("Message."))
             .toList());
     try (DirectoryStream<Path> files = Files.newDirectoryStream(FRENCH, "*.json")) {
       for (Path file : files) {
@@ -50,6 +62,7 @@ class MessageCodesTest {
       }
     }
     assertThat(catalogue.translated).contains("parameter.verification-failed");
+    catalogue.requireTranslations();
     assertThat(catalogue.flaws).isEmpty();
   }
 
@@ -59,17 +72,20 @@ class MessageCodesTest {
     catalogue.read(
         List.of(
             """
-            class A { Object[] all = {
+            class A { static final String WHY = "unknown"; Object[] all = {
               Message.of("a.right", "{n} " + "{n|guest|guests}", max(1, 2)),
               Message.of("a.right", "other"),
               Message.of("a.computed", "x" + y),
               Message.of("a.count", "{x} {y}", Message.of("Code", "")),
               Message.of("a.brace", "{x|s}"),
+              Message.verbatim(ok ? WHY : "%s is down".formatted(node)),
+              Message.verbatim(row.get("last error") + ": " + n + " MiB"),
             }; }
             """));
     catalogue.translate("a.gone", "");
     catalogue.translate("a.right", "{m}");
     catalogue.translate("a.right", "{n}");
+    catalogue.requireTranslations();
     assertThat(catalogue.flaws)
         .containsExactly(
             "a.right: two templates",
@@ -77,15 +93,23 @@ class MessageCodesTest {
             "a.count: wrong number of arguments",
             "Code: malformed code",
             "a.brace: malformed field",
+            "unknown: English without a code",
+            "%s is down: English without a code",
             "a.gone: translation without a message",
             "a.right: unknown argument in the translation",
-            "a.right: two translations");
+            "a.right: two translations",
+            "Code: no translation",
+            "a.brace: no translation",
+            "a.count: no translation");
   }
 
   private static final class Catalogue extends TreeScanner<@Nullable Void, @Nullable Void> {
     private final Map<String, String> templates = new HashMap<>();
     private final Set<String> translated = new HashSet<>();
     private final List<String> flaws = new ArrayList<>();
+
+    /** The static fields of the file that is being read. */
+    private final Map<String, ExpressionTree> constants = new HashMap<>();
 
     /** Only parses. The parser joins concatenated literals. */
     void read(List<String> sources) throws IOException {
@@ -97,7 +121,18 @@ class MessageCodesTest {
           (JavacTask)
               ToolProvider.getSystemJavaCompiler()
                   .getTask(null, null, null, List.of("-proc:none"), null, files);
-      scan(task.parse(), null);
+      for (var file : task.parse()) {
+        constants.clear();
+        scan(file, null);
+      }
+    }
+
+    @Override
+    public @Nullable Void visitVariable(VariableTree field, @Nullable Void unused) {
+      if (field.getModifiers().getFlags().contains(Modifier.STATIC)) {
+        constants.put(field.getName().toString(), field.getInitializer());
+      }
+      return super.visitVariable(field, null);
     }
 
     @Override
@@ -105,7 +140,44 @@ class MessageCodesTest {
       if (call.getMethodSelect().toString().matches("(org\\.quorate\\.model\\.)?Message\\.of")) {
         add(call.getArguments());
       }
+      if (call.getMethodSelect().toString().endsWith("Message.verbatim")) {
+        refuseWords(call.getArguments().getFirst());
+      }
       return super.visitMethodInvocation(call, null);
+    }
+
+    /** Follows the literals that become part of the text, and not those that are keys. */
+    private void refuseWords(@Nullable ExpressionTree text) {
+      switch (text) {
+        case LiteralTree literal when literal.getValue() instanceof String words ->
+            require(!WORD.matcher(words).find(), words, "English without a code");
+        case IdentifierTree name -> refuseWords(constants.get(name.toString()));
+        case ParenthesizedTree inner -> refuseWords(inner.getExpression());
+        case BinaryTree sum -> {
+          refuseWords(sum.getLeftOperand());
+          refuseWords(sum.getRightOperand());
+        }
+        case ConditionalExpressionTree choice -> {
+          refuseWords(choice.getTrueExpression());
+          refuseWords(choice.getFalseExpression());
+        }
+        case MethodInvocationTree call
+            when call.getMethodSelect() instanceof MemberSelectTree method
+                && method
+                    .getIdentifier()
+                    .toString()
+                    .matches("format(ted)?|orElse|requireNonNullElse") -> {
+          refuseWords(method.getExpression());
+          call.getArguments().forEach(this::refuseWords);
+        }
+        case null, default -> {}
+      }
+    }
+
+    void requireTranslations() {
+      templates.keySet().stream()
+          .sorted()
+          .forEach(code -> require(translated.contains(code), code, "no translation"));
     }
 
     private void add(List<? extends ExpressionTree> arguments) {
