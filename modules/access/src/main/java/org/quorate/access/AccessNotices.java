@@ -11,6 +11,7 @@ import org.quorate.access.store.SecretFile;
 import org.quorate.access.tfa.FactorNotices;
 import org.quorate.access.users.UserFile;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.tree.Tree;
@@ -36,8 +37,14 @@ public final class AccessNotices {
           try {
             tree.read(path).map(reader).ifPresent(notices::addAll);
           } catch (IOException | InvalidInput unreadable) {
-            String reason = "cannot read the file, so logins that depend on it are refused: ";
-            notices.add(new FileNotice(path, 0, reason + ErrorText.describe(unreadable)));
+            notices.add(
+                new FileNotice(
+                    path,
+                    0,
+                    Message.of(
+                        "access.file-unreadable",
+                        "cannot read the file, so logins that depend on it are refused: {cause}",
+                        ErrorText.message(unreadable))));
           }
         });
     return notices;

@@ -27,6 +27,7 @@ import org.quorate.model.UserId;
 import org.quorate.model.config.PropertyString;
 import org.quorate.model.config.Section;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 
 /** Reads the users and groups of a realm's directory. */
 public final class DirectoryReader {
@@ -78,7 +79,10 @@ public final class DirectoryReader {
 
   private <T> T ask(Question<T> question) throws IOException {
     DirectoryServer server = DirectoryServer.of(realm);
-    IOException last = new IOException("realm '" + realm.id() + "' has no server configured");
+    IOException last =
+        new ExplainedIOException(
+            Message.of(
+                "access.ldap-no-server", "realm '{realm}' has no server configured", realm.id()));
     for (String address : server.addresses()) {
       try (DirectoryConnection connection = new DirectoryConnection(server, address)) {
         String searcher = realm.get("bind_dn").orElse("");
@@ -87,9 +91,19 @@ public final class DirectoryReader {
         }
         return question.ask(connection);
       } catch (AuthenticationException refused) {
-        throw new IOException(address + " rejected bind_dn or its password", refused);
+        throw new ExplainedIOException(
+            Message.of(
+                "access.ldap-bind-rejected", "{address} rejected bind_dn or its password", address),
+            refused);
       } catch (NamingException | IOException failed) {
-        last = new IOException("LDAP request to " + address + " failed: " + failed, failed);
+        last =
+            new ExplainedIOException(
+                Message.of(
+                    "access.ldap-failed",
+                    "LDAP request to {address} failed: {cause}",
+                    address,
+                    failed),
+                failed);
       }
     }
     throw last;

@@ -55,12 +55,16 @@ public final class SyncJobs {
         .notices(path, jobs, TYPE);
   }
 
-  private static Optional<String> scheduleProblem(String schedule) {
+  private static Optional<Message> scheduleProblem(String schedule) {
     try {
       var valid = CalendarEvent.parse(schedule);
       return Optional.empty();
     } catch (InvalidInput invalid) {
-      return Optional.of("is invalid, so the job never runs: " + ErrorText.describe(invalid));
+      return Optional.of(
+          Message.of(
+              "access.sync-schedule",
+              "is invalid, so the job never runs: {cause}",
+              ErrorText.message(invalid)));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.access.store.AccessStore;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.LineNotice;
 import org.quorate.model.config.Section;
@@ -86,7 +87,11 @@ public final class RealmFile {
         notices.addAll(RealmOptions.known(realm.type()).discreetNotices(PATH, realm));
       } else {
         notices.add(
-            realm.notice(PATH, "nobody can log in to this realm: use the type ldap, ad or openid"));
+            realm.notice(
+                PATH,
+                Message.of(
+                    "access.realm-type-unknown",
+                    "nobody can log in to this realm: use the type ldap, ad or openid")));
       }
     }
     if (hasStrayTfaLine(text, config)) {
@@ -94,7 +99,9 @@ public final class RealmFile {
           new FileNotice(
               PATH,
               0,
-              "a 'tfa' option is outside any realm's section, so all realms require a second factor"));
+              Message.of(
+                  "access.stray-tfa-option",
+                  "a 'tfa' option is outside any realm's section, so all realms require a second factor")));
     }
     return notices;
   }

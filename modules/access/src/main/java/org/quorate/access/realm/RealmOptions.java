@@ -154,13 +154,19 @@ public final class RealmOptions {
                 .toList());
     return known
         .withoutEffect(
-            "sslversion", "the highest common TLS version is used, at least 1.2", "tlsv1_2")
+            "sslversion",
+            Message.of(
+                "access.tls-version", "the highest common TLS version is used, at least 1.2"),
+            "tlsv1_2")
         .checked(TFA, tfa -> tfaProblem(type, tfa));
   }
 
-  private static Optional<String> tfaProblem(String type, String tfa) {
+  private static Optional<Message> tfaProblem(String type, String tfa) {
     if (type.equals("openid")) {
-      return Optional.of("prevents all logins: require the second factor at the OpenID provider");
+      return Optional.of(
+          Message.of(
+              "access.openid-tfa",
+              "prevents all logins: require the second factor at the OpenID provider"));
     }
     String plain =
         Stream.of(tfa.split(",", -1))
@@ -169,7 +175,8 @@ public final class RealmOptions {
     return SUPPORTED_TFA.matcher(plain).matches()
         ? Optional.empty()
         : Optional.of(
-            "requires a second factor, but its type, digits and step have no effect: any TOTP,"
-                + " WebAuthn or recovery key of the user counts");
+            Message.of(
+                "access.tfa-details-ignored",
+                "requires a second factor, but its type, digits and step have no effect: any TOTP, WebAuthn or recovery key of the user counts"));
   }
 }

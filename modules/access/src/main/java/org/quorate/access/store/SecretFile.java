@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.config.FileNotice;
 
@@ -88,9 +89,19 @@ public enum SecretFile {
         continue;
       } else if (parts.length < 2 || !parts[0].matches("\\S+") || !isValue(parts[1])) {
         notices.add(
-            new FileNotice(path, i + 1, "skipped: the line is corrupt or has an unknown format"));
+            new FileNotice(
+                path,
+                i + 1,
+                Message.of(
+                    "access.secret-line-corrupt",
+                    "skipped: the line is corrupt or has an unknown format")));
       } else if (!names.add(parts[0])) {
-        notices.add(new FileNotice(path, i + 1, "skipped: an earlier line has the same name"));
+        notices.add(
+            new FileNotice(
+                path,
+                i + 1,
+                Message.of(
+                    "access.secret-line-repeated", "skipped: an earlier line has the same name")));
       }
     }
     return notices;

@@ -2,6 +2,7 @@ package org.quorate.access.tfa;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileNotice;
 
@@ -17,19 +18,29 @@ public final class FactorNotices {
     if (path.equals(ProxmoxFactors.PATH)) {
       return ProxmoxFactors.read(text).isPresent()
           ? List.of()
-          : damaged(path, "only users who enrolled their second factors in Quorate can log in");
+          : damaged(
+              path,
+              Message.of(
+                  "access.only-enrolled-logins",
+                  "only users who enrolled their second factors in Quorate can log in"));
     }
     try {
       var unused = FactorText.read(Optional.of(text));
       return List.of();
     } catch (Refused damaged) {
-      return damaged(path, "nobody can log in with a password");
+      return damaged(
+          path, Message.of("access.no-password-logins", "nobody can log in with a password"));
     }
   }
 
-  private static List<FileNotice> damaged(String path, String consequence) {
+  private static List<FileNotice> damaged(String path, Message consequence) {
     return List.of(
         new FileNotice(
-            path, 0, "the file is corrupt, so " + consequence + ": restore or remove it"));
+            path,
+            0,
+            Message.of(
+                "access.file-corrupt",
+                "the file is corrupt, so {consequence}: restore or remove it",
+                consequence)));
   }
 }

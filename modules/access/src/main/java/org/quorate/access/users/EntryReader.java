@@ -22,9 +22,9 @@ final class EntryReader {
   private static final int TIME_DIGITS = 12;
 
   private final String[] fields;
-  private final Consumer<String> notices;
+  private final Consumer<Message> notices;
 
-  private EntryReader(String line, Consumer<String> notices) {
+  private EntryReader(String line, Consumer<Message> notices) {
     fields = line.split(":", -1);
     this.notices = notices;
   }
@@ -35,7 +35,7 @@ final class EntryReader {
    * @param notices receives the list items that were skipped
    * @throws InvalidInput when the line is invalid
    */
-  static @Nullable UserEntry read(String line, Consumer<String> notices) {
+  static @Nullable UserEntry read(String line, Consumer<Message> notices) {
     EntryReader in = new EntryReader(line, notices);
     return switch (in.fields[0].strip()) {
       case "user" -> in.user();
@@ -147,7 +147,7 @@ final class EntryReader {
       try {
         members.add(UserId.parse(item).toString());
       } catch (InvalidInput refused) {
-        notices.accept(ErrorText.describe(refused));
+        notices.accept(ErrorText.message(refused));
       }
     }
     return members;
@@ -157,7 +157,11 @@ final class EntryReader {
     Set<String> privileges = list(index);
     for (String item : privileges) {
       if (!Roles.PRIVILEGES.contains(item)) {
-        notices.accept("privilege '" + Quoted.of(item) + "' does not exist");
+        notices.accept(
+            Message.of(
+                "access.unknown-privilege",
+                "privilege '{privilege}' does not exist",
+                Quoted.of(item)));
       }
     }
     return privileges;

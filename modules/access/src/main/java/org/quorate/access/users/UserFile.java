@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.ObjectKind;
 import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
@@ -89,13 +90,21 @@ public final class UserFile {
           if (entry == null) {
             notices.add(
                 new LineNotice(
-                    number, "unknown entry type '" + Quoted.of(line.split(":", 2)[0]) + "'"));
+                    number,
+                    Message.of(
+                        "access.entry-type",
+                        "unknown entry type '{type}'",
+                        Quoted.of(line.split(":", 2)[0]))));
           } else if (!seen.add(entry.key())) {
             notices.add(
-                new LineNotice(number, "duplicate entry: only the last one in the file is used"));
+                new LineNotice(
+                    number,
+                    Message.of(
+                        "access.entry-repeated",
+                        "duplicate entry: only the last one in the file is used")));
           }
         } catch (InvalidInput refused) {
-          notices.add(new LineNotice(number, ErrorText.describe(refused)));
+          notices.add(new LineNotice(number, ErrorText.message(refused)));
         }
       }
       lines.add(new Line(line, entry, entry != null ? entry.key() : EntryReader.accountKey(line)));

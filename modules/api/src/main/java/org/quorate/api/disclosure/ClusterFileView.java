@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.quorate.api.Call;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.OptionLine;
 import org.quorate.model.config.Section;
@@ -103,8 +104,9 @@ public final class ClusterFileView {
         new FileNotice(
             notice.file(),
             notice.line(),
-            "this line was skipped, or a value was assumed for it; run 'pvesh get"
-                + " /cluster/quorate/notices' as root for the reason"));
+            Message.of(
+                "file.notice-hidden",
+                "this line was skipped, or a value was assumed for it; run 'pvesh get /cluster/quorate/notices' as root for the reason")));
   }
 
   /** Whether the caller may see that a storage exists, and its definition. */

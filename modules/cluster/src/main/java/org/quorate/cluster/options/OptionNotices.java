@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.OptionLines;
@@ -30,23 +31,49 @@ public final class OptionNotices {
           .properties("next-id", "lower", "upper")
           .properties("replication", "type", "network")
           .properties("webauthn", "id", "rp", "origin", "allow-subdomains")
-          .withoutEffect("consent-text", "the web console shows no text before the login")
-          .withoutEffect("console", "the web console has its own viewers", "html5", "xtermjs")
+          .withoutEffect(
+              "consent-text",
+              Message.of(
+                  "option-notice.consent-text", "the web console shows no text before the login"))
+          .withoutEffect(
+              "console",
+              Message.of("option-notice.console", "the web console has its own viewers"),
+              "html5",
+              "xtermjs")
           .withoutEffect(
               "fencing",
-              "the devices in ha/fence.cfg are used, and else the watchdog",
+              Message.of(
+                  "option-notice.fencing",
+                  "the devices in ha/fence.cfg are used, and else the watchdog"),
               "watchdog",
               "both")
-          .withoutEffect("keyboard", "set 'keyboard' in the VMs that need it", "en-us")
-          .withoutEffect("language", "the web console uses the browser's language", "en")
-          .withoutEffect("mac_prefix", "new MAC addresses begin with BC:24:11", "BC:24:11")
-          .withoutEffect("migration_unsecure", "use 'migration: type=insecure'", "0")
-          .withoutEffect("notify", "use the matchers of notifications.cfg")
+          .withoutEffect(
+              "keyboard",
+              Message.of("option-notice.keyboard", "set 'keyboard' in the VMs that need it"),
+              "en-us")
+          .withoutEffect(
+              "language",
+              Message.of("option-notice.language", "the web console uses the browser's language"),
+              "en")
+          .withoutEffect(
+              "mac_prefix",
+              Message.of("option-notice.mac-prefix", "new MAC addresses begin with BC:24:11"),
+              "BC:24:11")
+          .withoutEffect(
+              "migration_unsecure",
+              Message.of("option-notice.migration-unsecure", "use 'migration: type=insecure'"),
+              "0")
+          .withoutEffect(
+              "notify", Message.of("option-notice.notify", "use the matchers of notifications.cfg"))
           .withoutEffect(
               "registered-tags user-tag-access",
-              "whoever may change a guest's options can set any tag")
-          .withoutEffect("tag-style", "the web console has one style for tags")
-          .withoutEffect("u2f", "use WebAuthn");
+              Message.of(
+                  "option-notice.tag-access",
+                  "whoever may change a guest's options can set any tag"))
+          .withoutEffect(
+              "tag-style",
+              Message.of("option-notice.tag-style", "the web console has one style for tags"))
+          .withoutEffect("u2f", Message.of("option-notice.u2f", "use WebAuthn"));
 
   public static final KnownOptions NODE =
       KnownOptions.of("description location")
@@ -54,15 +81,19 @@ public final class OptionNotices {
           .properties("wakeonlan", "mac", "bind-interface", "broadcast-address")
           .withoutEffect(
               "acme acmedomain0 acmedomain1 acmedomain2 acmedomain3 acmedomain4 acmedomain5",
-              "Quorate has no ACME client, so the certificate is not renewed");
+              Message.of(
+                  "option-notice.acme",
+                  "Quorate has no ACME client, so the certificate is not renewed"));
 
   private OptionNotices() {}
 
-  private static Optional<String> shutdownPolicy(String value) {
+  private static Optional<Message> shutdownPolicy(String value) {
     return value.matches("(shutdown_policy\\s*=\\s*)?(conditional|failover|freeze|migrate),?")
         ? Optional.empty()
         : Optional.of(
-            "has an invalid value: use shutdown_policy=conditional, failover, freeze or migrate");
+            Message.of(
+                "option-notice.shutdown-policy",
+                "has an invalid value: use shutdown_policy=conditional, failover, freeze or migrate"));
   }
 
   /** The notices about the text of datacenter.cfg. */

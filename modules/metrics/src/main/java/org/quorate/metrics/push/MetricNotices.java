@@ -3,6 +3,7 @@ package org.quorate.metrics.push;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.KnownOptions;
 import org.quorate.model.config.SectionConfig;
@@ -18,7 +19,11 @@ public final class MetricNotices {
               .numbers("mtu timeout max-body-size")
               .flags("verify-certificate")
               .choice("influxdbproto", "udp", "http", "https")
-              .withoutEffect("token", "set the token with 'pvesh set /cluster/metrics/server/ID'"),
+              .withoutEffect(
+                  "token",
+                  Message.of(
+                      "option-notice.metric-token",
+                      "set the token with 'pvesh set /cluster/metrics/server/ID'")),
           OpenTelemetryServer.TYPE,
           common("otel-path otel-headers otel-resource-attributes")
               .numbers("otel-timeout otel-max-body-size")

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -18,9 +19,9 @@ public final class KnownOptions {
   private static final KnownOptions NONE = new KnownOptions(Map.of());
 
   /** For each key, the function from a value to what is wrong with it. */
-  private final Map<String, Function<String, Optional<String>>> checks;
+  private final Map<String, Function<String, Optional<Message>>> checks;
 
-  private KnownOptions(Map<String, Function<String, Optional<String>>> checks) {
+  private KnownOptions(Map<String, Function<String, Optional<Message>>> checks) {
     this.checks = checks;
   }
 
@@ -38,8 +39,8 @@ public final class KnownOptions {
    *
    * @param check from a value to what is wrong with it, as the predicate of "option 'KEY' …"
    */
-  public KnownOptions checked(String keys, Function<String, Optional<String>> check) {
-    Map<String, Function<String, Optional<String>>> more = new HashMap<>(checks);
+  public KnownOptions checked(String keys, Function<String, Optional<Message>> check) {
+    Map<String, Function<String, Optional<Message>>> more = new HashMap<>(checks);
     for (String key : keys.strip().split("\\s+", -1)) {
       more.put(key, check);
     }
@@ -49,19 +50,28 @@ public final class KnownOptions {
   /** Adds boolean options. */
   public KnownOptions flags(String keys) {
     return checked(
-        keys, value -> unless(Flag.parse(value).isPresent(), "has an invalid value: use 1 or 0"));
+        keys,
+        value ->
+            unless(
+                Flag.parse(value).isPresent(),
+                Message.of("option-notice.flag", "has an invalid value: use 1 or 0")));
   }
 
   /** Adds options whose value is a whole number. */
   public KnownOptions numbers(String keys) {
     return checked(
         keys,
-        value -> unless(value.matches("[0-9]{1,9}"), "has an invalid value: use a whole number"));
+        value ->
+            unless(
+                value.matches("[0-9]{1,9}"),
+                Message.of("option-notice.number", "has an invalid value: use a whole number")));
   }
 
   /** Adds an option whose value is one of these words. */
   public KnownOptions choice(String key, String... words) {
-    String problem = "has an invalid value: use one of " + String.join(", ", words);
+    Message problem =
+        Message.of(
+            "option-notice.choice", "has an invalid value: use one of {values}", List.of(words));
     return checked(key, value -> unless(List.of(words).contains(value), problem));
   }
 
@@ -71,7 +81,7 @@ public final class KnownOptions {
    * @param properties those with an effect; the first may be given without its key
    */
   public KnownOptions properties(String key, String... properties) {
-    String used = String.join(", ", properties);
+    List<String> used = List.of(properties);
     return checked(
         key,
         value -> {
@@ -79,9 +89,16 @@ public final class KnownOptions {
             return unless(
                 List.of(properties)
                     .containsAll(PropertyString.parse(value, properties[0]).asMap().keySet()),
-                "has a property without effect: Quorate reads only " + used);
+                Message.of(
+                    "option-notice.property-ignored",
+                    "has a property without effect: Quorate reads only {keys}",
+                    used));
           } catch (InvalidInput invalid) {
-            return Optional.of("has an invalid value: use KEY=VALUE,... with the keys " + used);
+            return Optional.of(
+                Message.of(
+                    "option-notice.properties",
+                    "has an invalid value: use KEY=VALUE,... with the keys {keys}",
+                    used));
           }
         });
   }
@@ -92,15 +109,17 @@ public final class KnownOptions {
    * @param reason what Quorate does instead
    * @param harmless the values that ask for what Quorate does anyway; "0" stands for any false one
    */
-  public KnownOptions withoutEffect(String keys, String reason, String... harmless) {
+  public KnownOptions withoutEffect(String keys, Message reason, String... harmless) {
     List<String> values = List.of(harmless);
     return checked(
         keys,
         value ->
-            unless(values.contains(Flag.isOff(value) ? "0" : value), "has no effect: " + reason));
+            unless(
+                values.contains(Flag.isOff(value) ? "0" : value),
+                Message.of("option-notice.no-effect", "has no effect: {reason}", reason)));
   }
 
-  private static Optional<String> unless(boolean fine, String problem) {
+  private static Optional<Message> unless(boolean fine, Message problem) {
     return fine ? Optional.empty() : Optional.of(problem);
   }
 
@@ -109,12 +128,17 @@ public final class KnownOptions {
   }
 
   /** Why this setting does not have its effect; empty if it does. */
-  public Optional<String> problem(String key, String value) {
-    Function<String, Optional<String>> check = checks.get(key);
+  public Optional<Message> problem(String key, String value) {
+    Function<String, Optional<Message>> check = checks.get(key);
     return (check == null
-            ? Optional.of("is unknown and has no effect: correct or remove it")
+            ? Optional.of(
+                Message.of(
+                    "option-notice.unknown", "is unknown and has no effect: correct or remove it"))
             : check.apply(value))
-        .map(problem -> "option '" + Quoted.of(key) + "' " + problem);
+        .map(
+            problem ->
+                Message.of(
+                    "option-notice.option", "option '{key}' {problem}", Quoted.of(key), problem));
   }
 
   /** The notices about a section's options. */
@@ -132,12 +156,21 @@ public final class KnownOptions {
 
   private List<FileNotice> notices(String file, Section section, boolean named) {
     List<FileNotice> notices = new ArrayList<>();
-    String subject = section.type() + " '" + Quoted.of(section.id()) + "': ";
+    Message subject =
+        Message.of(
+            "option-notice.section", "{type} '{id}'", section.type(), Quoted.of(section.id()));
     for (Map.Entry<String, String> option : section.properties().entrySet()) {
       String key = option.getKey();
       problem(key, option.getValue())
-          .map(why -> named || has(key) ? why : "this option is unknown and has no effect")
-          .ifPresent(why -> notices.add(new FileNotice(file, section.line(key), subject + why)));
+          .map(
+              why ->
+                  named || has(key)
+                      ? why
+                      : Message.of(
+                          "option-notice.unknown-unnamed",
+                          "this option is unknown and has no effect"))
+          .ifPresent(
+              why -> notices.add(new FileNotice(file, section.line(key), subject.then(": ", why))));
     }
     return notices;
   }

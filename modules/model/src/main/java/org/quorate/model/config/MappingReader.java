@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 
@@ -34,7 +35,12 @@ final class MappingReader {
       } else if (!Whitespace.is(line.charAt(0))) {
         open = header(words, number);
       } else if (open == null) {
-        notice(number, "'" + Quoted.line(words) + "' is outside a mapping");
+        notice(
+            number,
+            Message.of(
+                "option-notice.outside-mapping",
+                "'{line}' is outside a mapping",
+                Quoted.line(words)));
       } else {
         property(open, words, number);
       }
@@ -45,9 +51,19 @@ final class MappingReader {
     String name = Whitespace.strip(words.substring(words.indexOf(':') + 1));
     Open open = new Open(number, new ArrayList<>(), new LinkedHashMap<>());
     if (!name.isEmpty() && mappings.putIfAbsent(name, open) != null) {
-      notice(number, "mapping '" + Quoted.of(name) + "' is defined twice");
+      notice(
+          number,
+          Message.of(
+              "option-notice.mapping-repeated",
+              "mapping '{name}' is defined twice",
+              Quoted.of(name)));
     } else if (!name.matches("[\\w.-]+")) {
-      notice(number, "'" + Quoted.line(words) + "' is not a mapping's name: indent its options");
+      notice(
+          number,
+          Message.of(
+              "option-notice.mapping-name",
+              "'{line}' is not a mapping's name: indent its options",
+              Quoted.line(words)));
     }
     return open;
   }
@@ -64,19 +80,23 @@ final class MappingReader {
       open.maps().add(value);
       MAP.problem(key, value).or(() -> withoutNode(value)).ifPresent(why -> notice(number, why));
     } else if (open.properties().putIfAbsent(key, value) != null) {
-      notice(number, "option '" + Quoted.of(key) + "' is given twice");
+      notice(
+          number,
+          Message.of("option-notice.repeated", "option '{key}' is given twice", Quoted.of(key)));
     } else {
       OPTIONS.problem(key, value).ifPresent(why -> notice(number, why));
     }
   }
 
-  private static Optional<String> withoutNode(String map) {
+  private static Optional<Message> withoutNode(String map) {
     return PropertyString.parse(map, "path").get("node").flatMap(NodeName::of).isPresent()
         ? Optional.empty()
-        : Optional.of("option 'map' has no effect: add node=NAME");
+        : Optional.of(
+            Message.of(
+                "option-notice.map-without-node", "option 'map' has no effect: add node=NAME"));
   }
 
-  private void notice(int number, String reason) {
+  private void notice(int number, Message reason) {
     notices.add(new LineNotice(number, reason));
   }
 
@@ -98,8 +118,11 @@ final class MappingReader {
             all.add(
                 new LineNotice(
                     open.line(),
-                    "mapping '%s' has no effect: %s defines it too. Remove one of the two"
-                        .formatted(Quoted.of(name), defined.get(name))));
+                    Message.of(
+                        "option-notice.mapping-overridden",
+                        "mapping '{name}' has no effect: {file} defines it too. Remove one of the two",
+                        Quoted.of(name),
+                        defined.get(name))));
           }
         });
     return all;

@@ -2,6 +2,7 @@ package org.quorate.storage.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.FileText;
@@ -29,26 +30,41 @@ public final class StorageNotices {
 
   /** Those about one storage that was not skipped. */
   public static List<FileNotice> of(Section section) {
-    List<String> problems = new ArrayList<>();
+    List<Message> problems = new ArrayList<>();
     List<FileNotice> notices = new ArrayList<>();
     if (StorageType.isSupported(section.type())) {
       StorageType type = StorageType.of(section.type());
       notices.addAll(options(type).notices(StorageConfig.PATH, section));
       type.needed().stream()
           .filter(key -> section.get(key).isEmpty())
-          .forEach(key -> problems.add("cannot be used: it has no '" + key + "'"));
+          .forEach(
+              key ->
+                  problems.add(
+                      Message.of(
+                          "option-notice.storage-incomplete",
+                          "cannot be used: it has no '{key}'",
+                          key)));
       if (section.get("content").isEmpty()) {
         problems.add(
-            ("has no 'content', so it offers only %s. Other volumes on it are kept, but are not"
-                    + " listed, created, migrated or removed: name all its content types with"
-                    + " 'pvesm set %s --content'")
-                .formatted(String.join(",", type.defaultContent()), section.id()));
+            Message.of(
+                "option-notice.storage-content",
+                "has no 'content', so it offers only {content}. Other volumes on it are kept, but are not listed, created, migrated or removed: name all its content types with 'pvesm set {id} --content'",
+                String.join(",", type.defaultContent()),
+                section.id()));
       }
     } else if (!section.flag("disable", false)) {
-      problems.add("cannot be used: type '" + Quoted.of(section.type()) + "' is not supported");
+      problems.add(
+          Message.of(
+              "option-notice.storage-type",
+              "cannot be used: type '{type}' is not supported",
+              Quoted.of(section.type())));
     }
-    for (String problem : problems) {
-      notices.add(section.notice(StorageConfig.PATH, "storage '" + section.id() + "' " + problem));
+    for (Message problem : problems) {
+      notices.add(
+          section.notice(
+              StorageConfig.PATH,
+              Message.of(
+                  "option-notice.storage", "storage '{id}' {problem}", section.id(), problem)));
     }
     return notices;
   }
@@ -56,14 +72,32 @@ public final class StorageNotices {
   private static KnownOptions options(StorageType type) {
     return KnownOptions.of(type.options())
         .checked(
-            "content", words -> type.refusal("content", words).map(why -> "is invalid: " + why))
+            "content",
+            words ->
+                type.refusal("content", words)
+                    .map(why -> Message.of("option-notice.invalid", "is invalid: {cause}", why)))
         .flags("shared")
         .properties("bwlimit", "default", "clone", "migration", "move", "restore")
-        .withoutEffect("authsupported", "Ceph's own configuration decides", "cephx")
-        .withoutEffect("krbd", "QEMU opens the disks of VMs with librbd", "0")
-        .withoutEffect("max-protected-backups", "their number is not limited", "-1")
-        .withoutEffect("maxfiles", "use 'prune-backups'")
-        .withoutEffect("preallocation", "new images are sparse", "off")
-        .withoutEffect("snapshot-as-volume-chain", "snapshots are not taken as volume chains", "0");
+        .withoutEffect(
+            "authsupported",
+            Message.of("option-notice.authsupported", "Ceph's own configuration decides"),
+            "cephx")
+        .withoutEffect(
+            "krbd",
+            Message.of("option-notice.krbd", "QEMU opens the disks of VMs with librbd"),
+            "0")
+        .withoutEffect(
+            "max-protected-backups",
+            Message.of("option-notice.max-protected-backups", "their number is not limited"),
+            "-1")
+        .withoutEffect("maxfiles", Message.of("option-notice.maxfiles", "use 'prune-backups'"))
+        .withoutEffect(
+            "preallocation",
+            Message.of("option-notice.preallocation", "new images are sparse"),
+            "off")
+        .withoutEffect(
+            "snapshot-as-volume-chain",
+            Message.of("option-notice.volume-chains", "snapshots are not taken as volume chains"),
+            "0");
   }
 }
