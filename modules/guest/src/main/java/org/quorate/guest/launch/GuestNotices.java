@@ -64,7 +64,8 @@ public final class GuestNotices {
       OptionLine option = OptionLine.read(lines[i]).orElse(null);
       if (option != null && seen.add(option.key())) {
         Stream.concat(
-                problems.apply(option.key()).stream(), OptionLines.indentation(lines[i]).stream())
+                problems.apply(option.key()).stream().map(Message::verbatim),
+                OptionLines.indentation(lines[i]).stream())
             .forEach(problem -> notices.add(new FileNotice(path, number, problem)));
       }
     }
