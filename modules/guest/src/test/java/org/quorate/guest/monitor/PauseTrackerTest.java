@@ -2,6 +2,7 @@ package org.quorate.guest.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -24,7 +25,6 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
 import org.quorate.guest.StoppedGuests;
 import org.quorate.guest.vm.Guests;
-import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.process.Program;
@@ -153,11 +153,9 @@ class PauseTrackerTest implements PauseTracker.Listener {
         "ide2: store:100/vm-100-cloudinit.qcow2,media=cdrom\n",
         StandardOpenOption.APPEND);
     assertThat(node.guests.startCheck().of(VM).obstacles())
+        .extracting(StartObstacle::kind, StartObstacle::name, obstacle -> obstacle.text())
         .containsExactly(
-            new StartObstacle(
-                StartObstacle.Kind.STORAGE_FULL,
-                "store",
-                Message.verbatim("storage 'store' is full")));
+            tuple(StartObstacle.Kind.STORAGE_FULL, "store", "storage 'store' is full"));
     assertThatThrownBy(() -> node.guests.driver().start(VM, StartOptions.DEFAULT, Progress.SILENT))
         .isInstanceOf(IOException.class);
   }
