@@ -71,12 +71,18 @@ export type AptRepository = {
   Options: AptOption[];
 };
 
+export type ArmedWatchdog = {
+  watchdog: string;
+  'reset-within-ms': number;
+};
+
 export type BackupGuestResult = {
   vmid: number;
   success?: number;
   removed?: number;
   failure?: number;
   error?: string;
+  'error-coded'?: CodedMessage;
   upid?: string;
   due?: number;
   jobs: string[];
@@ -119,6 +125,7 @@ export type BackupNodeResult = {
   guests?: number;
   failed?: number;
   error?: string;
+  'error-coded'?: CodedMessage;
   upid?: string;
   due?: number;
 };
@@ -542,14 +549,21 @@ export type Fault = {
   evidence: string;
   remaining: number;
   text: string;
+  'text-coded'?: CodedMessage;
   action: string;
   effect: string;
+  'effect-coded'?: CodedMessage;
   guests: GuestEntry[];
 };
 
 export type FeatureSupport = {
   hasFeature: 0 | 1;
   nodes?: string[];
+};
+
+export type FenceConfirmation = {
+  node: string;
+  confirmed: 0 | 1;
 };
 
 export type FenceDeviceRow = {
@@ -561,7 +575,9 @@ export type FenceDeviceRow = {
   nodes: string[];
   priority?: number;
   problem?: string;
+  'problem-coded'?: CodedMessage;
   warnings: string[];
+  'warnings-coded'?: CodedMessage[];
 };
 
 export type FenceDrillResult = {
@@ -584,8 +600,10 @@ export type FenceSwitchReading = {
   seconds?: number;
   passed?: 0 | 1;
   warning?: string;
+  'warning-coded'?: CodedMessage;
   cipher?: number;
   hint?: string;
+  'hint-coded'?: CodedMessage;
 };
 
 export type FenceSwitchRow = {
@@ -598,6 +616,7 @@ export type FenceSwitchRow = {
   checked?: number;
   'checked-by'?: string;
   warning?: string;
+  'warning-coded'?: CodedMessage;
   drill?: FenceDrillResult;
   options: FenceSettings;
   'cluster-options': FenceSettings;
@@ -731,7 +750,9 @@ export type GroupRow = {
 export type GuestEntry = {
   sid: string;
   outcome: string;
+  'outcome-coded'?: CodedMessage;
   remedy: string;
+  'remedy-coded'?: CodedMessage;
 };
 
 export type GuestNicCounters = {
@@ -746,6 +767,7 @@ export type HaArmingRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   'armed-state': string;
   resource_mode?: string;
   'armed-again'?: number;
@@ -756,6 +778,7 @@ export type HaDaemonRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   timestamp: number;
   'daemon-state': string;
   'guests-left'?: RemainingGuest[];
@@ -766,6 +789,7 @@ export type HaDefaultGuestRow = {
   node: string;
   state: string;
   reason: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type HaDefaultListing = {
@@ -778,6 +802,7 @@ export type HaDefaultPoolRow = {
   pool: string;
   enable: number;
   problem: string;
+  'problem-coded'?: CodedMessage;
 };
 
 export type HaDownRow = {
@@ -785,9 +810,11 @@ export type HaDownRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   sid: string;
   state: string;
   reason: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type HaFenceDeviceRow = {
@@ -795,19 +822,42 @@ export type HaFenceDeviceRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   state: string;
   warning: string;
+  'warning-coded'?: CodedMessage;
 };
+
+export type HaGroupRow = {
+  group: string;
+  type: string;
+  digest: string;
+} & { [key: string]: OptionValue };
 
 export type HaLine = {
   type: string;
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
 };
 
 export type HaManagement = {
   managed: 0 | 1;
+};
+
+export type HaMoveBlocker = {
+  sid: string;
+  cause: string;
+};
+
+export type HaMoveResult = {
+  sid: string;
+  'requested-node': string;
+  'comigrated-resources'?: string[];
+  'blocking-resources'?: HaMoveBlocker[];
+  warning?: string;
+  'warning-coded'?: CodedMessage;
 };
 
 export type HaNoticeRow = {
@@ -815,9 +865,11 @@ export type HaNoticeRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   file: string;
   line: number;
   reason: string;
+  'reason-coded'?: CodedMessage;
 };
 
 export type HaOrderRow = {
@@ -825,6 +877,7 @@ export type HaOrderRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   sid: string;
   rule: string;
   after: string[];
@@ -833,11 +886,22 @@ export type HaOrderRow = {
   until?: number;
 };
 
+export type HaProbeConfig = {
+  sid: string;
+  type: string;
+  problem?: string;
+  'problem-coded'?: CodedMessage;
+  node?: string;
+  health?: string;
+  digest: string;
+} & { [key: string]: OptionValue };
+
 export type HaProbeRow = {
   type: string;
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   sid: string;
   state: string;
   healthy: 0 | 1;
@@ -846,6 +910,7 @@ export type HaProbeRow = {
   since: number;
   'next-look': number;
   reason?: string;
+  'reason-coded'?: CodedMessage;
   failed?: number;
   failure?: string;
 };
@@ -855,6 +920,7 @@ export type HaQuorumRow = {
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   quorate: 0 | 1;
 };
 
@@ -863,20 +929,22 @@ export type HaResourceRow = {
   type: string;
   state: string;
   digest: string;
-} & { [key: string]: unknown };
+} & { [key: string]: OptionValue };
 
 export type HaRuleRow = {
   rule: string;
   type: string;
   problem?: string;
+  'problem-coded'?: CodedMessage;
   digest: string;
-} & { [key: string]: unknown };
+} & { [key: string]: OptionValue };
 
 export type HaServiceRow = {
   type: string;
   id: string;
   node: string;
   status: string;
+  'status-coded'?: CodedMessage;
   sid: string;
   state: string;
   crm_state?: string;
@@ -892,6 +960,7 @@ export type HaSiteRow = {
   site?: string;
   nodes?: string;
   problem?: string;
+  'problem-coded'?: CodedMessage;
 };
 
 export type HealthAnswer = {
@@ -1066,7 +1135,9 @@ export type ImpactOnGuest = {
 export type ImpairmentOptionList = {
   options: ImpairmentOptionRow[];
   problems: string[];
+  'problems-coded'?: CodedMessage[];
   notes: string[];
+  'notes-coded'?: CodedMessage[];
   digest: string;
 };
 
@@ -1077,12 +1148,15 @@ export type ImpairmentOptionRow = {
   recommended: string;
   choices: string[];
   description: string;
+  'description-coded'?: CodedMessage;
 };
 
 export type ImpairmentOverview = {
   nodes: NodeEntry[];
   problems: string[];
+  'problems-coded'?: CodedMessage[];
   notes: string[];
+  'notes-coded'?: CodedMessage[];
 };
 
 export type ImportMetadata = {
@@ -1168,7 +1242,7 @@ export type IncidentImpairment = {
 export type IncidentMove = {
   vmid: number;
   type: string;
-  outcome: string;
+  outcome: 'moving' | 'migrated' | 'restarted' | 'stayed' | 'stopped';
   to: string;
   seconds: number;
 };
@@ -1228,6 +1302,29 @@ export type KernelInfo = {
 
 export type KsmUsage = {
   shared: number;
+};
+
+export type LedgerEvidence = {
+  kind: string;
+  at_ms: number;
+  since_loss_ms: number;
+  by: string;
+  detail: string;
+};
+
+export type LedgerProof = {
+  proof: string;
+  at_ms: number;
+  since_loss_ms: number;
+  by: string;
+};
+
+export type LedgerRow = {
+  node: string;
+  member: 0 | 1;
+  evidence: LedgerEvidence[];
+  proven?: LedgerProof;
+  history: LedgerEvidence[][];
 };
 
 export type LinkEnd = {
@@ -1294,6 +1391,11 @@ export type MaintenancePreview = {
   guests: RemainingGuest[];
   'ceph-obstacle': string;
   'ceph-obstacle-coded'?: CodedMessage;
+};
+
+export type MaintenanceResult = {
+  node: string;
+  staying: RemainingGuest[];
 };
 
 export type MappingFault = {
@@ -1370,6 +1472,7 @@ export type NodeEntry = {
   monitored: number;
   impairments: Fault[];
   notes: string[];
+  'notes-coded'?: CodedMessage[];
   worn: string[];
 };
 
@@ -1523,6 +1626,16 @@ export type PlacementReport = {
   'no-failover-coded'?: CodedMessage;
 };
 
+export type PowerResult = {
+  node: string;
+  power?: string;
+  switches?: string[];
+  watchdog?: string;
+  'timeout-seconds'?: number;
+  'off-seconds'?: number;
+  'left-seconds'?: number;
+};
+
 export type PruneMark = {
   volid: string;
   ctime: number;
@@ -1558,6 +1671,7 @@ export type RealmSyncJob = {
 export type RemainingGuest = {
   sid: string;
   reason: string;
+  'reason-coded'?: CodedMessage;
   stays: 0 | 1;
 };
 
@@ -1792,6 +1906,7 @@ export type StartOrderRow = {
   timeout: number;
   comment?: string;
   problem?: string;
+  'problem-coded'?: CodedMessage;
 };
 
 export type StatusRow = {
@@ -2175,6 +2290,9 @@ export type Answers = {
   'GET /cluster/config/nodes': CorosyncNodeRow[];
   'GET /cluster/config/qdevice': { [key: string]: string };
   'POST /cluster/config/qdevice': string | QDeviceStep;
+  'GET /cluster/ha/groups': HaGroupRow[];
+  'GET /cluster/ha/groups/{group}': HaGroupRow;
+  'GET /cluster/ha/ledger': LedgerRow[];
   'GET /cluster/ha/quorate/capacity': CapacityReport;
   'GET /cluster/ha/quorate/components': ComponentRow[];
   'GET /cluster/ha/quorate/default': HaDefaultListing;
@@ -2182,6 +2300,11 @@ export type Answers = {
   'PUT /cluster/ha/quorate/fence-options': FenceSettings;
   'POST /cluster/ha/quorate/fence/{device}/test': FenceSwitchReading[];
   'GET /cluster/ha/quorate/fencing': FenceSwitchRow[];
+  'POST /cluster/ha/quorate/fencing/{node}/confirm': FenceConfirmation;
+  'POST /cluster/ha/quorate/fencing/{node}/cycle': PowerResult;
+  'POST /cluster/ha/quorate/fencing/{node}/drill': PowerResult;
+  'POST /cluster/ha/quorate/fencing/{node}/off': PowerResult;
+  'POST /cluster/ha/quorate/fencing/{node}/on': PowerResult;
   'GET /cluster/ha/quorate/fencing/{node}/status': FenceSwitchReading[];
   'POST /cluster/ha/quorate/fencing/{node}/test': FenceSwitchReading[];
   'GET /cluster/ha/quorate/forecast': ForecastData[];
@@ -2189,11 +2312,16 @@ export type Answers = {
   'GET /cluster/ha/quorate/impairments/options': ImpairmentOptionList;
   'PUT /cluster/ha/quorate/impairments/options': ImpairmentOptionList;
   'GET /cluster/ha/quorate/node-maintenance/{node}': MaintenancePreview;
+  'POST /cluster/ha/quorate/node-maintenance/{node}': MaintenanceResult;
   'GET /cluster/ha/quorate/order': StartOrderRow[];
+  'GET /cluster/ha/quorate/probes': HaProbeConfig[];
+  'GET /cluster/ha/quorate/probes/{sid}': HaProbeConfig;
   'GET /cluster/ha/quorate/sites': HaSiteRow[];
   'GET /cluster/ha/quorate/why/{sid}': PlacementReport;
   'GET /cluster/ha/resources': HaResourceRow[];
   'GET /cluster/ha/resources/{sid}': HaResourceRow;
+  'POST /cluster/ha/resources/{sid}/migrate': HaMoveResult;
+  'POST /cluster/ha/resources/{sid}/relocate': HaMoveResult;
   'GET /cluster/ha/rules': HaRuleRow[];
   'GET /cluster/ha/rules/{rule}': HaRuleRow;
   'GET /cluster/ha/status/current': (HaLine | HaQuorumRow | HaDaemonRow | HaArmingRow | HaServiceRow | HaDownRow | HaOrderRow | HaProbeRow | HaFenceDeviceRow | HaNoticeRow)[];
@@ -2350,6 +2478,7 @@ export type Answers = {
   'GET /nodes/{node}/quorate/cpu-baseline': CommonCpuModel;
   'GET /nodes/{node}/quorate/history': FileChangeRow[];
   'GET /nodes/{node}/quorate/operations': NodeOperations;
+  'POST /nodes/{node}/quorate/watchdog-drill': ArmedWatchdog;
   'GET /nodes/{node}/replication': ReplicationStatusRow[];
   'GET /nodes/{node}/replication/{id}/log': TaskLogLine[];
   'GET /nodes/{node}/replication/{id}/status': ReplicationStatusRow;
