@@ -1,5 +1,6 @@
 // Refreshes data as soon as the cluster reports a change, so that pages need not wait for their
 // next poll.
+import type { Answers } from './answers';
 import { lookAgain } from './live.svelte';
 import { ApiError } from './request';
 import { call } from './session.svelte';
@@ -23,11 +24,7 @@ const visible = () =>
 const NOT_IMPLEMENTED = 501;
 
 /** The response of /cluster/quorate/changes. Nodes of 0.2.0 send only `after`. */
-export interface News {
-  after: number;
-  node?: string;
-  quorate?: number;
-}
+export type News = Answers['GET /cluster/quorate/changes'];
 
 /** @param hear is given each response, and undefined after a failure @returns a function that stops it */
 export function follow(hear: (news?: News) => void) {
