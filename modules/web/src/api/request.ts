@@ -28,10 +28,12 @@ const GATEWAY = [502, 503, 504];
 const warningListeners = new Set<(text: string) => void>();
 
 function warningsOf(headers: Headers): string[] {
-const coded = headers.get('Quorate-Warnings-Coded');
-if (!coded) { return headers.get('Quorate-Warnings')?.split(',').map(decodeURIComponent) ?? []; }
-const json = new TextDecoder().decode(Uint8Array.from(atob(coded), byte => byte.charCodeAt(0)));
-return (JSON.parse(json) as Coded[]).map(translated);
+  const coded = headers.get('Quorate-Warnings-Coded');
+  if (!coded) {
+    return headers.get('Quorate-Warnings')?.split(',').map(decodeURIComponent) ?? [];
+  }
+  const json = new TextDecoder().decode(Uint8Array.from(atob(coded), byte => byte.charCodeAt(0)));
+  return (JSON.parse(json) as Coded[]).map(translated);
 }
 
 /** Reports the warnings of successful changes. @returns a function that stops it */
@@ -161,7 +163,8 @@ export async function requestWhole<T>(
   if (!response.ok) {
     throw responseError(response.status, body);
   }
-  for (const warning of warningsOf(response.headers)) { warningListeners.forEach(listener => listener(warning));
+  for (const warning of warningsOf(response.headers)) {
+    warningListeners.forEach(listener => listener(warning));
   }
   return body;
 }

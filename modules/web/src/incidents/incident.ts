@@ -1,5 +1,14 @@
 // The server's record of an incident, and its words. Times are seconds since 1970.
-import type { IncidentEvidence, IncidentGuest, IncidentHold, IncidentImpairment, IncidentMove, IncidentNode, IncidentPhase, IncidentReport } from '../api/answers';
+import type {
+  IncidentEvidence,
+  IncidentGuest,
+  IncidentHold,
+  IncidentImpairment,
+  IncidentMove,
+  IncidentNode,
+  IncidentPhase,
+  IncidentReport,
+} from '../api/answers';
 import { duration } from '../ui/units';
 import { say } from '../ui/messages';
 import { capital, decimal, list, n, t } from '../ui/words';
@@ -12,14 +21,6 @@ export type Hold = IncidentHold;
 export type Phase = IncidentPhase;
 export type Move = IncidentMove;
 export type Impaired = IncidentImpairment;
-
-
-
-
-
-
-
-
 
 /** Up to this many seconds, tenths matter. */
 const EXACT_MAX = 120;

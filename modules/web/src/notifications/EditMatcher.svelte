@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { MatcherField, MatcherFieldValue } from '../api/answers';
-import { flag, type Values } from '../api/edit';
+  import { flag, type Values } from '../api/edit';
   import { live } from '../api/live.svelte';
   import Check from '../ui/Check.svelte';
   import Checks from '../ui/Checks.svelte';

@@ -8,7 +8,7 @@
   import Icon from '../ui/Icon.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { say } from '../ui/messages';
-import { t } from '../ui/words';
+  import { t } from '../ui/words';
   import EditMatcher from './EditMatcher.svelte';
   import EditTarget from './EditTarget.svelte';
   import {
@@ -62,8 +62,9 @@ import { t } from '../ui/words';
 
   const name: Column<Entry> = { id: 'name', label: t('Name'), text: each => each.name };
   type Listed = Entry & Pick<Target, 'unusable'>;
-const enabled = (each: Listed) => each.disable ? t('no') : each.unusable ? t('Reaches nobody: {reason}', { reason: say(each, 'unusable') }) : t('yes');
-const common: Column<Listed>[] = [
+  const enabled = (each: Listed) =>
+    each.disable ? t('no') : each.unusable ? t('Reaches nobody: {reason}', { reason: say(each, 'unusable') }) : t('yes');
+  const common: Column<Listed>[] = [
     { id: 'enabled', label: t('Enabled'), text: enabled },
     { id: 'comment', label: t('Comment'), text: each => say(each, 'comment') },
   ];
@@ -112,8 +113,8 @@ const common: Column<Listed>[] = [
 {/snippet}
 
 {#snippet usable(target: Target)}
-{#if target.unusable && !target.disable}<Icon shape="warn" tone="warn" />{/if}
-{enabled(target)}
+  {#if target.unusable && !target.disable}<Icon shape="warn" tone="warn" />{/if}
+  {enabled(target)}
 {/snippet}
 {#snippet tester(target: Target)}
   {@const result = tests.get(target.name)}

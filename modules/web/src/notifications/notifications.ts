@@ -12,9 +12,6 @@ export type Entry = Pick<NotificationEntry, 'name' | 'origin' | 'comment' | 'dis
 export type Target = NotificationEntry & NotificationTarget;
 export type Matcher = NotificationEntry;
 
-
-
-
 const ACL = '/mapping/notifications';
 
 /** Of a target's name in its matcher's, which leaves room for a suffix. */

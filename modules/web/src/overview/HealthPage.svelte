@@ -1,7 +1,7 @@
 <script lang="ts">
   // Every health check with its result, age and findings, and the lines of configuration without effect.
   import type { FileNoticeRow } from '../api/answers';
-import { live } from '../api/live.svelte';
+  import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
   import Icon from '../ui/Icon.svelte';
@@ -16,8 +16,6 @@ import { live } from '../api/live.svelte';
   import { titleOf } from './titles';
   import Unavailable from './Unavailable.svelte';
   import Verdict from './Verdict.svelte';
-
-  
 
   const WORST_FIRST = ['critical', 'warning', 'unknown', 'ok'];
 

@@ -1,13 +1,11 @@
 <script lang="ts">
   // The last recorded backups.
   import type { BackupGuestResult, BackupResultsAnswer } from '../api/answers';
-import { live } from '../api/live.svelte';
+  import { live } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Section from '../ui/Section.svelte';
   import { moment } from '../ui/units';
   import { n, t } from '../ui/words';
-
-  
 
   const results = live<BackupResultsAnswer>(() => '/cluster/quorate/backups', 30);
   const guests = $derived(results.data?.guests ?? []);

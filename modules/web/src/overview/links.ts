@@ -23,9 +23,10 @@ const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
     finding => ({
       label: t('Fencing'),
       href: '#/ha/fencing',
-      hint: (coded(finding, 'remedy')?.args.clause as Coded | undefined)?.code === 'fence.test.now'
-        ? t('Check the device’s settings on the Fencing tab, then test it there.')
-        : undefined,
+      hint:
+        (coded(finding, 'remedy')?.args.clause as Coded | undefined)?.code === 'fence.test.now'
+          ? t('Check the device’s settings on the Fencing tab, then test it there.')
+          : undefined,
     }),
   ],
   [

@@ -6,6 +6,7 @@ import { ejectCds } from '../guests/configure';
 import { label, type Guest } from '../guests/guests';
 import { arm } from '../ha/arming';
 import { exitMaintenance } from '../nodes/actions';
+import { localCds } from '../nodes/maintenance';
 import { t } from '../ui/words';
 import { linksOf, type Link } from './links';
 import type { Finding } from './report';
@@ -28,9 +29,10 @@ const eject = (guest: Guest, drive: string) =>
     },
   });
 
-function action({ id, title, node }: Finding, guest: Guest | undefined): Remedy | undefined {
+function action({ id, title, 'title-coded': reason, node }: Finding, guest: Guest | undefined): Remedy | undefined {
   const managesHa = mayOn('/', 'Sys.Console');
-  const drive = /: ((?:ide|sata|scsi)\d+): '[^']+' is on local storage: eject it first/.exec(title)?.[1];
+  const left = { sid: id, stays: 1, reason: title, 'reason-coded': reason } as const;
+  const [drive] = localCds(left);
   if (['quorum/margin', 'quorum/two-node'].includes(id) && isRoot()) {
     return {
       label: t('Add a QDevice…'),

@@ -11,9 +11,6 @@ export type Finding = HealthFinding;
 /** `unknown` = it could not be checked, or not on every node. */
 export type Status = Report['status'];
 
-
-
-
 /** A finding must match all that is given. */
 export interface Selection {
   check?: string | string[];

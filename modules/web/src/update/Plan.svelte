@@ -8,7 +8,7 @@
   import Section from '../ui/Section.svelte';
   import TableSection from '../ui/TableSection.svelte';
   import { codedEach, translated, type Coded } from '../ui/messages';
-import { capital, n, t,  yesNo } from '../ui/words';
+  import { capital, n, t, yesNo } from '../ui/words';
   import { described, editOptions, planQuery, start } from './options';
   import type { Plan, PlannedGuest, PlannedNode } from './update';
 
@@ -23,7 +23,7 @@ import { capital, n, t,  yesNo } from '../ui/words';
 
   /** The advice to use a command's option is replaced by a button. */
   const problem = (obstacle: Coded) => (obstacle.code === 'update.plan.needs-stop' ? (obstacle.args.problem as Coded) : obstacle);
-const obstacles = $derived(codedEach(plan.data ?? {}, 'obstacles').map(obstacle => capital(translated(problem(obstacle)))));
+  const obstacles = $derived(codedEach(plan.data ?? {}, 'obstacles').map(obstacle => capital(translated(problem(obstacle)))));
   const refuses = $derived(plan.data?.nodes.some(each => each.guests.some(guest => guest.action === 'refuse')));
 
   const ACTIONS = {

@@ -6,7 +6,7 @@
   import TableSection from '../ui/TableSection.svelte';
   import { moment } from '../ui/units';
   import { codedEach, say, translated } from '../ui/messages';
-import { capital, t } from '../ui/words';
+  import { capital, t } from '../ui/words';
   import { steps, type NodeProgress, type Run } from './update';
 
   const { status, run, cause }: { status: Answer<Run>; run: Run; cause: string } = $props();

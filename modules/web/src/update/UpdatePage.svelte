@@ -7,7 +7,7 @@
   import type { Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import { coded, say, translated, type Coded } from '../ui/messages';
-import { capital, t } from '../ui/words';
+  import { capital, t } from '../ui/words';
   import Plan from './Plan.svelte';
   import Progress from './Progress.svelte';
   import { refreshed, type Run } from './update';
@@ -18,7 +18,12 @@ import { capital, t } from '../ui/words';
   const run = $derived(status.data);
 
   /** A failure's cause can be long, so it stands below the heading. */
-  const [headline, cause = ''] = $derived.by(() => { const summary = coded(run ?? {}, 'summary'); return summary?.code === 'update.summary.with-reason' ? [summary.args.summary, summary.args.reason].map(part => translated(part as Coded)) : [say(run ?? {}, 'summary')]; });
+  const [headline, cause = ''] = $derived.by(() => {
+    const summary = coded(run ?? {}, 'summary');
+    return summary?.code === 'update.summary.with-reason'
+      ? [summary.args.summary, summary.args.reason].map(part => translated(part as Coded))
+      : [say(run ?? {}, 'summary')];
+  });
 
   const pause = () => attempt(t('Could not pause the run'), () => refreshed(call('POST', '/cluster/quorate/update/pause')));
 

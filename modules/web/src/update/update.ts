@@ -9,11 +9,6 @@ export type Plan = UpdatePlan;
 export type PlannedNode = UpdatePlanNode;
 export type PlannedGuest = UpdatePlanGuest;
 
-
-
-
-
-
 /** In their order. */
 export const steps = (): Record<string, string> => ({
   download: t('Downloading packages'),

@@ -101,7 +101,7 @@ story('one failed or slow answer dims only its own values, and tells their age',
 
 story('maintenance and a lost quorum are told on every page', '#/tasks', async (page, { cluster }) => {
   const banner = page.locator('.banner');
-  const stuck = { id: 'ha/maintenance-stuck:vm:104', check: 'ha', status: 'warning' as const, title: "vm:104 blocks the maintenance of node node2: ide2: 'local:iso/a.iso' is on local storage: eject it first", remedy: 'Remove the obstacle.', effects: [], node: 'node2', vmid: '104' };
+  const stuck = { id: 'ha/maintenance-stuck:vm:104', check: 'ha', status: 'warning' as const, title: "vm:104 blocks the maintenance of node node2: ide2: 'local:iso/a.iso' is on local storage: eject it first", 'title-coded': { code: 'finding.ha.maintenance-stuck', text: "vm:104 blocks the maintenance of node node2: ide2: 'local:iso/a.iso' is on local storage: eject it first", args: { sid: 'vm:104', node: 'node2', reason: { code: 'migration.drive-obstacle', text: "ide2: 'local:iso/a.iso' is on local storage: eject it first", args: { key: 'ide2', reason: { code: 'migration.local-image', text: '', args: { volume: 'local:iso/a.iso' } } } } } }, remedy: 'Remove the obstacle.', effects: [], node: 'node2', vmid: '104' };
   await page.route('**/cluster/resources', answer([...cluster.guests, ...cluster.nodes.map(row => ({ ...row, hastate: row.node === 'node2' ? 'maintenance' : 'online' }))]));
   await page.route('**/quorate/health', answer(report([stuck])));
   await refresh(page);

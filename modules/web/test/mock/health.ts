@@ -140,7 +140,7 @@ const DAYS = {
     }),
   'maintenance stuck': (cluster: Cluster) => {
     cluster.resting = 'node2';
-    const title = message('finding.ha.maintenance-stuck', "vm:101 blocks the maintenance of node node2: ide2: 'local:iso/virtio-win.iso' is on local storage: eject it first", { sid: 'vm:101', node: 'node2', reason: verbatim("ide2: 'local:iso/virtio-win.iso' is on local storage: eject it first") });
+    const title = message('finding.ha.maintenance-stuck', "vm:101 blocks the maintenance of node node2: ide2: 'local:iso/virtio-win.iso' is on local storage: eject it first", { sid: 'vm:101', node: 'node2', reason: { code: 'migration.drive-obstacle', text: "ide2: 'local:iso/virtio-win.iso' is on local storage: eject it first", args: { key: 'ide2', reason: { code: 'migration.local-image', text: '', args: { volume: 'local:iso/virtio-win.iso' } } } } });
     const staying = affected(message('health.ha.remaining-guests', 'Guests without HA that still run there'), cluster.guests.filter(guest => guest.node === 'node2' && guest.status === 'running' && !guest.hastate));
     return report([
       finding('ha/maintenance-stuck:vm:101', 'warning', title, message('remedy.ha.maintenance-stuck', 'Remove the obstacle, or shut the guest down. A reboot of the node would interrupt it.'), { vmid: '101', node: 'node2' }),
