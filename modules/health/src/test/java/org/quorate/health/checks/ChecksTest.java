@@ -924,13 +924,14 @@ class ChecksTest {
     cluster.holds.end(ct, "another host has used its disks");
     assertThat(incidentsAfterAMinute()).extracting(Incident::closed).containsExactly(true);
     assertThat(cluster.module.queue().pending())
-        .singleElement()
-        .satisfies(
+        .satisfiesExactly(
             delivery ->
                 assertThat(delivery.notification().title())
                     .startsWith(
                         "the HA lease expired on node1: 1 guest resumed after a hold of up to")
-                    .endsWith("1 held guest did not resume"));
+                    .endsWith("1 held guest did not resume"),
+            delivery ->
+                assertThat(delivery.notification().title()).isEqualTo("incident 1 is closed"));
   }
 
   private void fenceDevice(DeviceCheck.State state, int failures) throws IOException {
