@@ -56,3 +56,14 @@ test('a CD and local disks keep no guest that can do without or take them along'
   assert.deepEqual(way(conditions, 'node2', { hastate: 'started' }).obstacles, ['scsi0: not shared']);
   assert.deepEqual(way({ ...conditions, running: 0 }, 'node2', {}).obstacles, ['scsi0: not shared']);
 });
+
+test('the code of an obstacle decides its remedy, whatever its text', () => {
+  const drives = { ide2: 'migration.local-image', scsi0: 'migration.local-disk', scsi1: 'migration.host-device' };
+  const reasons = Object.entries(drives).map(([key, code]) => ({ code: 'migration.drive-obstacle', args: { key, reason: { code, args: {}, text: '' } }, text: `no ${key}` }));
+  const conditions = {
+    running: 1,
+    not_allowed_nodes: { node2: { reasons: reasons.map(reason => reason.text), 'reasons-coded': reasons } },
+    local_disks: Object.keys(drives).map(drivename => ({ drivename, cdrom: Number(drivename === 'ide2') })),
+  };
+  assert.deepEqual(way(conditions, 'node2', {}), { eject: ['ide2'], copy: ['scsi0'], obstacles: ['no scsi1'] });
+});

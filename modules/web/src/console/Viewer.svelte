@@ -4,7 +4,7 @@
   import { lookAgain } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import type { Connection } from './connection';
   import type { Proxy } from './protocol';
 
@@ -68,7 +68,7 @@
     } catch (error) {
       if (mine === tries) {
         how = 'ended';
-        trouble = told((error as Error).message);
+        trouble = (error as Error).message;
       }
     }
   }

@@ -1,13 +1,8 @@
 // The console protocol: get a ticket, then open a WebSocket with it.
+import type { ConsoleOffer } from '../api/answers';
 
 /** What vncproxy and termproxy answer. */
-export interface Proxy {
-  port: number | string;
-  ticket: string;
-  user: string;
-  /** For the screen, when the ticket is not its password. */
-  password?: string;
-}
+export type Proxy = ConsoleOffer;
 
 /** @param path of the guest, below /api2/json */
 export function socketOf(path: string, { port, ticket }: Proxy, here: Pick<Location, 'protocol' | 'host'> = location): string {

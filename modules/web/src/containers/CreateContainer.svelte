@@ -1,6 +1,7 @@
 <script lang="ts">
   // Creates a container from a template, with working defaults.
   import { onDestroy } from 'svelte';
+  import type { ContainerRow } from '../api/answers';
   import { lookAgain, type Answer } from '../api/live.svelte';
   import { ApiError } from '../api/request';
   import { call, isRoot, may } from '../api/session.svelte';
@@ -61,7 +62,7 @@
     try {
       await ended(task);
     } catch (error) {
-      const existing = await call<{ vmid: number | string }[]>('GET', `/nodes/${node}/lxc`).catch(() => []);
+      const existing = await call<ContainerRow[]>('GET', `/nodes/${node}/lxc`).catch(() => []);
       created = existing.some(each => String(each.vmid) === vmid);
       throw created
         ? new Error(t('Container {id} exists, but its task failed: {reason}', { id: vmid, reason: (error as Error).message }), {

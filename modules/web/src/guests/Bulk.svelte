@@ -7,7 +7,7 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { n, t, told } from '../ui/words';
+  import { n, t } from '../ui/words';
   import { eachOf, failureOf, type Kind } from './bulk';
   import { splitTags } from './configure';
   import { tagsOf, type Guest } from './guests';
@@ -67,7 +67,7 @@
             word={t('done')}
           />{:else if result}<Icon shape="warn" tone="bad" word={t('failed')} />{/if}
         {guest.name} <span class="dim num">{guest.vmid}</span>
-        {#if result instanceof Error}<p class="bad">{told(result.message)}</p>{:else if why}({t('skipped: {why}', { why })}){/if}
+        {#if result instanceof Error}<p class="bad">{result.message}</p>{:else if why}({t('skipped: {why}', { why })}){/if}
       </li>
     {/each}
   </ul>

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Clones a guest, one of its snapshots or a template.
+  import type { FeatureSupport } from '../api/answers';
   import { filled } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { ApiError } from '../api/request';
@@ -35,7 +36,7 @@
 
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
   const snapshots = needed(live<Snapshot[]>(() => (template ? '' : `${pathOf(guest)}/snapshot`), 10));
-  const linking = needed(live<{ hasFeature: number }>(() => (template ? `${pathOf(guest)}/feature?feature=clone` : ''), 60));
+  const linking = needed(live<FeatureSupport>(() => (template ? `${pathOf(guest)}/feature?feature=clone` : ''), 60));
   const wait = taskWaiter();
 
   beforeSubmit(

@@ -1,5 +1,6 @@
 <script lang="ts">
   // A guest's name, tags and pool.
+  import type { ResourcePool } from '../api/answers';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, may, mayOn } from '../api/session.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -25,7 +26,7 @@
   );
 
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
-  const pools = live<{ poolid: string }[]>(() => (movable ? '/pools' : ''), 30);
+  const pools = live<ResourcePool[]>(() => (movable ? '/pools' : ''), 30);
   const known = $derived([...new Set(guestsIn(resources.data).flatMap(tagsOf))].sort());
   const offered = $derived(
     [...new Set([before.pool, ...(pools.data ?? []).map(each => each.poolid).filter(mayManage)])].filter(Boolean).sort(),

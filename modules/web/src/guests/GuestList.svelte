@@ -1,7 +1,7 @@
 <script lang="ts">
   // All guests of the cluster, with their actions.
   import GuestIcon from './GuestIcon.svelte';
-  import { SvelteSet } from 'svelte/reactivity';
+  import { MediaQuery, SvelteSet } from 'svelte/reactivity';
   import type { Answer } from '../api/live.svelte';
   import { may } from '../api/session.svelte';
   import { openLazily } from '../frame/dialogs.svelte';
@@ -13,7 +13,7 @@
   import { percent, sizeOf } from '../ui/units';
   import { n, t } from '../ui/words';
   import { every } from './actions';
-  import { columnsOf, runs } from './columns';
+  import { columnsOf, onPhone, runs } from './columns';
   import { Details } from './details.svelte';
   import { find, guestsIn, haState, haWord, isUnknown, lockName, tagsOf, type Guest, type Resource } from './guests';
   import Selection from './Selection.svelte';
@@ -22,6 +22,7 @@
 
   const selected = new SvelteSet<string>();
   const details = new Details();
+  const phone = new MediaQuery('(max-width: 719px)');
 
   const wanted = $derived(query.get('find') ?? '');
   const all = $derived(guestsIn(resources.data));
@@ -29,7 +30,7 @@
   const chosen = $derived(selected.size ? found.filter(guest => selected.has(guest.id)) : []);
   const containers = $derived(all.some(guest => guest.type === 'lxc'));
   const pools = $derived(all.some(guest => guest.pool));
-  const columns = $derived(columnsOf(details, { containers, pools }));
+  const columns = $derived(columnsOf(details, { containers, pools }).map(column => (phone.current ? onPhone(column) : column)));
 
   const total = $derived(all.filter(guest => !guest.template).length);
   const unknown = $derived(all.filter(guest => isUnknown(guest) && !guest.template).length);
@@ -121,5 +122,18 @@
   div :global(td:is(.right, :has(.meter))) {
     white-space: nowrap;
     font-variant-numeric: tabular-nums;
+  }
+  /* Two lines: the name with its menu, then up to three values. Further columns that the user adds wrap. */
+  @media (max-width: 719px) {
+    div :global(tr:not(:has(> :nth-child(6))) td:not(.act)) {
+      min-inline-size: 0;
+      overflow: hidden;
+      text-overflow: ellipsis;
+      white-space: nowrap;
+    }
+    div :global(tr:not(:has(> :nth-child(6))) td[data-label]) {
+      flex: 1 1 25%;
+      max-inline-size: max-content;
+    }
   }
 </style>

@@ -1,6 +1,8 @@
 <script lang="ts">
   // Migrates guests: obstacles, estimated duration and progress.
   import { onDestroy } from 'svelte';
+  import type { MigrationEstimate } from '../api/answers';
+  import { say } from '../ui/messages';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
   import Running from '../tasks/Running.svelte';
@@ -9,12 +11,12 @@
   import Dialog from '../ui/Dialog.svelte';
   import Icon from '../ui/Icon.svelte';
   import { duration, size } from '../ui/units';
-  import { list, n, t, told } from '../ui/words';
+  import { list, n, t } from '../ui/words';
   import { eachOf, failureOf } from './bulk';
   import { isUnknown, label, onlineIn, pathOf, type Guest, type Resource } from './guests';
   import { move } from './migration';
   import { mayUse } from './operations';
-  import { doubts, way, type Conditions, type Prediction, type Way } from './ways';
+  import { doubts, way, type Conditions, type Way } from './ways';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
@@ -29,7 +31,7 @@
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
   const nodes = $derived(onlineIn(resources.data));
   let conditions = $state.raw(new Map<string, Conditions | Error>());
-  let predictions = $state.raw(new Map<string, Prediction>());
+  let predictions = $state.raw(new Map<string, MigrationEstimate>());
   let stages = $state.raw(new Map<string, Stage>());
   let wish = $state('');
   /** The button was pressed before a target could be shown. */
@@ -45,7 +47,7 @@
       guest.type === 'qemu' &&
       guest.status === 'running' &&
       !left &&
-      (await call<Prediction>('GET', `${path}/quorate/migration-forecast`).catch(() => undefined));
+      (await call<MigrationEstimate>('GET', `${path}/quorate/migration-forecast`).catch(() => undefined));
     if (predicted) {
       predictions = new Map(predictions).set(guest.id, predicted);
     }
@@ -63,7 +65,7 @@
       .map(node => {
         const going = moving.filter(guest => guest.node !== node.node);
         const able = going.filter(guest => wayTo(node.node, guest).obstacles.length === 0);
-        return { node: node.node, free: node.maxmem - node.mem, going, able };
+        return { node: node.node, free: (node.maxmem ?? NaN) - (node.mem ?? NaN), going, able };
       })
       .filter(place => place.going.length),
   );
@@ -137,7 +139,7 @@
             {Number.isNaN(free)
               ? t('free memory unknown')
               : t('{size} of memory free', { size: size(free) })}{#if asked && able.length < going.length}; {moving.length === 1
-                ? told(wayTo(node, moving[0]).obstacles.join('; '))
+                ? wayTo(node, moving[0]).obstacles.join('; ')
                 : n(going.length - able.length, '{n} cannot be migrated to this node', '{n} cannot be migrated to this node')}{/if}
           </span>
         </label>
@@ -166,7 +168,7 @@
             <b>{guest.name}</b> <span class="dim num">{guest.vmid}</span>
           </div>
           {#if stage instanceof Error}
-            <p class="bad">{told(stage.message)}</p>
+            <p class="bad">{stage.message}</p>
           {:else if stage === 'done'}
             <p class="dim">{t('migrated to {node}', { node: place?.node ?? '' })}</p>
           {:else if place?.node === guest.node}
@@ -174,10 +176,10 @@
           {:else if begun}
             <p class="dim">{t('waiting')}</p>
           {:else}
-            {#if its?.obstacles.length}<p class="warn"><Icon shape="warn" /> {told(its.obstacles.join('; '))}</p>{/if}
+            {#if its?.obstacles.length}<p class="warn"><Icon shape="warn" /> {its.obstacles.join('; ')}</p>{/if}
             {#each place ? doubts(conditions.get(guest.id), place.node) : [] as doubt (doubt)}<p class="warn">
                 <Icon shape="warn" />
-                {told(doubt)}
+                {doubt}
               </p>{/each}
             {#if its?.eject.length}<p>
                 <Icon shape="dot" tone="off" />
@@ -198,9 +200,10 @@
             {:else if predicted}
               <p class="dim">
                 {t('Live migration transfers {size} of memory:', { size: size(predicted.memory) })}
-                {#each predicted.times as { speed, seconds }, index (speed)}{index ? ', ' : ' '}{seconds === undefined
+                {#each predicted.times as time, index (time.speed)}{@const speed = say(time, 'speed')}{index ? ', ' : ' '}{time.seconds ===
+                  undefined
                     ? t('does not converge at {speed}', { speed })
-                    : t('about {time} at {speed}', { time: duration(Math.max(1, seconds)), speed })}{/each}.
+                    : t('about {time} at {speed}', { time: duration(Math.max(1, time.seconds)), speed })}{/each}.
               </p>
             {:else}
               <p class="dim">{t('Live migration transfers {size} of memory.', { size: size(guest.mem) })}</p>

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Where a guest is, HA's reasons for it, and what the failure of its node would mean.
+  import type { HaResourceRow, PlacementReport } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { mayOn } from '../api/session.svelte';
   import { incident } from '../incidents/address';
@@ -12,7 +13,7 @@
   import { t } from '../ui/words';
   import { highAvailability } from './actions';
   import { haState, sidOf, type Guest } from './guests';
-  import { failedNode, isEligible, nextActions, type Reasons } from './reasons';
+  import { failedNode, isEligible, nextActions } from './reasons';
 
   const { guest }: { guest: Guest } = $props();
 
@@ -20,12 +21,12 @@
 
   const explained = $derived(Boolean(guest.hastate) && mayOn('/', 'Sys.Audit'));
   const foreseen = $derived(explained && guest.status === 'running');
-  const why = live<Reasons>(() => (explained ? `/cluster/ha/quorate/why/${sidOf(guest)}` : ''), 5);
+  const why = live<PlacementReport>(() => (explained ? `/cluster/ha/quorate/why/${sidOf(guest)}` : ''), 5);
   const forecast = live<Forecast[]>(() => (foreseen ? `/cluster/ha/quorate/forecast?lose=${guest.node}` : ''), 30);
 
   /** A guest has no HA state until the manager's next round. */
   const unseen = $derived(!guest.hastate && !guest.template && mayOn('/', 'Sys.Audit'));
-  const configured = live<{ sid: string; state?: string }[]>(() => (unseen ? '/cluster/ha/resources' : ''), 5);
+  const configured = live<HaResourceRow[]>(() => (unseen ? '/cluster/ha/resources' : ''), 5);
   const added = $derived(unseen && configured.data?.some(each => each.sid === sidOf(guest) && each.state !== 'ignored'));
 
   const failure = $derived(forecast.error ? undefined : forecast.data?.[0]);

@@ -1,9 +1,10 @@
 <script lang="ts">
   // A guest at a glance: usage, placement, hardware, snapshots, notes and last changes.
+  import { say } from '../ui/messages';
   import { live } from '../api/live.svelte';
   import Charts from '../charts/Charts.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { capital, told } from '../ui/words';
+  import { capital } from '../ui/words';
   import Changes from './Changes.svelte';
   import { isHeld, isOffline, isPaused, pathOf } from './guests';
   import type { Config } from './hardware';
@@ -24,7 +25,7 @@
 {:else}
   {#if guest['status-reason'] && (guest.qmpstatus !== 'paused' || isHeld(guest))}<p role="status">
       <Icon shape={isPaused(guest) ? 'pause' : 'warn'} tone="warn" />
-      {capital(told(guest['status-reason']))}
+      {capital(say(guest, 'status-reason'))}
     </p>{/if}
   <div class="stack">
     {#if !guest.template}<Charts

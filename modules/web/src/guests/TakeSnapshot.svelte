@@ -1,5 +1,6 @@
 <script lang="ts">
   // Takes a snapshot, or edits the description of one.
+  import type { FeatureSupport } from '../api/answers';
   import { filled } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { ApiError } from '../api/request';
@@ -22,7 +23,7 @@
   let withRam = $state(false);
 
   const hasRam = $derived(guest.type === 'qemu' && guest.status === 'running');
-  const support = live<{ hasFeature: number }>(() => (snapshot ? '' : `${pathOf(guest)}/feature?feature=snapshot`), 60);
+  const support = live<FeatureSupport>(() => (snapshot ? '' : `${pathOf(guest)}/feature?feature=snapshot`), 60);
   const unsupported = $derived(support.data?.hasFeature === 0);
   const wait = taskWaiter();
 

@@ -1,11 +1,11 @@
 // The IP addresses that a running guest reports.
+import type { ContainerLink } from '../api/answers';
 import { pathOf, type Guest } from './guests';
 import { hasAgent, type Config } from './hardware';
 import { mayUse } from './operations';
 
-interface Link {
-  'ip-addresses'?: { 'ip-address': string }[];
-}
+/** What a guest agent's interfaces share with a container's. */
+type Link = Partial<Pick<ContainerLink, 'ip-addresses'>>;
 
 /** A guest agent wraps its answer. */
 export type Links = Link[] | { result: Link[] };

@@ -1,5 +1,5 @@
 // Bulk actions on guests.
-import { n, t, told } from '../ui/words';
+import { n, t } from '../ui/words';
 import { addToHa, mayManageHa, removeFromHa } from './actions';
 import { configure, retag } from './configure';
 import { isUnknown, label, type Guest } from './guests';
@@ -107,5 +107,5 @@ export const failureOf = (failures: [Guest, Error][], listed: boolean) =>
           'The action failed for {n} guest: see the reason next to it.',
           'The action failed for {n} guests: see the reason next to each.',
         )
-      : failures.map(([guest, error]) => `${label(guest)}: ${told(error.message)}`).join('; '),
+      : failures.map(([guest, error]) => `${label(guest)}: ${error.message}`).join('; '),
   );

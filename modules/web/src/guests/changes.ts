@@ -1,15 +1,7 @@
 // A guest's configuration changes, from its file's history.
+import type { FileChangeRow } from '../api/answers';
 
-export interface HistoryRow {
-  number: number;
-  time: number;
-  /** Empty if the change was made on another node. */
-  user: string;
-  node?: string;
-  change: string;
-  /** Lines with + and -, as diff writes them. */
-  diff?: string;
-}
+export type HistoryRow = FileChangeRow;
 
 export interface Changed {
   key: string;

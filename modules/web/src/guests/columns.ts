@@ -45,3 +45,7 @@ export const columnsOf = (details: Details, used: { containers: boolean; pools: 
   { id: 'addresses', label: t('IP addresses'), text: guest => details.addresses.get(guest.id) ?? '', optional: true, partial: true },
   { id: 'notes', label: t('Notes'), text: guest => details.notes.get(guest.id) ?? '', optional: true, partial: true },
 ];
+
+/** A phone shows the other columns only on request, but still exports them. */
+export const onPhone = (column: Column<Guest>): Column<Guest> =>
+  column.optional || ['name', 'id', 'node', 'ha'].includes(column.id) ? column : { ...column, optional: true, exported: true };

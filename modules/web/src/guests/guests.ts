@@ -1,64 +1,13 @@
 // Guests and nodes from /cluster/resources.
+import type { ReportedGuest, ReportedNode, ReportedPool, ReportedStorage } from '../api/answers';
 import type { Shape } from '../ui/shapes';
 import { duration } from '../ui/units';
 import { t } from '../ui/words';
 
-export interface NodeRow {
-  id: string;
-  type: 'node';
-  node: string;
-  status: string;
-  /** Set for a member whose cluster file system does not respond. */
-  unresponsive?: number;
-  cpu: number;
-  maxcpu: number;
-  mem: number;
-  maxmem: number;
-  uptime?: number;
-}
-
-export interface StorageRow {
-  id: string;
-  type: 'storage';
-  node: string;
-  storage: string;
-  status: string;
-  disk: number;
-  maxdisk: number;
-  shared: number;
-  content: string;
-  plugintype: string;
-}
-
-export interface Guest {
-  id: string;
-  type: 'qemu' | 'lxc';
-  vmid: number;
-  name: string;
-  node: string;
-  status: string;
-  template: number;
-  /** Fraction of its CPUs. */
-  cpu: number;
-  maxcpu: number;
-  mem: number;
-  maxmem: number;
-  uptime: number;
-  /** Bytes of its boot disk; the used ones are 0 for a VM. */
-  disk?: number;
-  maxdisk?: number;
-  /** Why a guest with the status running does not execute, as a word and as a sentence. */
-  qmpstatus?: string;
-  'status-reason'?: string;
-  /** The seconds for which its node has held it. */
-  held?: number;
-  hastate?: string;
-  lock?: string;
-  tags?: string;
-  pool?: string;
-}
-
-export type Resource = NodeRow | StorageRow | Guest | { id: string; type: 'pool' | 'sdn' | 'network' };
+export type NodeRow = ReportedNode;
+export type StorageRow = ReportedStorage;
+export type Guest = ReportedGuest;
+export type Resource = NodeRow | StorageRow | Guest | ReportedPool;
 
 /** The guest's path in the API. */
 export const pathOf = (guest: Pick<Guest, 'node' | 'type' | 'vmid'>) => `/nodes/${guest.node}/${guest.type}/${guest.vmid}`;

@@ -1,4 +1,5 @@
 // Guest migration, including through HA.
+import type { TaskState } from '../api/answers';
 import { hold } from '../api/live.svelte';
 import { call } from '../api/session.svelte';
 import { parse, pathOf, type Task } from '../tasks/tasks';
@@ -37,7 +38,7 @@ async function ofHa(upid: string): Promise<string | undefined> {
     if (its) {
       return its.upid;
     }
-    const state = await call<{ status: string }>('GET', `${pathOf(upid)}/status`);
+    const state = await call<TaskState>('GET', `${pathOf(upid)}/status`);
     if (state.status === 'stopped') {
       return undefined;
     }

@@ -1,12 +1,14 @@
 // Operations on a guest: who may begin them, and how their tasks end.
 import { onDestroy } from 'svelte';
+import { say } from '../ui/messages';
+import type { TaskState } from '../api/answers';
 import { lookAgain } from '../api/live.svelte';
 import { ApiError } from '../api/request';
 import { call, mayOn } from '../api/session.svelte';
 import { TaskFailure, tell } from '../frame/messages.svelte';
 import { parse, pathOf, title } from '../tasks/tasks';
 import type { Choice } from '../ui/choice';
-import { t, told } from '../ui/words';
+import { t } from '../ui/words';
 import type { Guest } from './guests';
 
 const LOOK_EVERY_MS = 700;
@@ -17,11 +19,6 @@ const REFUSED_MS = 30_000;
 const SERVER_ERROR = 500;
 
 const pause = () => new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS));
-
-interface TaskState {
-  status: string;
-  exitstatus?: string;
-}
 
 export const mayUse = (guest: Pick<Guest, 'vmid'>, privilege: string) => mayOn(`/vms/${guest.vmid}`, privilege);
 
@@ -53,7 +50,7 @@ export async function ended(upid: string | null) {
       lookAgain();
       const end = task.exitstatus ?? '';
       if (end !== 'OK' && !end.startsWith('WARNINGS')) {
-        throw new Error(end);
+        throw new Error(say(task, 'exitstatus'));
       }
       return;
     }
@@ -70,7 +67,7 @@ export const finishing = (paths: RegExp) => async (request: Promise<string | nul
 function report(guest: Guest, upid: string, error: unknown, remedy?: Choice) {
   tell({
     title: t('{task} failed', { task: title(parse(upid), guest.name) }),
-    text: told((error as Error).message),
+    text: (error as Error).message,
     href: `#/task/${upid}`,
     remedy,
   });

@@ -1,19 +1,6 @@
 import { coded, codedEach, translated, type Coded } from '../ui/messages';
 import { t } from '../ui/words';
 
-/** HA's explanation of a guest's placement. */
-export interface Reasons {
-  because: string[];
-  rules: string[];
-  nodes: { node: string; current: number; text: string }[];
-  probe: string[];
-  'waits-for': string[];
-  next: string[];
-  past: { time: number; text: string }[];
-  /** Why the guest cannot fail over. */
-  'no-failover'?: string;
-}
-
 const ELIGIBLE = ['placement.eligible', 'placement.eligible-by-count', 'placement.eligible-by-score', 'placement.eligible-less-suitable'];
 
 /** Remarks on a node's replica and impairments follow the verdict. */

@@ -1,12 +1,7 @@
-export interface Snapshot {
-  /** 'current' is the guest as it is now. */
-  name: string;
-  description?: string;
-  parent?: string;
-  snaptime?: number;
-  /** 1 = it includes the RAM. */
-  vmstate?: number;
-}
+import type { SnapshotRow } from '../api/answers';
+
+/** 'current' is the guest as it is now. */
+export type Snapshot = SnapshotRow;
 
 /** "s2026-12-18-1042", in the browser's time zone. */
 export const proposedName = (now: Date) =>

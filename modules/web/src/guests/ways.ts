@@ -1,24 +1,10 @@
 // Obstacles to a migration, and their remedies.
+import type { MigrationTargets, VmMigrationTargets } from '../api/answers';
+import { codedEach, translated, type Coded } from '../ui/messages';
 import type { Guest } from './guests';
 
-/** The API's preconditions for one guest. */
-export interface Conditions {
-  running: number;
-  not_allowed_nodes?: Record<string, { reasons?: string[] }>;
-  /** A container's name for the same. */
-  'not-allowed-nodes'?: Conditions['not_allowed_nodes'];
-  /** The nodes that could not be checked. */
-  unknown_nodes?: Conditions['not_allowed_nodes'];
-  'unknown-nodes'?: Conditions['not_allowed_nodes'];
-  /** Drives on local storage. */
-  local_disks?: { drivename: string; cdrom: number }[];
-}
-
-export interface Prediction {
-  memory: number;
-  /** Without seconds, the guest dirties memory faster than it can be sent. */
-  times: { speed: string; seconds?: number }[];
-}
+/** The API's preconditions for one guest; a container's keys have hyphens, a VM's underscores. */
+export type Conditions = Partial<MigrationTargets & VmMigrationTargets>;
 
 /** The migration plan for one guest and target. */
 export interface Way {
@@ -30,21 +16,28 @@ export interface Way {
   obstacles: string[];
 }
 
-function refusals(conditions: Conditions, target: string): string[] {
-  return (conditions.not_allowed_nodes ?? conditions['not-allowed-nodes'])?.[target]?.reasons ?? [];
+function refusals(conditions: Conditions, target: string): Coded[] {
+  return codedEach((conditions.not_allowed_nodes ?? conditions['not-allowed-nodes'])?.[target] ?? {}, 'reasons');
 }
+
+/** A node of 0.3.0 names the drive only at the start of the text. */
+const concerns = ({ code, args, text }: Coded, drive: string) =>
+  code === 'verbatim' ? text.startsWith(`${drive}: `) : code === 'migration.drive-obstacle' && args.key === drive;
+
+/** A host device cannot be copied, nor can a volume whose storage is gone. */
+const isCopyable = ({ code, args }: Coded) => code === 'verbatim' || (args.reason as Coded).code === 'migration.local-disk';
 
 /** @param guest whether HA manages it: HA migrates only guests on shared resources */
 export function way(conditions: Conditions, target: string, { hastate }: Pick<Guest, 'hastate'>): Way {
   const found: Way = { eject: [], copy: [], obstacles: [] };
   for (const reason of refusals(conditions, target)) {
-    const drive = conditions.local_disks?.find(each => reason.startsWith(`${each.drivename}: `));
+    const drive = conditions.local_disks?.find(each => concerns(reason, each.drivename));
     if (drive?.cdrom) {
       found.eject.push(drive.drivename);
-    } else if (drive && conditions.running && !hastate) {
+    } else if (drive && isCopyable(reason) && conditions.running && !hastate) {
       found.copy.push(drive.drivename);
     } else {
-      found.obstacles.push(reason);
+      found.obstacles.push(translated(reason));
     }
   }
   return found;
@@ -55,6 +48,6 @@ export function doubts(conditions: Conditions | Error | undefined, target: strin
   if (!conditions || conditions instanceof Error) {
     return [];
   }
-  const unknown = (conditions.unknown_nodes ?? conditions['unknown-nodes'])?.[target]?.reasons ?? [];
-  return unknown.filter(reason => !refusals(conditions, target).includes(reason));
+  const unknown = codedEach((conditions.unknown_nodes ?? conditions['unknown-nodes'])?.[target] ?? {}, 'reasons');
+  return unknown.filter(doubt => !refusals(conditions, target).some(reason => reason.text === doubt.text)).map(translated);
 }

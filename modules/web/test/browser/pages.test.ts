@@ -93,3 +93,16 @@ scenario('in French, no English is left and the longer words fit', '#/', async (
   await page.setViewportSize(PHONE.viewport);
   assert.deepEqual([...onLaptop, ...(await onAllPages(page, () => tooWide(page)))], []);
 }, { ...asRoot(), locale: 'fr-FR', viewport: { width: 1280, height: 760 } });
+
+scenario('on a phone a guest takes at most two lines', '#/guests', async ({ page }) => {
+  const rows = page.getByRole('table', { name: 'Guests' }).locator('[data-row]');
+  await rows.first().waitFor();
+  const lines = await rows.evaluateAll(all =>
+    all.map(row => {
+      const cells = [...row.children].map(cell => cell.getBoundingClientRect()).filter(box => box.height);
+      const middles = cells.map(box => box.top + box.height / 2).sort((a, b) => a - b);
+      return middles.filter((middle, index) => index === 0 || middle - middles[index - 1] > 5).length;
+    }),
+  );
+  assert.equal(Math.max(...lines), 2);
+}, { ...asRoot(), ...PHONE });

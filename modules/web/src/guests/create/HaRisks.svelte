@@ -1,5 +1,6 @@
 <script lang="ts">
   // Warns of what would defeat high availability for a new guest.
+  import type { ForecastData } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { mayOn } from '../../api/session.svelte';
   import Icon from '../../ui/Icon.svelte';
@@ -11,7 +12,7 @@
   const { plan, found }: { plan: { nodes: NodeRow[]; node?: NodeRow; chosen: object }; found: Risk[] } = $props();
 
   const node = $derived(plan.node?.node ?? '');
-  const forecast = live<{ quorate: number }[]>(
+  const forecast = live<ForecastData[]>(
     () => (node && plan.nodes.length > 1 && mayOn('/', 'Sys.Audit') ? `/cluster/ha/quorate/forecast?lose=${node}` : ''),
     60,
   );

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { MachineTypeRow } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { t } from '../../ui/words';
   import ConfigDialog from '../settings/ConfigDialog.svelte';
@@ -8,7 +9,7 @@
 
   const editor: Editor = $props();
 
-  const versions = live<{ id: string }[]>(() => `/nodes/${editor.guest.node}/capabilities/qemu/machines`, 600);
+  const versions = live<MachineTypeRow[]>(() => `/nodes/${editor.guest.node}/capabilities/qemu/machines`, 600);
   const options = $derived([...named(withDefault(CHIPSETS, 'pc')), ...plain(...(versions.data ?? []).map(each => each.id))]);
 </script>
 

@@ -1,4 +1,5 @@
 // The CPU types that a node offers.
+import type { CpuModelRow } from '../../api/answers';
 import { live } from '../../api/live.svelte';
 
 /** Runs on every server of the last decade, and satisfies Windows 11 and RHEL 9. */
@@ -11,7 +12,7 @@ const isGeneric = (name: string) => name.startsWith('x86-64') || name.startsWith
 
 /** Call while a component is set up. @param node empty = no request */
 export function cpuTypes(node: () => string) {
-  const answer = live<{ name: string }[]>(() => (node() ? `/nodes/${node()}/capabilities/qemu/cpu` : ''), 600);
+  const answer = live<CpuModelRow[]>(() => (node() ? `/nodes/${node()}/capabilities/qemu/cpu` : ''), 600);
   return {
     /** The generic types come first. */
     get options() {

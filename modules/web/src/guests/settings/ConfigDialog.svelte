@@ -3,7 +3,7 @@
   import type { Snippet } from 'svelte';
   import { ApiError } from '../../api/request';
   import Dialog from '../../ui/Dialog.svelte';
-  import { t, told } from '../../ui/words';
+  import { t } from '../../ui/words';
   import { label as nameOf } from '../guests';
   import { change } from '../change/change';
   import { Draft, provideDraft } from './draft.svelte';
@@ -44,7 +44,7 @@
 
   /** Moves the API's errors from options to fields; without a certain field the dialog shows the message. */
   function placed({ status, fields }: ApiError) {
-    const found = Object.entries(fields).map(([name, why]) => [fieldOf(name === target ? key : name, why, draft.typed), told(why)]);
+    const found = Object.entries(fields).map(([name, why]) => [fieldOf(name === target ? key : name, why, draft.typed), why]);
     return new ApiError(status, found.map(([, why]) => why).join('; '), found.every(([name]) => name) ? Object.fromEntries(found) : {});
   }
 

@@ -1,4 +1,5 @@
 // The rows of a guest's settings, and how each kind of them is shown and edited.
+import type { OptionValue, PendingOption } from '../../api/answers';
 import type { Choice } from '../../ui/choice';
 import type { Flaw, Option } from '../../ui/Field.svelte';
 import type { Loader } from '../../ui/Lazy.svelte';
@@ -70,12 +71,7 @@ export interface Row {
 }
 
 /** A row of `GET …/pending`. */
-export interface PendingRow {
-  key: string;
-  value?: string | number;
-  pending?: string | number;
-  delete?: number;
-}
+export type PendingRow = PendingOption;
 
 export interface Configs {
   running: Config;
@@ -85,7 +81,7 @@ export interface Configs {
 }
 
 export function configsIn(rows: PendingRow[]): Configs {
-  const by = (value: (row: PendingRow) => string | number | undefined) =>
+  const by = (value: (row: PendingRow) => OptionValue | undefined) =>
     Object.fromEntries(rows.map(row => [row.key, value(row)]).filter(([, found]) => found !== undefined));
   return {
     running: by(row => row.value),

@@ -125,6 +125,7 @@ export function fieldOf(key: string, message: string, typed: Typed): string | un
   }
   const fields = Object.keys(typed).filter(at => at.startsWith(`${key}.`));
   const words = message.split(/[^\w-]+/);
-  const named = fields.filter(at => words.includes(at.slice(key.length + 1)) || (typed[at] !== '' && message.includes(`'${typed[at]}'`)));
+  const quotes = (value: string) => message.includes(`'${value}'`) || message.includes(`«\u00a0${value}\u00a0»`);
+  const named = fields.filter(at => words.includes(at.slice(key.length + 1)) || (typed[at] !== '' && quotes(typed[at])));
   return [named, fields].find(candidates => candidates.length === 1)?.[0];
 }
