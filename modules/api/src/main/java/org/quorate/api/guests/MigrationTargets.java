@@ -1,4 +1,5 @@
 package org.quorate.api.guests;
+import java.util.Objects;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import java.util.List;
@@ -16,5 +17,7 @@ public record MigrationTargets(
     @JsonAlias("allowed_nodes") List<String> allowedNodes,
     @JsonAlias("not_allowed_nodes") Map<String, MigrationReasons> notAllowedNodes,
     @JsonAlias("unknown_nodes") @Nullable Map<String, MigrationReasons> unknownNodes) {
-  public record MigrationReasons(List<Message> reasons) {}
+  public MigrationTargets { allowedNodes = Objects.requireNonNullElse(allowedNodes, List.of()); notAllowedNodes = Objects.requireNonNullElse(notAllowedNodes, Map.of()); }
+
+public record MigrationReasons(List<Message> reasons) {}
 }
