@@ -1,5 +1,6 @@
 <script lang="ts">
   // One of the cluster's resource mappings that the user may use.
+import type { ResourceMapping } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { mayOn } from '../../api/session.svelte';
   import { t } from '../../ui/words';
@@ -7,7 +8,7 @@
 
   const { at, kind, label }: { at: string; kind: 'pci' | 'usb' | 'dir'; label: string } = $props();
 
-  const mappings = live<{ id: string; description?: string }[]>(() => `/cluster/mapping/${kind}`, 60);
+  const mappings = live<ResourceMapping[]>(() => `/cluster/mapping/${kind}`, 60);
   const options = $derived(
     (mappings.data ?? [])
       .filter(({ id }) => mayOn(`/mapping/${kind}/${id}`, 'Mapping.Use'))

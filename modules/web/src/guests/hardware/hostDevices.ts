@@ -1,26 +1,11 @@
 // A node's PCI and USB devices as choices.
+import type { HostPciDevice, HostUsbDevice } from '../../api/answers';
 import type { Option } from '../../ui/Field.svelte';
 import { t } from '../../ui/words';
 
-export interface PciDevice {
-  id: string;
-  vendor: string;
-  device: string;
-  vendor_name?: string;
-  device_name?: string;
-  /** -1 without an IOMMU. */
-  iommugroup: number;
-}
+export type PciDevice = HostPciDevice;
 
-export interface UsbDevice {
-  vendid: string;
-  prodid: string;
-  class: number;
-  /** Root hubs have none. */
-  usbpath?: string;
-  manufacturer?: string;
-  product?: string;
-}
+export type UsbDevice = HostUsbDevice;
 
 const USB_HUB = 9;
 

@@ -85,7 +85,8 @@ migrate 200 node2 --restart | POST CT/migrate {restart=1, target=node2}
 pull 200 /etc/a.conf a.conf | POST CT/quorate/pull {destination=/a.conf, path=/etc/a.conf, umask=0022}
 """)
   void aCommandIsOneCall(String line, String call) {
-    assertThat(pct(line, line.equals("list") ? List.of() : null).called).containsExactly(call.replace("CT", CT));
+    assertThat(pct(line, line.equals("list") ? List.of() : null).called)
+        .containsExactly(call.replace("CT", CT));
   }
 
   @Test

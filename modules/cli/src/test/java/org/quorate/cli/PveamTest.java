@@ -51,7 +51,8 @@ class PveamTest {
   @Test
   void eachCommandCallsItsMethod(@TempDir Path directory) throws IOException {
     Path key = Files.write(directory.resolve("key.gpg"), new byte[] {(byte) 0x99, 0, (byte) 0xff});
-    Terminal terminal = terminal(List.of()); for (String line :
+    Terminal terminal = terminal(List.of());
+    for (String line :
         List.of(
             "mirror add site http://mirror.example/ --keyring " + key,
             "mirror list",

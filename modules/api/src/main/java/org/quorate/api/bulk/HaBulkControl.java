@@ -23,8 +23,8 @@ public record HaBulkControl(HaRequests ha, BooleanSupplier absent) implements Ha
   }
 
   @Override
-  public Optional<String> startObstacle(ServiceId sid) throws IOException {
-    return ha.obstacle(sid).map(Message::text);
+  public Optional<Message> startObstacle(ServiceId sid) throws IOException {
+    return ha.obstacle(sid);
   }
 
   @Override
@@ -50,6 +50,6 @@ public record HaBulkControl(HaRequests ha, BooleanSupplier absent) implements Ha
   @Override
   public Optional<ImpairedTarget> impairment(ServiceId sid, NodeName target) throws IOException {
     return ha.objection(sid, target)
-        .map(one -> new ImpairedTarget(one.text().text(), one.barred(), one.avoided()));
+        .map(one -> new ImpairedTarget(one.text(), one.barred(), one.avoided()));
   }
 }

@@ -18,6 +18,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIOException;
 
 /**
  * Sends the requests of a cluster shutdown to the nodes.
@@ -71,7 +72,7 @@ record RemoteShutdown(
       var unused =
           nodes.apply(new Request(verb, "/nodes/" + node + "/" + path, parameters, caller));
     } catch (ApiException failed) {
-      throw new IOException(failed.sentence(), failed);
+      throw new ExplainedIOException(failed.message(), failed);
     }
   }
 }

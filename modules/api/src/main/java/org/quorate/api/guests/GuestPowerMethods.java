@@ -18,6 +18,7 @@ import org.quorate.guest.lifecycle.StartOverrides;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.vm.Guests;
 import org.quorate.ha.manage.commands.HaGuestRules;
+import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -69,7 +70,8 @@ public record GuestPowerMethods(
         ha,
         containers.misplaced()::requireHere,
         "vz",
-        vmid -> Message.of("guest-request.container-stopped", "CT {vmid} not running", vmid));
+        vmid ->
+            Message.of("ct.not-running", "{guest} not running", GuestType.CONTAINER.label(vmid)));
   }
 
   /** Declares a method below the guest's {@code status}. */

@@ -125,7 +125,7 @@ public final class GuestStarter {
       ha.requireMayStart(vmid);
     }
     if (!local.run(vmid, request, log)) {
-      log.line(alreadyRunning(vmid));
+      log.line(alreadyRunning(vmid).text());
     }
   }
 
@@ -162,7 +162,7 @@ public final class GuestStarter {
     }
   }
 
-  private String alreadyRunning(VmId vmid) {
-    return driver.type().label(vmid) + GuestDriver.ALREADY_RUNNING;
+  private Message alreadyRunning(VmId vmid) {
+    return GuestDriver.alreadyRunning(driver.type(), vmid);
   }
 }

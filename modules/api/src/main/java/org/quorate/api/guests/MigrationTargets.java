@@ -1,9 +1,9 @@
 package org.quorate.api.guests;
-import java.util.Objects;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.Message;
 
@@ -17,7 +17,10 @@ public record MigrationTargets(
     @JsonAlias("allowed_nodes") List<String> allowedNodes,
     @JsonAlias("not_allowed_nodes") Map<String, MigrationReasons> notAllowedNodes,
     @JsonAlias("unknown_nodes") @Nullable Map<String, MigrationReasons> unknownNodes) {
-  public MigrationTargets { allowedNodes = Objects.requireNonNullElse(allowedNodes, List.of()); notAllowedNodes = Objects.requireNonNullElse(notAllowedNodes, Map.of()); }
+  public MigrationTargets {
+    allowedNodes = Objects.requireNonNullElse(allowedNodes, List.of());
+    notAllowedNodes = Objects.requireNonNullElse(notAllowedNodes, Map.of());
+  }
 
-public record MigrationReasons(List<Message> reasons) {}
+  public record MigrationReasons(List<Message> reasons) {}
 }

@@ -10,6 +10,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.lifecycle.StartCheck;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.JsonData;
 
 /**
@@ -56,6 +57,8 @@ public record ObstacleAnswer(List<StartObstacleRow> obstacles, @Nullable Long ti
                       .obstacle())
           .toList();
     }
-    throw new IOException("unexpected response from node '" + node + "'");
+    throw new ExplainedIOException(
+        Message.of(
+            "migration.unexpected-response", "unexpected response from node '{node}'", node));
   }
 }

@@ -28,6 +28,8 @@ import org.quorate.model.Refused;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
+import org.quorate.model.io.ExplainedIOException;
+import org.quorate.model.json.CodedText;
 
 /** The client for another node's {@link ContainerTargetMethods}, called as root. */
 public record RemoteContainerTarget(NodeName node, NodeForwarder others)
@@ -92,7 +94,10 @@ public record RemoteContainerTarget(NodeName node, NodeForwarder others)
       if ("stopped".equals(status.get("status"))) {
         String result = String.valueOf(status.get("exitstatus"));
         if (!result.equals("OK") && !result.startsWith("WARNINGS")) {
-          throw new Refused(Message.verbatim(result));
+          throw new Refused(
+              CodedText.read(status.get("exitstatus" + CodedText.SUFFIX)) instanceof Message why
+                  ? why
+                  : Message.verbatim(result));
         }
         return;
       }
@@ -135,7 +140,7 @@ public record RemoteContainerTarget(NodeName node, NodeForwarder others)
           node, new Request(verb, "/nodes/" + node + path, parameters, Caller.LOCAL_ROOT));
     } catch (ApiException failed) {
       switch (failed.status()) {
-        case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
+        case ANSWER_FAILED -> throw new ExplainedIOException(failed.message(), failed);
         case NO_SUCH_METHOD ->
             throw new Refused(
                 Message.of(

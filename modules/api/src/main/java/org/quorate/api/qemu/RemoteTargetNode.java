@@ -35,6 +35,7 @@ import org.quorate.model.StorageId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Flag;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.json.JsonData;
 import org.quorate.storage.VolumeId;
 
@@ -79,7 +80,7 @@ final class RemoteTargetNode implements TargetNode {
       if (failed.getCause() instanceof ApiException refusal && refusal.status() == NO_SUCH_METHOD) {
         return List.of(); // 0.1.0, which reports obstacles only when its QEMU is started
       }
-      throw new IOException(ErrorText.describe(failed), failed);
+      throw new ExplainedIOException(ErrorText.message(failed), failed);
     }
   }
 
@@ -110,7 +111,11 @@ final class RemoteTargetNode implements TargetNode {
     if (answer.get("missing") instanceof List<?>) {
       return JsonData.read(answer, MigrateMethods.UnmetRequirements.class).missing();
     }
-    throw new IOException("node '" + node + "' did not report what it lacks for the VM");
+    throw new ExplainedIOException(
+        Message.of(
+            "migration.requirements-unknown",
+            "node '{node}' did not report what it lacks for the VM",
+            node));
   }
 
   @Override
@@ -243,7 +248,9 @@ final class RemoteTargetNode implements TargetNode {
     if (answer.get("port") instanceof Number port) {
       return port.intValue();
     }
-    throw new IOException("unexpected response from node '" + node + "'");
+    throw new ExplainedIOException(
+        Message.of(
+            "migration.unexpected-response", "unexpected response from node '{node}'", node));
   }
 
   @Override
@@ -271,14 +278,22 @@ final class RemoteTargetNode implements TargetNode {
         return resumption;
       }
     }
-    throw new IOException("unexpected response from node '" + node + "'");
+    throw new ExplainedIOException(
+        Message.of(
+            "migration.unexpected-response", "unexpected response from node '{node}'", node));
   }
 
   @Override
   public boolean drop(Migration migration) throws IOException {
     Object gone = ask(Verb.DELETE, "", migration, Map.of()).get("gone");
     return Flag.parse(String.valueOf(gone))
-        .orElseThrow(() -> new IOException("unexpected response from node '" + node + "'"));
+        .orElseThrow(
+            () ->
+                new ExplainedIOException(
+                    Message.of(
+                        "migration.unexpected-response",
+                        "unexpected response from node '{node}'",
+                        node)));
   }
 
   private Map<?, ?> ask(Verb verb, String path, Migration migration, Map<String, String> more)
@@ -300,8 +315,8 @@ final class RemoteTargetNode implements TargetNode {
     } catch (ApiException failed) {
       switch (failed.status()) {
         case CONNECT_FAILED, MigrationTargetMethods.NOT_YET ->
-            throw new Unreachable(failed.sentence());
-        case ANSWER_FAILED -> throw new IOException(failed.sentence(), failed);
+            throw new Unreachable(failed.message());
+        case ANSWER_FAILED -> throw new ExplainedIOException(failed.message(), failed);
         default -> throw new Refused(failed.message(), failed);
       }
     }

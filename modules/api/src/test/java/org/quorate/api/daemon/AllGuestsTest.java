@@ -30,6 +30,7 @@ import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
 import org.quorate.guest.volume.GuestPlacement;
 import org.quorate.metrics.store.MetricStore;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.ServiceId;
@@ -167,7 +168,7 @@ class AllGuestsTest implements HaControl {
   }
 
   @Override
-  public Optional<String> startObstacle(ServiceId sid) {
+  public Optional<Message> startObstacle(ServiceId sid) {
     return Optional.empty();
   }
 

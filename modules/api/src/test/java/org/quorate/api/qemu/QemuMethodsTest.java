@@ -647,7 +647,22 @@ class QemuMethodsTest {
         .hasMessage("VM 100 is already on node 'node1'");
     assertThat(map(migrate))
         .containsEntry("allowed_nodes", List.of())
-        .containsEntry("not_allowed_nodes", Map.of("node2", Map.of("reasons", List.of(refusal), "reasons-coded", List.of(Map.of("code", "migration.target-offline", "args", Map.of("target", "node2"), "text", refusal)))));
+        .containsEntry(
+            "not_allowed_nodes",
+            Map.of(
+                "node2",
+                Map.of(
+                    "reasons",
+                    List.of(refusal),
+                    "reasons-coded",
+                    List.of(
+                        Map.of(
+                            "code",
+                            "migration.target-offline",
+                            "args",
+                            Map.of("target", "node2"),
+                            "text",
+                            refusal)))));
     assertThatThrownBy(
             () -> call(Verb.POST, GUESTS + "/100/clone", Map.of("newid", "101", "target", "node2")))
         .isInstanceOfSatisfying(

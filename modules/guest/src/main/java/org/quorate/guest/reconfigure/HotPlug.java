@@ -140,9 +140,7 @@ public final class HotPlug {
         processes
             .find(vmid)
             .orElseThrow(
-                () ->
-                    new Refused(
-                        Message.of("hotplug.not-running", "VM {vmid} is not running", vmid)))
+                () -> new Refused(Message.of("vm.not-running", "VM {vmid} is not running", vmid)))
             .argv());
   }
 

@@ -91,7 +91,7 @@ public final class QemuProcesses {
     holds.requireNotHeld(vmid);
     var ours = store.require(vmid);
     if (find(vmid).isEmpty()) {
-      throw new Refused(Message.of("hotplug.not-running", "VM {vmid} is not running", vmid));
+      throw new Refused(Message.of("vm.not-running", "VM {vmid} is not running", vmid));
     }
   }
 

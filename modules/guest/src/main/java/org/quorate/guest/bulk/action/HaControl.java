@@ -2,6 +2,7 @@ package org.quorate.guest.bulk.action;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -11,7 +12,7 @@ public interface HaControl {
   boolean controls(ServiceId sid) throws IOException;
 
   /** Why a guest that HA does not control must not start on this node; empty if it may. */
-  Optional<String> startObstacle(ServiceId sid) throws IOException;
+  Optional<Message> startObstacle(ServiceId sid) throws IOException;
 
   /** Requests the start of a guest. */
   void start(ServiceId sid);
@@ -28,7 +29,7 @@ public interface HaControl {
    * @param barred the guest would lose a storage or its network there
    * @param avoided the node is to be chosen only if no other will do
    */
-  record ImpairedTarget(String text, boolean barred, boolean avoided) {}
+  record ImpairedTarget(Message text, boolean barred, boolean avoided) {}
 
   /** Empty if no impairment of the node concerns the guest. */
   default Optional<ImpairedTarget> impairment(ServiceId sid, NodeName target) throws IOException {

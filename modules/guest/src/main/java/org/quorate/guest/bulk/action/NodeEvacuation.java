@@ -122,7 +122,7 @@ final class NodeEvacuation {
     for (NodeName node : driver.targets()) {
       HaControl.ImpairedTarget impaired = impairments.get(node);
       if (impaired != null && impaired.barred()) {
-        why.put(node, Message.verbatim(impaired.text()));
+        why.put(node, impaired.text());
         continue;
       }
       MigrationVerdict verdict = guest.forecast(node);

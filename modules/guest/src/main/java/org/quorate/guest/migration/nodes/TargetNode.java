@@ -12,6 +12,7 @@ import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.storage.VolumeId;
 
 /**
@@ -20,10 +21,10 @@ import org.quorate.storage.VolumeId;
  */
 public interface TargetNode {
   /** The call did not arrive, or the target is not ready yet: nothing was started, so retry. */
-  final class Unreachable extends IOException {
+  final class Unreachable extends ExplainedIOException {
     private static final long serialVersionUID = 1L;
 
-    public Unreachable(String message) {
+    public Unreachable(Message message) {
       super(message);
     }
   }

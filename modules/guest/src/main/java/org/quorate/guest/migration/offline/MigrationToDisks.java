@@ -144,7 +144,7 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
                       "migration.disk-blocked-on-target",
                       "and on node '{target}' {reason}",
                       target,
-                      obstacle.text());
+                      obstacle.message());
           throw new Refused(
               Message.of(
                   "migration.disk-absent",

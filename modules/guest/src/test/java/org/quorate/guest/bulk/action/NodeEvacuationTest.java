@@ -75,8 +75,12 @@ class NodeEvacuationTest {
 
   @Test
   void aQuarantinedNodeIsTheLastResortAndOneWithoutUplinkIsNone() throws IOException {
-    impaired.put(new NodeName("node0"), new HaControl.ImpairedTarget("no uplink", true, false));
-    impaired.put(new NodeName("node1"), new HaControl.ImpairedTarget("quarantined", false, true));
+    impaired.put(
+        new NodeName("node0"),
+        new HaControl.ImpairedTarget(Message.verbatim("no uplink"), true, false));
+    impaired.put(
+        new NodeName("node1"),
+        new HaControl.ImpairedTarget(Message.verbatim("quarantined"), false, true));
     assertThat(choose(ALLOWS, ALLOWS, ALLOWS)).isEqualTo("node2");
     assertThat(choose(ALLOWS, ALLOWS, REFUSES)).isEqualTo("node1");
     assertThatThrownBy(() -> choose(ALLOWS)).hasMessageContaining("no uplink");

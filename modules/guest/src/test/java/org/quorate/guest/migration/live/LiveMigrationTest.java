@@ -322,7 +322,7 @@ class LiveMigrationTest extends TwoNodes {
   void aNodeWhoseDaemonIsStartingIsNotRefusedBeforehand() {
     InvocationHandler starting =
         (proxy, method, arguments) -> {
-          throw new TargetNode.Unreachable("node2: Connection refused");
+          throw new TargetNode.Unreachable(Message.verbatim("node2: Connection refused"));
         };
     way.set(
         (TargetNode)
@@ -383,7 +383,7 @@ class LiveMigrationTest extends TwoNodes {
     @Override
     public void tell(Migration migration) throws IOException {
       if (!answers) {
-        throw new Unreachable("silent");
+        throw new Unreachable(Message.verbatim("silent"));
       }
       way.tell(migration);
     }

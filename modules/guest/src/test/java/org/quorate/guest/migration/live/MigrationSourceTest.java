@@ -24,6 +24,7 @@ import org.quorate.guest.migration.nodes.TargetNode;
 import org.quorate.guest.qemu.RunningHardware;
 import org.quorate.guest.vm.GuestWiring;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -63,22 +64,22 @@ class MigrationSourceTest {
     @Override
     public StreamAddress prepare(
         Migration migration, RunningHardware hardware, StreamOptions options) throws IOException {
-      throw new Unreachable("silent");
+      throw new Unreachable(Message.verbatim("silent"));
     }
 
     @Override
     public void tell(Migration migration) throws IOException {
-      throw new Unreachable("silent");
+      throw new Unreachable(Message.verbatim("silent"));
     }
 
     @Override
     public Resumption resume(Migration migration) throws IOException {
-      throw new Unreachable("silent");
+      throw new Unreachable(Message.verbatim("silent"));
     }
 
     @Override
     public boolean drop(Migration migration) throws IOException {
-      throw new Unreachable("silent");
+      throw new Unreachable(Message.verbatim("silent"));
     }
   }
 
