@@ -25,7 +25,7 @@
   const { resources, close }: { resources: Answer<Resource[]>; close: () => void } = $props();
 
   /** Free memory, which is unknown without Sys.Audit. Nodes in maintenance come last. */
-  const room = (row: NodeRow) => (cluster().maintenance.includes(row.node) ? -1 : row.maxmem - row.mem || 0);
+  const room = (row: NodeRow) => (cluster().maintenance.includes(row.node) ? -1 : (row.maxmem ?? 0) - (row.mem ?? 0));
 
   // What there was when the dialog was opened: nothing moves under the pointer.
   // svelte-ignore state_referenced_locally

@@ -74,7 +74,7 @@
           </div>
           {#if row}<div>
               <dt>{t('Memory')}</dt>
-              <dd>{sizeOf(row.mem, row.maxmem)}</dd>
+              <dd>{row.maxmem ? sizeOf(row.mem ?? 0, row.maxmem) : t('unknown')}</dd>
             </div>{/if}
           <div>
             <dt>{t('Swap')}</dt>

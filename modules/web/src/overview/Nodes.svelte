@@ -58,10 +58,13 @@
           >{online ? running.filter(guest => guest.node === node.node).length : ''}</td
         >
         <td class="num" data-label={online ? t('CPU') : undefined}
-          >{#if online && node.maxcpu}<Meter share={node.cpu} text={percent(node.cpu)} />{/if}</td
+          >{#if online && node.maxcpu && node.cpu !== undefined}<Meter share={node.cpu} text={percent(node.cpu)} />{/if}</td
         >
         <td class="num" data-label={online ? t('Memory') : undefined}
-          >{#if online && node.maxmem}<Meter share={node.mem / node.maxmem} text={sizeOf(node.mem, node.maxmem)} />{/if}</td
+          >{#if online && node.maxmem && node.mem !== undefined}<Meter
+              share={node.mem / node.maxmem}
+              text={sizeOf(node.mem, node.maxmem)}
+            />{/if}</td
         >
         <td class="wide" data-label={online && impact ? t('Impact of a failure:') : undefined}>
           {#if !online}

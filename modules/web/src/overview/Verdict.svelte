@@ -30,7 +30,7 @@
   const full = $derived([...new Set(filled.map(row => row.storage))]);
   const strained = $derived(
     onlineIn(resources.data)
-      .filter(node => Math.max(node.cpu, node.mem / node.maxmem) >= CRITICAL_SHARE)
+      .filter(({ cpu = NaN, mem = NaN, maxmem = NaN }) => Math.max(cpu, mem / maxmem) >= CRITICAL_SHARE)
       .map(row => row.node),
   );
   const outdated = $derived(checked.report?.status === 'ok' && full.length > 0);

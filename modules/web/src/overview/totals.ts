@@ -19,14 +19,14 @@ export function partsOf(resources: Resource[] | undefined): Record<'cpu' | 'memo
     .filter(row => row.status === 'available' && row.maxdisk && nodes.some(({ node }) => node === row.node))
     .filter((row, _, all) => !row.shared || row === all.find(({ storage }) => storage === row.storage));
   return {
-    cpu: nodes.map(({ id, node, cpu, maxcpu }) => ({
+    cpu: nodes.map(({ id, node, cpu = NaN, maxcpu = NaN }) => ({
       id,
       path: `/nodes/${node}`,
       used: cpu * maxcpu,
       total: maxcpu,
       share: row => row.cpu ?? NaN,
     })),
-    memory: nodes.map(({ id, node, mem, maxmem }) => ({
+    memory: nodes.map(({ id, node, mem = NaN, maxmem = NaN }) => ({
       id,
       path: `/nodes/${node}`,
       used: mem,

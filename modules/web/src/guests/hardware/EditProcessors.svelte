@@ -18,7 +18,9 @@
   const node = $derived(nodesIn(resources.data).find(each => each.node === editor.guest.node));
   const total = $derived(Number(draft.get('cores') || 1) * Number(draft.get('sockets') || 1));
   const tooMany = $derived(
-    node && total > node.maxcpu ? t('This is more than the {n} CPUs that {node} has.', { n: node.maxcpu, node: node.node }) : undefined,
+    node?.maxcpu && total > node.maxcpu
+      ? t('This is more than the {n} CPUs that {node} has.', { n: node.maxcpu, node: node.node })
+      : undefined,
   );
 </script>
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   // One of the cluster's resource mappings that the user may use.
-import type { ResourceMapping } from '../../api/answers';
+  import type { ResourceMapping } from '../../api/answers';
   import { live } from '../../api/live.svelte';
   import { mayOn } from '../../api/session.svelte';
   import { t } from '../../ui/words';
