@@ -57,7 +57,7 @@ public record StorageConfig(
       try {
         storages.add(StorageDefinition.of(section));
       } catch (InvalidInput refused) {
-        FileNotice notice = section.notice(PATH, ErrorText.describe(refused));
+        FileNotice notice = section.notice(PATH, ErrorText.message(refused));
         notices.add(notice);
         skipped.put(section.id(), notice);
       }
@@ -74,7 +74,8 @@ public record StorageConfig(
     FileNotice notice = skipped.get(id.value());
     return notice == null
         ? ObjectKind.STORAGE.absence(id)
-        : Message.of("storage.skipped", "storage '{storage}' was skipped: {notice}", id, notice);
+        : Message.of(
+            "storage.skipped", "storage '{storage}' was skipped: {notice}", id, notice.located());
   }
 
   /**

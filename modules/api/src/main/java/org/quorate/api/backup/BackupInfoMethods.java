@@ -136,7 +136,7 @@ public final class BackupInfoMethods implements MethodSet {
   private static BackupJobVolume mountPoint(String key, String value) {
     try {
       MountPoint mount = MountPoint.parse(key, value);
-      return volume(key, mount.source(), ContainerArchive.exclusion(mount).map(Message::verbatim));
+      return volume(key, mount.source(), ContainerArchive.exclusion(mount));
     } catch (InvalidInput invalid) {
       return volume(
           key, "", Optional.of(Message.of("backup.volume.invalid", "its value is invalid")));

@@ -107,8 +107,11 @@ public record ReplicationJob(
         notices.add(
             job.notice(
                 FILE,
-                "job '%s' cannot run: %s"
-                    .formatted(Quoted.of(job.id()), ErrorText.describe(invalid))));
+                Message.of(
+                    "replication.job-cannot-run",
+                    "job '{id}' cannot run: {cause}",
+                    Quoted.of(job.id()),
+                    ErrorText.message(invalid))));
       }
     }
     return notices;

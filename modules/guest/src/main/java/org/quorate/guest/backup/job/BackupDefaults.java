@@ -91,10 +91,15 @@ public record BackupDefaults(
         options.put(parts[0], parts[1]);
         Integer earlier = origins.put(parts[0], number);
         if (earlier != null) {
-          skipped.add(new FileNotice(file, earlier, "line " + number + " sets the option again"));
+          skipped.add(
+              new FileNotice(
+                  file,
+                  earlier,
+                  Message.of(
+                      "backup.defaults.repeated", "line {line} sets the option again", number)));
         }
       } catch (InvalidInput unusable) {
-        skipped.add(new FileNotice(file, number, ErrorText.describe(unusable)));
+        skipped.add(new FileNotice(file, number, ErrorText.message(unusable)));
         if (BackupRequest.RETENTION.contains(parts[0])) {
           // The storage's rules could remove backups that this line was meant to keep.
           options.put("prune-backups", "keep-all=1");
@@ -106,7 +111,14 @@ public record BackupDefaults(
             (weaker, stronger) -> {
               if (options.containsKey(stronger) && options.remove(weaker) != null) {
                 int line = origins.getOrDefault(weaker, 0);
-                skipped.add(new FileNotice(file, line, "'" + stronger + "' takes precedence"));
+                skipped.add(
+                    new FileNotice(
+                        file,
+                        line,
+                        Message.of(
+                            "backup.defaults.overridden",
+                            "'{option}' takes precedence",
+                            stronger)));
               }
             });
     skipped.sort(Comparator.comparingInt(FileNotice::line));
@@ -115,10 +127,15 @@ public record BackupDefaults(
     List<FileNotice> notices = new ArrayList<>();
     for (FileNotice one : skipped) {
       warnings.add(file + " line " + one.line() + " has no effect: " + one.reason());
-      notices.add(new FileNotice(file, one.line(), "this line has no effect: " + one.reason()));
+      notices.add(
+          new FileNotice(
+              file,
+              one.line(),
+              Message.of(
+                  "backup.defaults.ignored", "this line has no effect: {reason}", one.message())));
     }
     for (IgnoredOption option : IgnoredOption.noticed(options)) {
-      notices.add(new FileNotice(file, origins.getOrDefault(option.name(), 0), option.text()));
+      notices.add(new FileNotice(file, origins.getOrDefault(option.name(), 0), option.message()));
     }
     return new BackupDefaults(Map.copyOf(options), List.copyOf(warnings), List.copyOf(notices));
   }

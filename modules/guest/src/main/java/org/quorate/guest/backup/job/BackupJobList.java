@@ -72,18 +72,30 @@ public final class BackupJobList {
   }
 
   /** Why one of its jobs cannot run, and its options without effect. */
-  private List<String> problems(Section job) {
+  private List<Message> problems(Section job) {
     if (JobSchedule.isSwitchedOff(job)) {
       return List.of();
     }
-    List<String> problems = new ArrayList<>();
+    List<Message> problems = new ArrayList<>();
     try {
       var usable = planned(job);
     } catch (InvalidInput cannot) {
-      problems.add("backup job '" + job.id() + "' cannot run: " + ErrorText.describe(cannot));
+      problems.add(
+          Message.of(
+              "backup.job.cannot-run",
+              "backup job '{id}' cannot run: {cause}",
+              job.id(),
+              ErrorText.message(cannot)));
     }
     IgnoredOption.noticed(job.properties())
-        .forEach(option -> problems.add("backup job '" + job.id() + "': " + option.text()));
+        .forEach(
+            option ->
+                problems.add(
+                    Message.of(
+                        "backup.job.notice",
+                        "backup job '{id}': {option}",
+                        job.id(),
+                        option.message())));
     return problems;
   }
 

@@ -82,7 +82,10 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
               new FileNotice(
                   FILE,
                   number,
-                  "variable '" + name + "' has no effect: cron does not run these jobs"));
+                  Message.of(
+                      "backup.cron.variable",
+                      "variable '{name}' has no effect: cron does not run these jobs",
+                      name)));
         } else {
           String[] first = line.split("\\s", 2);
           first[0] = NICKNAMES.getOrDefault(first[0], first[0]);
@@ -93,9 +96,10 @@ record CronJobs(List<Section> jobs, List<FileNotice> notices) {
             new FileNotice(
                 FILE,
                 number,
-                "this line is ignored: "
-                    + ErrorText.describe(unusable)
-                    + ". Replace it with a job: pvesh create /cluster/backup"));
+                Message.of(
+                    "backup.cron.ignored",
+                    "this line is ignored: {cause}. Replace it with a job: pvesh create /cluster/backup",
+                    ErrorText.message(unusable))));
       }
     }
     return new CronJobs(jobs, notices);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
 
@@ -15,7 +16,7 @@ import org.quorate.model.config.Flag;
  *
  * @param important whether somebody may rely on it, so that it deserves a warning
  */
-public record IgnoredOption(String name, String reason, boolean important) {
+public record IgnoredOption(String name, Message reason, boolean important) {
   /** The options that have an effect, or only describe a job. */
   private static final Set<String> EFFECTIVE =
       Set.of(
@@ -67,11 +68,17 @@ public record IgnoredOption(String name, String reason, boolean important) {
               if (!EFFECTIVE.contains(name)) {
                 ignored.add(of(name));
               } else if (name.equals("lockwait") && !BackupRequest.isNumber(value)) {
-                ignored.add(new IgnoredOption(name, "it must be a number of minutes", true));
+                ignored.add(
+                    new IgnoredOption(
+                        name,
+                        Message.of("backup.option.minutes", "it must be a number of minutes"),
+                        true));
               } else if (!choices.contains(value)) {
                 ignored.add(
                     new IgnoredOption(
-                        name, "it must be one of " + String.join(", ", choices), true));
+                        name,
+                        Message.of("backup.option.choices", "it must be one of {choices}", choices),
+                        true));
               }
             });
     return ignored;
@@ -102,16 +109,37 @@ public record IgnoredOption(String name, String reason, boolean important) {
   public static IgnoredOption of(String name) {
     return switch (name) {
       case "notification-policy", "notification-target" ->
-          new IgnoredOption(name, "use the matchers in notifications.cfg instead", true);
+          new IgnoredOption(
+              name,
+              Message.of("backup.option.matchers", "use the matchers in notifications.cfg instead"),
+              true);
       case "tmpdir", "fleecing" ->
-          new IgnoredOption(name, "temporary data is always kept on the backup's storage", false);
+          new IgnoredOption(
+              name,
+              Message.of(
+                  "backup.option.temporary-data",
+                  "temporary data is always kept on the backup's storage"),
+              false);
       case "exclude-path", "stdexcludes", "pbs-change-detection-mode" ->
-          new IgnoredOption(name, "it applies only to containers", false);
+          new IgnoredOption(
+              name,
+              Message.of("backup.option.containers-only", "it applies only to containers"),
+              false);
       case "ionice", "performance", "pigz", "zstd" ->
-          new IgnoredOption(name, "QEMU copies and compresses the disks; use bwlimit", false);
-      case "quiet" -> new IgnoredOption(name, "the task log is always complete", false);
-      case "repeat-missed" -> new IgnoredOption(name, "missed runs are not repeated", false);
-      default -> new IgnoredOption(name, "Quorate does not support it", true);
+          new IgnoredOption(
+              name,
+              Message.of(
+                  "backup.option.qemu-copies", "QEMU copies and compresses the disks; use bwlimit"),
+              false);
+      case "quiet" ->
+          new IgnoredOption(
+              name, Message.of("backup.option.full-log", "the task log is always complete"), false);
+      case "repeat-missed" ->
+          new IgnoredOption(
+              name, Message.of("backup.option.missed-runs", "missed runs are not repeated"), false);
+      default ->
+          new IgnoredOption(
+              name, Message.of("backup.option.unsupported", "Quorate does not support it"), true);
     };
   }
 
@@ -120,15 +148,35 @@ public record IgnoredOption(String name, String reason, boolean important) {
     return switch (name) {
       case "exclude-path", "stdexcludes", "tmpdir" -> Optional.empty();
       case "pbs-change-detection-mode" ->
-          Optional.of(new IgnoredOption(name, "Proxmox Backup Server is not supported", false));
-      case "fleecing" -> Optional.of(new IgnoredOption(name, "it applies only to VMs", false));
+          Optional.of(
+              new IgnoredOption(
+                  name,
+                  Message.of(
+                      "backup.option.backup-server", "Proxmox Backup Server is not supported"),
+                  false));
+      case "fleecing" ->
+          Optional.of(
+              new IgnoredOption(
+                  name, Message.of("backup.option.vms-only", "it applies only to VMs"), false));
       case "ionice", "performance", "pigz", "zstd" ->
-          Optional.of(new IgnoredOption(name, "use bwlimit to limit the load", false));
+          Optional.of(
+              new IgnoredOption(
+                  name,
+                  Message.of("backup.option.bwlimit", "use bwlimit to limit the load"),
+                  false));
       default -> Optional.of(this);
     };
   }
 
   String text() {
-    return "option '" + Quoted.of(name) + "' has no effect: " + reason;
+    return message().text();
+  }
+
+  Message message() {
+    return Message.of(
+        "backup.option.ignored",
+        "option '{name}' has no effect: {reason}",
+        Quoted.of(name),
+        reason);
   }
 }

@@ -163,10 +163,12 @@ public final class ContainerArchive {
   }
 
   /** Why backups leave out the mount point; empty if they include it. */
-  public static Optional<String> exclusion(MountPoint mount) {
+  public static Optional<Message> exclusion(MountPoint mount) {
     if (mount.hostPath().isPresent()) {
-      return Optional.of("not a storage volume");
+      return Optional.of(Message.of("backup.volume.not-on-storage", "not a storage volume"));
     }
-    return mount.backup() ? Optional.empty() : Optional.of("it does not have backup=1");
+    return mount.backup()
+        ? Optional.empty()
+        : Optional.of(Message.of("backup.volume.not-selected", "it does not have backup=1"));
   }
 }

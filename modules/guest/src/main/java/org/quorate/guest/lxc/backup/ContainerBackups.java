@@ -171,7 +171,7 @@ public record ContainerBackups(
     ContainerConfig saved = SnapshotSections.plain(config);
     for (MountPoint mount : config.mountPoints()) {
       String what = " mount point " + mount.key() + " ('" + mount.path() + "')";
-      Optional<String> reason = ContainerArchive.exclusion(mount);
+      Optional<Message> reason = ContainerArchive.exclusion(mount);
       if (reason.isPresent()) {
         progress.line("excluding" + what + ": " + reason.get());
         continue;

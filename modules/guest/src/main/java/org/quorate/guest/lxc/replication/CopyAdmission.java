@@ -18,6 +18,7 @@ import org.quorate.guest.lxc.launch.LaunchFiles;
 import org.quorate.guest.lxc.snapshot.ContainerFreeze;
 import org.quorate.guest.replication.source.ReplicatedDisks;
 import org.quorate.model.ByteSize;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -42,8 +43,10 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
 
   private static final long FICLONE = 0x40049409;
 
-  private static final String REMEDY =
-      "Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it";
+  private static final Message REMEDY =
+      Message.of(
+          "replication.long-freeze-remedy",
+          "Move the volume to ZFS, thin LVM, btrfs or XFS, or set replicate=0 for it");
 
   /** Throws unless each file system keeps its reserve with the copies on it. */
   void requireRoom(List<VolumeId> volumes) throws IOException, InterruptedException {
@@ -79,7 +82,7 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
       capture.run();
       return;
     }
-    warning(vmid, copied).ifPresent(progress::warn);
+    warning(vmid, copied).map(Message::text).ifPresent(progress::warn);
     try {
       if (Files.exists(overrun(vmid))) {
         progress.line("the last copy failed: trying one without a freeze first");
@@ -137,7 +140,7 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
   }
 
   /** A warning if the freeze for a sync to that node grows with the container's data. */
-  public Optional<String> warning(VmId vmid, GuestConfig config, NodeName target)
+  public Optional<Message> warning(VmId vmid, GuestConfig config, NodeName target)
       throws IOException {
     return warning(
         vmid,
@@ -147,13 +150,17 @@ public record CopyAdmission(Storages storages, ContainerPaths paths, Duration fr
             .toList());
   }
 
-  private Optional<String> warning(VmId vmid, List<VolumeId> volumes) throws IOException {
+  private Optional<Message> warning(VmId vmid, List<VolumeId> volumes) throws IOException {
     for (VolumeId volume : copied(volumes)) {
       if (lacksReflinks(volume)) {
         return Optional.of(
-            ("each sync freezes CT %s while it copies '%s', and fails after %d s:"
-                    + " the storage has neither snapshots nor reflinks. %s")
-                .formatted(vmid, volume, freezeLimit.toSeconds(), REMEDY));
+            Message.of(
+                "replication.long-freeze",
+                "each sync freezes CT {vmid} while it copies '{volume}', and fails after {seconds} s: the storage has neither snapshots nor reflinks. {remedy}",
+                vmid,
+                volume,
+                freezeLimit.toSeconds(),
+                REMEDY));
       }
     }
     return Optional.empty();

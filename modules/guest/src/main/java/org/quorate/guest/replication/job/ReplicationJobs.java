@@ -312,8 +312,7 @@ public final class ReplicationJobs {
               .containers()
               .syncViews()
               .admission()
-              .warning(job.guest(), config.get(), job.target())
-              .map(Message::verbatim);
+              .warning(job.guest(), config.get(), job.target());
     } catch (IOException | InvalidInput | Refused unreadable) {
       return Optional.empty(); // the job's error reports it
     }

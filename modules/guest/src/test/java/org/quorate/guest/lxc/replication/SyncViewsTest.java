@@ -143,6 +143,7 @@ class SyncViewsTest extends WithCopyNode {
       assertThat(views.admission().warning(CT, config.with("mp0", data + ",replicate=0"), target))
           .isEmpty();
       assertThat(views.admission().warning(CT, config.with("mp0", data), target).orElseThrow())
+          .asString()
           .contains("while it copies 'store:");
     } finally {
       CopyNode.sh(directory, "umount store");
