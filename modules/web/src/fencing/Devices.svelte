@@ -7,6 +7,7 @@
   import Problem from '../ha/Problem.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { list, t } from '../ui/words';
@@ -61,7 +62,7 @@
       >{t('Add a fence device')}</button
     >{:else}{t('Only root@pam can change fence devices.')}{/if}
 {/snippet}
-{#snippet name(device: FenceDevice)}{device.device}<Problem text={device.problem} />{/snippet}
+{#snippet name(device: FenceDevice)}{device.device}<Problem text={say(device, 'problem')} />{/snippet}
 
 <Section title={t('Fence devices')} {end}>
   <Awaited of={devices} />

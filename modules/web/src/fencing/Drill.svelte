@@ -1,5 +1,6 @@
 <script lang="ts">
   // Lets a fence device or the watchdog of an empty node fire once, and shows the times.
+  import type { PowerResult } from '../api/answers';
   import { call } from '../api/session.svelte';
   import { changed } from '../ha/ha';
   import Confirm from '../ui/Confirm.svelte';
@@ -9,13 +10,6 @@
   import { list, t } from '../ui/words';
   import { hasDevice, type Connection } from './power';
 
-  interface Result {
-    switches?: string[];
-    watchdog?: string;
-    'off-seconds'?: number;
-    'left-seconds'?: number;
-  }
-
   const { node, connections, close }: { node: string; connections: Connection[]; close: () => void } = $props();
 
   const methods = $derived([
@@ -24,10 +18,10 @@
   ]);
   // svelte-ignore state_referenced_locally
   let device = $state(methods[0].value);
-  let result = $state<Result>();
+  let result = $state<PowerResult>();
 
   async function run() {
-    result = await call<Result>(
+    result = await call<PowerResult>(
       'POST',
       `/cluster/ha/quorate/fencing/${encodeURIComponent(node)}/drill`,
       device ? { device } : { watchdog: '1' },

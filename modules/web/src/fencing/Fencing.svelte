@@ -11,6 +11,7 @@
   import type { Column } from '../ui/columns';
   import { grouped } from '../ui/grouped';
   import Icon from '../ui/Icon.svelte';
+  import { coded, say, translated, type Coded } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { moment } from '../ui/units';
@@ -29,7 +30,14 @@
   const common = $derived(connections.data?.[0]?.['cluster-options']);
 
   /** The end of a warning that the button replaces. */
-  const TEST_COMMAND = /(?::|: repair it and|, then) run 'quorate fence test \S+'$/;
+  function warningText(row: Connection): string {
+    const { problem, remedy } = (coded(row, 'warning')?.args ?? {}) as Partial<Record<string, Coded>>;
+    if (!problem || !remedy?.code.startsWith('fence.test.')) {
+      return say(row, 'warning');
+    }
+    const first = remedy.args.first as Coded | undefined;
+    return first ? t('{what}: {why}', { what: translated(problem), why: translated(first) }) : translated(problem);
+  }
 
   const STATES: Record<string, string> = {
     verified: t('verified'),
@@ -75,7 +83,7 @@
       {connectionText(row)}
       {#if own.length > 1 && row.priority}<span class="dim">{t('priority {priority}', { priority: row.priority })}</span>{/if}
     </p>
-    <Problem text={row.warning?.replace(TEST_COMMAND, '')} />
+    <Problem text={warningText(row)} />
     {#if row.warning && mayChange() && row.state !== 'disabled'}<p>
         <button class="link" onclick={() => open(TestDevice, { device: row.switch.split('/')[0] })}
           >{t('Test {device}', { device: row.switch })}</button

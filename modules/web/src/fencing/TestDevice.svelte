@@ -1,33 +1,22 @@
 <script lang="ts">
   // Queries a fence device for the power state of its nodes, and shows the result.
+  import type { FenceSwitchReading } from '../api/answers';
   import { call } from '../api/session.svelte';
   import { changed } from '../ha/ha';
   import Problem from '../ha/Problem.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Icon from '../ui/Icon.svelte';
-  import { capital, t, told } from '../ui/words';
-
-  interface Result {
-    node: string;
-    switch: string;
-    power: 'on' | 'off' | 'unknown';
-    detail: string;
-    seconds: number;
-    passed: number;
-    warning?: string;
-    hint?: string;
-    /** The IPMI cipher suite that works, if another or none is set. */
-    cipher?: number;
-  }
+  import { say } from '../ui/messages';
+  import { capital, t } from '../ui/words';
 
   /** `useCipher` is absent if the user may not edit the device. */
   const { device, useCipher, close }: { device: string; useCipher?: (cipher: number) => void; close: () => void } = $props();
 
-  const test = () => call<Result[]>('POST', `/cluster/ha/quorate/fence/${encodeURIComponent(device)}/test`).finally(changed);
+  const test = () => call<FenceSwitchReading[]>('POST', `/cluster/ha/quorate/fence/${encodeURIComponent(device)}/test`).finally(changed);
   let results = $state(test());
 
-  function sentence({ node, power, seconds }: Result): string {
-    if (power === 'unknown') {
+  function sentence({ node, power, seconds = 0 }: FenceSwitchReading): string {
+    if (!power || power === 'unknown') {
       return t('The power state of {node} is unknown.', { node });
     }
     return power === 'on'
@@ -56,15 +45,15 @@
             </p>
             <p>
               {sentence(row)}
-              {#if row.power === 'unknown'}{capital(told(row.detail))}{/if}
+              {#if row.power === 'unknown'}{capital(row.detail ?? '')}{/if}
             </p>
-            {#if row.power !== 'unknown'}<Problem text={row.warning} />{/if}
+            {#if row.power !== 'unknown'}<Problem text={say(row, 'warning')} />{/if}
             {#if cipher && useCipher}
               <p>
                 <button class="link" type="button" onclick={() => useCipher(cipher)}>{t('Use cipher suite {cipher}…', { cipher })}</button>
               </p>
             {:else if row.hint}
-              <p class="dim">{capital(told(row.hint))}</p>
+              <p class="dim">{capital(say(row, 'hint'))}</p>
             {/if}
           </li>
         {/each}

@@ -1,20 +1,8 @@
 // Fence devices as the API returns them, and as their form edits them.
+import type { FenceDeviceRow } from '../api/answers';
 
 /** Without secrets. */
-export interface FenceDevice {
-  device: string;
-  agent: string;
-  ip?: string;
-  username?: string;
-  /** As in fence.cfg: `lanplus=1 cipher=17`. */
-  options: string;
-  /** "node1", or "node1/3" on outlet 3. */
-  nodes: string[];
-  /** Absent if its connections have different ones. */
-  priority?: number;
-  problem?: string;
-  warnings?: string[];
-}
+export type FenceDevice = FenceDeviceRow;
 
 export type Kind = 'ipmi' | 'redfish' | 'snmp' | 'pdu' | 'other';
 

@@ -1,4 +1,5 @@
 // A node's connections to fence devices, and the power commands that use them.
+import type { FenceSettings, FenceSwitchRow } from '../api/answers';
 import { call, isRoot, mayOn } from '../api/session.svelte';
 import { confirm, openLazily } from '../frame/dialogs.svelte';
 import { changed } from '../ha/ha';
@@ -7,30 +8,10 @@ import { t } from '../ui/words';
 
 export const FENCING = '/cluster/ha/quorate/fencing';
 
-export interface FenceOptions {
-  /** Seconds, or "auto". */
-  delay: string;
-  'power-on': number;
-}
+export type FenceOptions = FenceSettings;
 
 /** A row of {@link FENCING}; a node without a device has one, in the state "none". */
-export interface Connection {
-  node: string;
-  switch: string;
-  state: string;
-  usable: number;
-  priority?: number;
-  checked?: number;
-  'checked-by'?: string;
-  warning?: string;
-  /** The effective delay in seconds. */
-  delay: number;
-  'power-on': number;
-  options?: FenceOptions;
-  'cluster-options'?: FenceOptions;
-  /** The node's last. */
-  drill?: { time: number; passed: number; detail: string };
-}
+export type Connection = FenceSwitchRow;
 
 export const mayPower = (node: string) => mayOn('/', 'Sys.Console') && mayOn(`/nodes/${node}`, 'Sys.PowerMgmt');
 

@@ -5,9 +5,10 @@
   import { confirm, open } from '../frame/dialogs.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import DefaultDialog from './DefaultDialog.svelte';
   import { changed, mayChange, nameOf, type Guests, type HaDefault } from './ha';
 
@@ -28,13 +29,13 @@
   };
   const scopeColumns: Column<Scope>[] = [
     { id: 'scope', label: t('Scope'), text: ({ pool }) => (pool ? t('Pool {pool}', { pool }) : t('Whole cluster')) },
-    { id: 'state', label: t('State'), text: row => (row.problem ? told(row.problem) : row.enable ? t('enabled') : t('disabled')) },
+    { id: 'state', label: t('State'), text: row => (row.problem ? say(row, 'problem') : row.enable ? t('enabled') : t('disabled')) },
   ];
   const columns: Column<Row>[] = [
     { id: 'guest', label: t('Guest'), text: row => nameOf(row.sid, guests) },
     { id: 'node', label: t('Node'), text: row => row.node },
     { id: 'state', label: t('State'), text: row => STATES[row.state] ?? row.state },
-    { id: 'reason', label: t('Reason'), text: row => told(row.reason) },
+    { id: 'reason', label: t('Reason'), text: row => say(row, 'reason') },
   ];
 
   const send = (sid: string, action: string) =>

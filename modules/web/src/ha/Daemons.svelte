@@ -3,10 +3,11 @@
   import type { Answer } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { coded, say, translated, type Coded } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { moment } from '../ui/units';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import Problem from './Problem.svelte';
   import { daemonWord, rowOf, type StatusRow } from './status';
 
@@ -22,8 +23,11 @@
   }
 
   /** The row reads "NODE (STATE; profile …)". */
-  const watchdog = (node: string) =>
-    told(/\((.*?)(?:; profile .*)?\)$/.exec(all.find(row => row.id === `watchdog:${node}`)?.status ?? '')?.[1] ?? '');
+  function watchdog(node: string): string {
+    const row = all.find(each => each.id === `watchdog:${node}`) ?? {};
+    const line = coded(row, 'status');
+    return line?.code === 'ha-status.watchdog' ? translated(line.args.state as Coded) : say(row, 'status');
+  }
 
   const columns: Column<StatusRow>[] = [
     { id: 'node', label: t('Node'), text: row => row.node },
@@ -37,5 +41,5 @@
 <Section title={t('HA services')}>
   <Awaited of={status} />
   {#if rows.length}<Table name="ha-services" label={t('HA services')} {rows} key={row => row.id} {columns} />{/if}
-  {#each all.filter(row => row.type === 'notice') as notice, index (index)}<Problem text={notice.status} />{/each}
+  {#each all.filter(row => row.type === 'notice') as notice, index (index)}<Problem text={say(notice, 'status')} />{/each}
 </Section>

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Enables or disables HA by default for the cluster or a pool.
+  import type { ResourcePool } from '../api/answers';
   import { filled } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { call } from '../api/session.svelte';
@@ -10,7 +11,7 @@
 
   const { scopes, close }: { scopes: HaDefault['pools']; close: () => void } = $props();
 
-  const pools = live<{ poolid: string }[]>(() => '/pools', 60);
+  const pools = live<ResourcePool[]>(() => '/pools', 60);
   const names = $derived([...new Set([...scopes.map(scope => scope.pool), ...(pools.data ?? []).map(row => row.poolid)])]);
 
   let pool = $state('');

@@ -3,7 +3,7 @@
   import { call } from '../api/session.svelte';
   import { label, sidOf, type Guest } from '../guests/guests';
   import Dialog from '../ui/Dialog.svelte';
-  import { capital, t, told } from '../ui/words';
+  import { capital, t } from '../ui/words';
   import type { HaResource } from './ha';
   import ResourceDialog from './ResourceDialog.svelte';
 
@@ -16,6 +16,6 @@
   <ResourceDialog {guest} resource={all.find(each => each.sid === sidOf(guest))} {close} />
 {:catch error}
   <Dialog title={t('HA settings of {name}', { name: label(guest) })} {close}
-    ><p class="failure" role="status">{capital(told(error.message))}</p></Dialog
+    ><p class="failure" role="status">{capital(error.message)}</p></Dialog
   >
 {/await}

@@ -7,6 +7,7 @@
   import { sidOf, type Guest } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { t } from '../ui/words';
@@ -59,8 +60,8 @@
 {#snippet current(probe: Probe)}
   {@const result = rowOf(status, 'probe', probe.sid)}
   {stateText(probe)}
-  <Problem text={probe.problem} />
-  {#if result && result.state !== 'healthy'}<Problem text={result.failure} /><Problem text={result.reason} />{/if}
+  <Problem text={say(probe, 'problem')} />
+  {#if result && result.state !== 'healthy'}<Problem text={result.failure} /><Problem text={say(result, 'reason')} />{/if}
 {/snippet}
 
 <Section title={t('Health checks')} {end}>

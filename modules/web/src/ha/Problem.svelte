@@ -1,12 +1,12 @@
 <script lang="ts">
   // A warning of the server, on a line of its own.
   import Icon from '../ui/Icon.svelte';
-  import { capital, told } from '../ui/words';
+  import { capital } from '../ui/words';
 
   const { text }: { text?: string } = $props();
 </script>
 
-{#if text}<p class="problem"><Icon shape="warn" tone="warn" /> {capital(told(text))}</p>{/if}
+{#if text}<p class="problem"><Icon shape="warn" tone="warn" /> {capital(text)}</p>{/if}
 
 <style>
   .problem {

@@ -1,5 +1,6 @@
 <script lang="ts">
   // The HA resources with their states, and the daemons that manage them.
+  import { say } from '../ui/messages';
   import { SvelteSet } from 'svelte/reactivity';
   import { isOn } from '../api/edit';
   import type { Answer } from '../api/live.svelte';
@@ -10,7 +11,7 @@
   import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
-  import { capital, n, t, told } from '../ui/words';
+  import { capital, n, t } from '../ui/words';
   import AddResources from './AddResources.svelte';
   import Daemons from './Daemons.svelte';
   import GuestLink from './GuestLink.svelte';
@@ -88,7 +89,7 @@
 {/snippet}
 
 {#snippet current(row: HaResource)}
-  {@const reason = statuses.get(`down:${row.sid}`)?.reason}
+  {@const reason = say(statuses.get(`down:${row.sid}`) ?? {}, 'reason')}
   {#if (unsure && stateOf(row) !== 'held') || !stateOf(row)}
     <span class="dim"><Icon shape="unknown" /> {stateText(row)}</span>
   {:else}
@@ -96,7 +97,7 @@
       >{#if stateOf(row) === 'error' || reason || lackOf(row)}<Icon shape="warn" tone={reason ? 'warn' : 'bad'} />{/if}
       {stateText(row)}</span
     >
-    {#if reason}<p class="dim reason">{capital(told(reason))}</p>{/if}
+    {#if reason}<p class="dim reason">{capital(reason)}</p>{/if}
   {/if}
 {/snippet}
 

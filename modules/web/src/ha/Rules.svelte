@@ -6,6 +6,7 @@
   import type { Guest } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { t } from '../ui/words';
@@ -46,7 +47,7 @@
 </script>
 
 {#snippet end()}{#if mayChange()}<button class="button is-main" onclick={() => edit()}>{t('Add a rule')}</button>{/if}{/snippet}
-{#snippet current(rule: HaRule)}{stateText(rule)}{#if !rule.disable}<Problem text={rule.problem} />{/if}{/snippet}
+{#snippet current(rule: HaRule)}{stateText(rule)}{#if !rule.disable}<Problem text={say(rule, 'problem')} />{/if}{/snippet}
 
 <Section title={t('Affinity rules')} {end}>
   <Awaited of={rules} />

@@ -6,6 +6,7 @@
   import { address } from '../frame/route';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { list, t } from '../ui/words';
@@ -56,5 +57,5 @@
       {t('No sites. A site is a group of nodes that can fail together, such as a room or a rack.')}
     </p>{/if}
   {#if rows.length}<Table name="ha-sites" label={t('Sites')} {rows} key={row => row.site ?? ''} {columns} {actions} />{/if}
-  {#each sites.data ?? [] as row, index (index)}<Problem text={row.problem} />{/each}
+  {#each sites.data ?? [] as row, index (index)}<Problem text={say(row, 'problem')} />{/each}
 </Section>

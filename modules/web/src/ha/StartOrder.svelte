@@ -6,6 +6,7 @@
   import type { Guest } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
   import { t } from '../ui/words';
@@ -54,7 +55,7 @@
 </script>
 
 {#snippet end()}{#if mayChange()}<button class="button is-main" onclick={() => edit()}>{t('Add a start order rule')}</button>{/if}{/snippet}
-{#snippet name(rule: OrderRule)}{rule.rule}<Problem text={rule.problem === 'disabled' ? t('disabled') : rule.problem} />{/snippet}
+{#snippet name(rule: OrderRule)}{rule.rule}<Problem text={say(rule, 'problem')} />{/snippet}
 
 <Section title={t('Start order')} {end}>
   <Awaited of={rules} />

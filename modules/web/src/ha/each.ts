@@ -1,6 +1,5 @@
 // One request for each of several guests.
 import { label, type Guest } from '../guests/guests';
-import { told } from '../ui/words';
 import { changed } from './ha';
 
 /** Tries all guests, and then fails with those that were refused. @param done is skipped, and gets those that succeed */
@@ -15,7 +14,7 @@ export async function forEach<G extends Pick<Guest, 'name' | 'vmid'>>(
       await request(guest);
       done.push(guest.vmid);
     } catch (error) {
-      failures.push(`${label(guest)}: ${told((error as Error).message)}`);
+      failures.push(`${label(guest)}: ${(error as Error).message}`);
     }
   }
   changed();

@@ -1,12 +1,11 @@
 // HA's configuration as the API returns it, and what its pages share.
+import type { HaDefaultListing, HaProbeConfig, HaResourceRow, HaRuleRow, HaSiteRow, StartOrderRow } from '../api/answers';
 import { lookAgain } from '../api/live.svelte';
 import { mayOn } from '../api/session.svelte';
 import { label, sidOf, type Guest } from '../guests/guests';
 import { list } from '../ui/words';
 
-export interface HaResource {
-  sid: string;
-  state: string;
+export interface HaResource extends HaResourceRow {
   max_restart?: number;
   max_relocate?: number;
   failback?: number;
@@ -17,11 +16,9 @@ export interface HaResource {
   expendable?: number;
   group?: string;
   comment?: string;
-  digest?: string;
 }
 
-export interface HaRule {
-  rule: string;
+export interface HaRule extends HaRuleRow {
   type: 'node-affinity' | 'resource-affinity';
   resources: string;
   /** "node1:2,node2": a higher number is preferred. */
@@ -30,23 +27,11 @@ export interface HaRule {
   affinity?: 'positive' | 'negative';
   disable?: number;
   comment?: string;
-  /** Why it has no effect. */
-  problem?: string;
-  digest?: string;
 }
 
-export interface OrderRule {
-  rule: string;
-  resources: string;
-  after: string;
-  ready: string;
-  timeout: number;
-  comment?: string;
-  problem?: string;
-}
+export type OrderRule = StartOrderRow;
 
-export interface Probe {
-  sid: string;
+export interface Probe extends HaProbeConfig {
   check?: string;
   interval?: number;
   timeout?: number;
@@ -55,23 +40,13 @@ export interface Probe {
   restarts?: number;
   disable?: number;
   comment?: string;
-  problem?: string;
-  digest?: string;
 }
 
 /** A row has either a site or a problem. */
-export interface Site {
-  site?: string;
-  nodes?: string;
-  problem?: string;
-}
+export type Site = HaSiteRow;
 
 /** HA by default: its settings, and the guests that it concerns. */
-export interface HaDefault {
-  enable: number;
-  pools: { pool: string; enable: number; problem: string }[];
-  guests: { sid: string; node: string; state: string; reason: string }[];
-}
+export type HaDefault = HaDefaultListing;
 
 export const mayChange = () => mayOn('/', 'Sys.Console');
 

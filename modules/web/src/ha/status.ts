@@ -1,25 +1,8 @@
 // The states in /cluster/ha/status/current, and whether they can be believed.
+import type { HaArmingRow, HaDaemonRow, HaDownRow, HaLine, HaProbeRow, HaQuorumRow, HaServiceRow } from '../api/answers';
 import { t } from '../ui/words';
 
-export interface StatusRow {
-  type: string;
-  id: string;
-  node: string;
-  status: string;
-  sid?: string;
-  state?: string;
-  reason?: string;
-  /** What a started resource lacks on its node. */
-  impairment?: 'uplink' | 'storage';
-  quorate?: number;
-  timestamp?: number;
-  'daemon-state'?: string;
-  'armed-state'?: string;
-  /** When the timer arms HA, in seconds since 1970. */
-  'armed-again'?: number;
-  /** Of a health check: why it last failed. */
-  failure?: string;
-}
+export type StatusRow = HaLine & Partial<HaQuorumRow & HaDaemonRow & HaArmingRow & HaServiceRow & HaDownRow & HaProbeRow>;
 
 export const rowOf = (rows: StatusRow[] | undefined, type: string, sid?: string) => rows?.find(row => row.type === type && row.sid === sid);
 

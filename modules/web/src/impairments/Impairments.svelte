@@ -6,9 +6,10 @@
   import Problem from '../ha/Problem.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import type { Column } from '../ui/columns';
+  import { say, sayEach } from '../ui/messages';
   import Section from '../ui/Section.svelte';
   import Table from '../ui/Table.svelte';
-  import { t, told } from '../ui/words';
+  import { t } from '../ui/words';
   import { choiceWord, isAction, stateWord, type NodeImpairments, type Overview, type Setting, type Settings } from './impairments';
   import SettingsDialog from './SettingsDialog.svelte';
 
@@ -19,17 +20,17 @@
   const ofNodes: Column<NodeImpairments>[] = [
     { id: 'node', label: t('Node'), text: row => row.node },
     { id: 'state', label: t('State'), text: row => stateWord(overview.stale || overview.error ? 'unknown' : row.state) },
-    { id: 'notes', label: t('Not monitored'), text: row => row.notes.map(note => told(note)).join(' ') },
+    { id: 'notes', label: t('Not monitored'), text: row => sayEach(row, 'notes').join(' ') },
   ];
   const ofSettings: Column<Setting>[] = [
-    { id: 'setting', label: t('Setting'), text: row => told(row.description) },
+    { id: 'setting', label: t('Setting'), text: row => say(row, 'description') },
     { id: 'value', label: t('Value'), text: row => choiceWord(row.value) },
   ];
 
   const edit = () => settings.data && open(SettingsDialog, { settings: settings.data });
 </script>
 
-{#snippet notes(row: NodeImpairments)}{#each row.notes as note, index (index)}<Problem text={note} />{/each}{/snippet}
+{#snippet notes(row: NodeImpairments)}{#each sayEach(row, 'notes') as note, index (index)}<Problem text={note} />{/each}{/snippet}
 {#snippet end()}{#if mayChange() && settings.data}<button class="link" onclick={edit}>{t('Edit…')}</button>{/if}{/snippet}
 
 <Section title={t('Nodes')}>
@@ -53,6 +54,6 @@
       key={row => row.key}
       columns={ofSettings}
     />
-    {#each [...settings.data.problems, ...settings.data.notes] as text, index (index)}<Problem {text} />{/each}
+    {#each [...sayEach(settings.data, 'problems'), ...sayEach(settings.data, 'notes')] as text, index (index)}<Problem {text} />{/each}
   {/if}
 </Section>

@@ -5,7 +5,8 @@
   import GuestLink from '../ha/GuestLink.svelte';
   import { changed, mayChange, type Guests } from '../ha/ha';
   import Icon from '../ui/Icon.svelte';
-  import { capital, t, told } from '../ui/words';
+  import { say } from '../ui/messages';
+  import { capital, t } from '../ui/words';
   import { stateWord, type NodeImpairments } from './impairments';
 
   const { entry, guests }: { entry: NodeImpairments; guests: Guests } = $props();
@@ -22,16 +23,16 @@
 {#each entry.impairments as one, index (index)}
   <section class="notice">
     <Icon shape="warn" word={t('needs attention')} />
-    <h2>{entry.node} {told(one.text)}</h2>
+    <h2>{entry.node} {say(one, 'text')}</h2>
     <div class="text">
       <p>
         {#if one.stage !== 'confirmed'}<span class="badge">{stateWord(one.stage)}</span>{/if}
-        {capital(told(one.effect))}.
+        {capital(say(one, 'effect'))}.
       </p>
       {#each one.guests as guest (guest.sid)}
         <p>
           <GuestLink sid={guest.sid} name={guests.get(guest.sid)?.name} />
-          {capital(told(guest.outcome))}. {#if guest.remedy}{capital(told(guest.remedy))}.{/if}
+          {capital(say(guest, 'outcome'))}. {#if guest.remedy}{capital(say(guest, 'remedy'))}.{/if}
         </p>
       {/each}
       {#if one.kind === 'quarantine' && mayChange()}<button class="button" onclick={() => release(entry.node)}>{t('Release…')}</button>{/if}

@@ -6,7 +6,8 @@
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import Folded from '../ui/Folded.svelte';
-  import { t, told } from '../ui/words';
+  import { say } from '../ui/messages';
+  import { t } from '../ui/words';
   import { choiceWord, isAction, type Setting, type Settings } from './impairments';
 
   const { settings, close }: { settings: Settings; close: () => void } = $props();
@@ -33,7 +34,7 @@
 {#snippet field(setting: Setting)}
   <Field
     name={setting.key}
-    label={told(setting.description)}
+    label={say(setting, 'description')}
     bind:value={form[setting.key]}
     options={choices(setting)}
     placeholder={setting.key === 'uplink-probes' ? PROBE_EXAMPLE : setting.fallback}

@@ -1,44 +1,18 @@
 // Nodes that are online, but cannot serve their guests.
+import type { Fault, ImpairmentOptionList, ImpairmentOptionRow, ImpairmentOverview, NodeEntry } from '../api/answers';
 import { t } from '../ui/words';
 
-export interface Impairment {
-  kind: string;
-  name: string;
-  stage: string;
-  /** A phrase whose subject is the node. */
-  text: string;
-  effect: string;
-  guests: { sid: string; outcome: string; remedy: string }[];
-}
+export type Impairment = Fault;
 
-export interface NodeImpairments {
-  node: string;
-  state: string;
-  impairments: Impairment[];
-  notes: string[];
-}
+export type NodeImpairments = NodeEntry;
 
 /** The answer of /cluster/ha/quorate/impairments. */
-export interface Overview {
-  nodes: NodeImpairments[];
-}
+export type Overview = ImpairmentOverview;
 
-export interface Setting {
-  key: string;
-  value: string;
-  fallback: string;
-  recommended: string;
-  choices: string[];
-  description: string;
-}
+export type Setting = ImpairmentOptionRow;
 
 /** The answer of /cluster/ha/quorate/impairments/options. */
-export interface Settings {
-  options: Setting[];
-  problems: string[];
-  notes: string[];
-  digest: string;
-}
+export type Settings = ImpairmentOptionList;
 
 export const isAction = (setting: Setting) => setting.choices.includes('report');
 

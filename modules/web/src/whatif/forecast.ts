@@ -1,84 +1,33 @@
 // The HA manager's forecast for a failure of some nodes, and its words.
+import type {
+  ComponentRow,
+  ForecastCause,
+  ForecastData,
+  ForecastRestart,
+  ForecastStranded,
+  ForecastTarget,
+  ImpactOnGuest,
+  LossImpact,
+} from '../api/answers';
 import { list, n, t } from '../ui/words';
 
-interface Named {
-  sid: string;
-  name?: string;
-  from: string;
-}
+export type Restart = ForecastRestart;
 
-export interface Restart extends Named {
-  to: string;
-  'ordered-seconds': number;
-  'runs-seconds': number;
-  waits: { rule: string; after: string[]; 'in-vain'?: number }[];
-  refusals: string[];
-  /** Of a guest that fails over to a replica; without minutes its age is unknown. */
-  'replica-node'?: string;
-  'replica-minutes'?: number;
-  'newer-replicas'?: { 'replica-node': string; why: string }[];
-}
-
-export interface Stranded extends Named {
-  ha: number;
-  /** It is down for lack of memory, as its settings allow. */
-  expendable?: number;
-  why: string;
-}
+export type Stranded = ForecastStranded;
 
 /** A remaining node's memory after the failover, in bytes. */
-export interface Target {
-  node: string;
-  maxmem?: number;
-  assigned: number;
-  added: number;
-}
+export type Target = ForecastTarget;
 
-export interface Cause {
-  cause: 'no-quorum' | 'local-resource' | 'not-managed' | 'disarmed' | 'error' | 'placement';
-  /** What ties the guest to its node. */
-  resource?: string;
-}
+export type Cause = ForecastCause;
 
 /** Something whose failure can be simulated, also on one of its `nodes` only. */
-export interface Component {
-  id: string;
-  type: string;
-  name: string;
-  nodes: string[];
-}
+export type Component = ComponentRow;
 
-export type Outcome = 'down' | 'held' | 'blocked' | 'unreachable' | 'failed-over' | 'restarted' | 'migrated';
+export type Outcome = ImpactOnGuest['outcome'];
 
-export interface Impact {
-  components: string[];
-  effects: string[];
-  fencing: { node: string; text: string }[];
-  guests: (Named & { outcome: Outcome; to: string; seconds: number; why: string })[];
-  unknown: string[];
-}
+export type Impact = LossImpact;
 
-export interface Forecast {
-  /** Only if a storage, a network or a PDU fails. */
-  impact?: Impact;
-  lost: string[];
-  votes: number;
-  quorum: number;
-  quorate: number;
-  settled: number;
-  seconds: number;
-  restarts: Restart[];
-  stranded: Stranded[];
-  /** `why` is set for a guest that is shut down first. */
-  moves: (Named & { to: string; why?: string })[];
-  warnings?: string[];
-  'witness-away'?: number;
-  targets: Target[];
-  /** For each failed node; `seconds` only with a fence device. */
-  fencing: { node: string; device: number; seconds?: number }[];
-  /** By the resource ID of each guest that stays down. */
-  causes: Record<string, Cause>;
-}
+export type Forecast = ForecastData & Required<Pick<ForecastData, 'targets' | 'fencing' | 'causes'>>;
 
 /** `storage:nas@node2` as "nas (node2)". */
 const shortName = (id: string) => id.replace(/^\w+:/, '').replace(/@(.*)/, ' ($1)');

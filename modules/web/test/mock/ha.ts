@@ -7,6 +7,15 @@ import { Refusal, stateOf, type Answers } from './api';
 import { LOST_AGO, now, type Cluster } from './cluster';
 import { codedList, codedText } from './codedFields';
 
+const message = (code: string, text: string, args: object) => ({ code, text, args });
+
+function unverified(node: string) {
+  const problem = message('fence.unverified', `fence device 'pdu/4' of ${node} is not used until it has reported 'on' while the node is online (timed out)`, { device: 'pdu/4', node, detail: 'timed out' });
+  const remedy = message('fence.test.now', `run 'quorate fence test ${node}'`, { node });
+  const warning = `${problem.text}: ${remedy.text}`;
+  return { warning, 'warning-coded': message('fence.warning', warning, { problem, remedy }) };
+}
+
 const STAMP = 'Thu Dec  3 10:42:07 2026';
 const DIGEST = 'ha-digest';
 
@@ -72,7 +81,8 @@ function status(cluster: Cluster) {
     { type: 'master', id: 'master', node: 'node1', status: `node1 (${manager}, ${STAMP})`, timestamp: now(), 'daemon-state': manager },
     { type: 'fencing', id: 'fencing', node: 'node1', ...(armedAgain ? { 'armed-state': 'disarmed', 'armed-again': armedAgain, status: 'disarmed (resources: freeze)' } : { 'armed-state': 'armed', status: 'armed (watchdog and fence devices)' }) },
     ...nodes.map(({ node, status: state }) => ({ type: 'lrm', id: `lrm:${node}`, node, status: `${node} (${node === resting ? 'maintenance mode' : 'active'}, ${STAMP})`, timestamp: now(), 'daemon-state': lrm(node, state === 'online') })),
-    ...nodes.map(({ node }) => ({ type: 'watchdog', id: `watchdog:${node}`, node, status: `${node} (armed by LRM, 29 s left, /dev/watchdog (iTCO_wdt); profile fast, all nodes run Quorate's HA manager)` })),
+    ...nodes.map(({ node }) => ({ type: 'watchdog', id: `watchdog:${node}`, node, status: `${node} (armed by LRM, 29 s left, /dev/watchdog (iTCO_wdt); profile fast, all nodes run Quorate's HA manager)`,
+      'status-coded': message('ha-status.watchdog', '', { node, state: message('watchdog.armed', 'armed by LRM, 29 s left, /dev/watchdog (iTCO_wdt)', { holders: 'LRM', seconds: '29', driver: '/dev/watchdog (iTCO_wdt)' }), profile: 'fast' }) })),
     ...guests.filter(guest => guest.hastate).map(guest => ({ type: 'service', id: `service:${sidOf(guest)}`, sid: sidOf(guest), node: guest.node, state: guest.hastate, status: '' })),
     ...probes.map(({ sid }) => ({ type: 'probe', id: `probe:${sid}`, sid, node: 'node3', state: 'healthy', healthy: 1, status: '' })),
   ];
@@ -88,7 +98,7 @@ function connections(cluster: Cluster): Connection[] {
           switch: place.replace(node, device),
           priority: 1,
           checked: now() - 3600,
-          ...(device === 'pdu' ? { state: 'unverified', usable: 0, warning: `fence device 'pdu/4' of ${node} is not used until it has reported 'on' while the node is online (timed out): run 'quorate fence test ${node}'` } : { state: 'verified', usable: 1 }),
+          ...(device === 'pdu' ? { state: 'unverified', usable: 0, ...unverified(node) } : { state: 'verified', usable: 1 }),
         })),
     );
     const settings = { node, delay: Number(options.delay) || 0, 'power-on': options['power-on'], options, 'cluster-options': options, drill: drills.get(node) };

@@ -169,6 +169,7 @@ class ArchitectureTest {
           "org.quorate.ha.shutdown",
           "org.quorate.ha.situation",
           "org.quorate.ha.status",
+          "org.quorate.ha.text",
           "org.quorate.health",
           "org.quorate.health.alert",
           "org.quorate.health.incident",

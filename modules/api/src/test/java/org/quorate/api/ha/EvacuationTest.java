@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.Verb;
 import org.quorate.model.NodeName;
+import org.quorate.model.json.CodedText;
 
 /**
  * A node is in maintenance once no HA service runs there; guests that stay are listed in advance.
@@ -67,7 +68,7 @@ class EvacuationTest extends HaStory {
 
   @Test
   void thePreviewNamesEveryGuestAndOrdersNothing() {
-    assertThat(row(call(Verb.GET, ENABLE, Map.of())).get("guests").toString())
+    assertThat(String.valueOf(CodedText.omit(row(call(Verb.GET, ENABLE, Map.of())).get("guests"))))
         .contains("{sid=vm:201, reason=is about to migrate, stays=0}")
         .contains("{sid=vm:202, reason=is not managed by HA, stays=1}")
         .contains("eject it first, stays=1}");

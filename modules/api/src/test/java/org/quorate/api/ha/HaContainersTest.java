@@ -134,4 +134,19 @@ class HaContainersTest extends HaStory {
     assertThat(String.valueOf(call(Verb.POST, enable, Map.of("action", "enable"))))
         .contains("ct:200", "mp0 is the host path '/srv'");
   }
+
+  @Test
+  void whileHaIsDisarmedTheAdviceNamesItsOwnCommand() throws IOException {
+    call(Verb.POST, RESOURCES, CT);
+    write(
+        "ha/manager_status",
+        """
+        {"master_node":"node2","timestamp":1,"node_status":{"node1":"online","node2":"online"},
+        "service_status":{"ct:200":{"state":"started","node":"node1","uid":"1","running":1}},
+        "disarm":{"mode":"ignore","state":"disarmed"}}
+        """);
+    assertThat(row(call(Verb.GET, "/cluster/ha/quorate/why/200", Map.of())).get("because"))
+        .asString()
+        .contains("manually with 'pct'");
+  }
 }

@@ -30,7 +30,7 @@ class HaGroupMethodsTest extends HaStory {
     call(Verb.PUT, GROUPS + "/dbs", Map.of("nofailback", "yes", "delete", "restricted"));
     assertThat(row(call(Verb.GET, GROUPS + "/dbs", Map.of())))
         .containsEntry("group", "dbs")
-        .containsEntry("nofailback", 1)
+        .containsEntry("nofailback", 1L)
         .containsKey("digest")
         .doesNotContainKey("restricted");
     call(Verb.PUT, RESOURCES + "/vm:100", Map.of("delete", "group"));
@@ -186,7 +186,7 @@ class HaGroupMethodsTest extends HaStory {
     assertThat(row(call(Verb.GET, RULES + "/ha-group-dbs", Map.of())))
         .containsEntry("resources", "vm:100")
         .containsEntry("nodes", "node1:2,node2")
-        .containsEntry("strict", 1);
+        .containsEntry("strict", 1L);
     call(Verb.DELETE, RESOURCES + "/vm:100", Map.of());
     refused(Verb.GET, RULES + "/ha-group-dbs", Map.of(), "no such ha rule 'ha-group-dbs'");
     call(Verb.POST, RESOURCES, Map.of("sid", "vm:100", "group", "dbs"));

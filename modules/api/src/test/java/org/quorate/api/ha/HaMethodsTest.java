@@ -27,7 +27,7 @@ class HaMethodsTest extends HaStory {
     call(Verb.PUT, RESOURCES + "/vm:100", Map.of("state", "stopped", "delete", "max_restart"));
     assertThat(row(call(Verb.GET, RESOURCES + "/vm:100", Map.of())))
         .containsEntry("state", "stopped")
-        .containsEntry("failback", 0)
+        .containsEntry("failback", 0L)
         .doesNotContainKey("max_restart");
     write("ha/rules.cfg", "node-affinity: a1\n\tresources vm:100\n\tnodes node1\n\n");
     call(Verb.DELETE, RESOURCES + "/vm:100", Map.of());
@@ -131,8 +131,8 @@ class HaMethodsTest extends HaStory {
     assertThat(row(call(Verb.GET, RULES + "/web", Map.of())))
         .containsEntry("resources", "vm:100,vm:101")
         .containsEntry("nodes", "node1:2,node2")
-        .containsEntry("disable", 1)
-        .containsEntry("strict", 1);
+        .containsEntry("disable", 1L)
+        .containsEntry("strict", 1L);
     call(Verb.PUT, RULES + "/web", Map.of("type", "node-affinity", "delete", "strict,disable"));
     assertThat(row(call(Verb.GET, RULES + "/web", Map.of())))
         .doesNotContainKeys("disable", "strict");
@@ -388,7 +388,7 @@ class HaMethodsTest extends HaStory {
     Files.delete(directory.resolve("nodes/node1/qemu-server/102.conf"));
     call(Verb.PUT, RULES + "/web", Map.of("type", "node-affinity", "disable", "1"));
     assertThat(row(call(Verb.GET, RULES + "/web", Map.of())))
-        .containsEntry("disable", 1)
+        .containsEntry("disable", 1L)
         .containsEntry("resources", "vm:100,vm:101,vm:999")
         .containsEntry("nodes", "node1,node9");
     assertThatThrownBy(

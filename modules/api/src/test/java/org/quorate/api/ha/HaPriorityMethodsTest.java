@@ -23,7 +23,7 @@ class HaPriorityMethodsTest extends HaStory {
   @Test
   void theyAreSetResetAndRemovedWithTheResource() {
     var first = row(call(Verb.GET, ONE, Map.of()));
-    assertThat(first).containsEntry("priority", 7).containsEntry("expendable", 1);
+    assertThat(first).containsEntry("priority", 7L).containsEntry("expendable", 1L);
     assertThat(directory.resolve("ha/resources.cfg"))
         .content()
         .doesNotContain("priority", "expendable");
@@ -32,7 +32,7 @@ class HaPriorityMethodsTest extends HaStory {
     call(Verb.PUT, ONE, Map.of("delete", "priority", "digest", digest));
     assertThat(row(call(Verb.GET, ONE, Map.of())))
         .doesNotContainKey("priority")
-        .containsEntry("expendable", 1);
+        .containsEntry("expendable", 1L);
     refused(Verb.PUT, ONE, Map.of("priority", "1", "digest", digest), "modified configuration");
     refused(Verb.PUT, ONE, Map.of("priority", "1001"), "Parameter verification");
 

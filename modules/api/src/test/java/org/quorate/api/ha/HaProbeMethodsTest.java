@@ -32,7 +32,7 @@ class HaProbeMethodsTest extends HaStory {
         Map.of("check", "agent", "strikes", "4", "delete", "interval", "digest", digest));
     assertThat(row(call(Verb.GET, PROBE, Map.of())))
         .containsEntry("check", "agent")
-        .containsEntry("strikes", 4)
+        .containsEntry("strikes", 4L)
         .doesNotContainKey("interval");
     refused(Verb.PUT, PROBE, Map.of("strikes", "5", "digest", digest), "detected modified");
     call(Verb.DELETE, PROBE, Map.of());

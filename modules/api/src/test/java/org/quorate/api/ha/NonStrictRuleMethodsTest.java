@@ -34,7 +34,7 @@ class NonStrictRuleMethodsTest extends HaStory {
   void aPreferenceMayHaveMoreGuestsThanNodesAndStaysOutOfProxmoxVesFile() {
     call(Verb.POST, RULES, preference("dns", "negative", "vm:100,vm:101,vm:102"));
     assertThat(directory.resolve(RulesFile.PATH)).doesNotExist();
-    assertThat(dns()).containsEntry("strict", 0).doesNotContainKey("problem");
+    assertThat(dns()).containsEntry("strict", 0L).doesNotContainKey("problem");
     invalid(
         Verb.PUT,
         DNS,
@@ -52,7 +52,7 @@ class NonStrictRuleMethodsTest extends HaStory {
     call(Verb.PUT, DNS, Map.of("type", TYPE, "strict", "0", "digest", String.valueOf(digest)));
     call(Verb.PUT, DNS, Map.of("type", TYPE, "affinity", "negative"));
     assertThat(directory.resolve(RulesFile.PATH)).isEmptyFile();
-    assertThat(dns()).containsEntry("strict", 0).doesNotContainEntry("digest", digest);
+    assertThat(dns()).containsEntry("strict", 0L).doesNotContainEntry("digest", digest);
     call(Verb.PUT, DNS, Map.of("type", TYPE, "delete", "strict"));
     assertThat(directory.resolve(RulesFile.PATH)).hasContent(TEXT);
     assertThat(directory.resolve(NonStrictRules.PATH)).isEmptyFile();

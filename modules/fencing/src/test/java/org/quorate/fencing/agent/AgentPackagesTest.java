@@ -24,7 +24,8 @@ class AgentPackagesTest {
           fence_ilo5     |    | fence-agents-ipmilan (Debian 12: fence-agents)
           """)
   void theRemedyNamesThePackageOfTheHostsRelease(String agent, String release, String name) {
-    assertThat(AgentPackages.remedy(agent, Optional.ofNullable(release).map(OsRelease::debian)))
+    assertThat(
+            AgentPackages.remedy(agent, Optional.ofNullable(release).map(OsRelease::debian)).text())
         .isEqualTo("install the package " + name);
   }
 }

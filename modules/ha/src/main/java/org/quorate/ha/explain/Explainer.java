@@ -142,7 +142,8 @@ public final class Explainer {
       because.add(
           Message.of(
               "why.ignored-while-disarmed",
-              "HA ignores it: start, stop and migrate it manually with 'qm'"));
+              "HA ignores it: start, stop and migrate it manually with '{program}'",
+              program()));
       next.add(
           Message.of(
               "why.managed-when-armed",
@@ -550,8 +551,9 @@ public final class Explainer {
         next.add(
             Message.of(
                 "why.follow-disk",
-                "if another node has the disk, run 'ha-manager set {sid} --state ignored', then 'qm migrate {vmid} NODE' on {node}, then set '--state started' again",
+                "if another node has the disk, run 'ha-manager set {sid} --state ignored', then '{program} migrate {vmid} NODE' on {node}, then set '--state started' again",
                 sid,
+                program(),
                 sid.name(),
                 node));
       }
@@ -780,5 +782,9 @@ public final class Explainer {
 
   private static List<NodeName> names(List<NodeName> nodes) {
     return nodes.stream().distinct().toList();
+  }
+
+  private String program() {
+    return GuestType.CONTAINER.matches(sid) ? "pct" : "qm";
   }
 }

@@ -203,7 +203,7 @@ class CompilationTest {
   @Test
   void aFindingIsASentence() {
     rules.add(together("lonely", "vm:100"));
-    assertThat(compile().dropped().getFirst().sentence())
+    assertThat(compile().dropped().getFirst().sentence().text())
         .isEqualTo("rule 'lonely' has no effect: it lists fewer than two resources; add another");
   }
 
