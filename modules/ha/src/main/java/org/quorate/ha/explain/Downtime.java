@@ -9,9 +9,11 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.text.TextFormats;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.hold.HoldText;
 
 /**
  * Why a guest that is requested to run is not, or may not be, running although its service record
@@ -24,6 +26,12 @@ import org.quorate.model.ServiceId;
  */
 public record Downtime(String state, Message why) {
   public static final String HELD = "held";
+
+  private static final TextFormats PUBLISHED = new TextFormats();
+
+  static {
+    var unused = PUBLISHED.add(values -> HoldText.since(values[0]));
+  }
 
   /**
    * The observed state on the service's node.
@@ -146,6 +154,6 @@ public record Downtime(String state, Message why) {
 
   /** From the state that the guest's node has published. */
   public static Message is(String state) {
-    return Message.verbatim("is " + state);
+    return Message.of("downtime.state", "is {state}", PUBLISHED.parse(state));
   }
 }

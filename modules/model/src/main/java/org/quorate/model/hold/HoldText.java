@@ -13,9 +13,14 @@ public final class HoldText {
 
   /** It stays the same during a hold, so a repeated refusal is logged only once. */
   public static Message of(Hold hold) {
+    return since(hold.since().truncatedTo(ChronoUnit.SECONDS).toString());
+  }
+
+  /** As {@link #of}, for a time that is already text. */
+  public static Message since(String time) {
     return Message.of(
         "hold.since",
         "held since {time}, because its node's HA lease has expired; it resumes automatically when the node has quorum and a new lease, unless another node has taken it over",
-        hold.since().truncatedTo(ChronoUnit.SECONDS));
+        time);
   }
 }
