@@ -85,7 +85,7 @@
       </div>
       {#if given.memory}<div>
           <dt>{t('Memory')}</dt>
-          <dd>{size(given.memory * MIB)}</dd>
+          <dd>{size(Number(given.memory) * MIB)}</dd>
         </div>{/if}
       <div>
         <dt>{t('Disks')}</dt>
@@ -93,7 +93,13 @@
       </div>
     </dl>
     <div class="pair">
-      <Field name="name" label={t('Name')} bind:value={name} placeholder={given.name} check={text => (text ? nameFlaw(text) : undefined)} />
+      <Field
+        name="name"
+        label={t('Name')}
+        bind:value={name}
+        placeholder={given.name?.toString()}
+        check={text => (text ? nameFlaw(text) : undefined)}
+      />
       <NewIdField bind:this={idField} {guests} bind:value={vmid} />
     </div>
     <TargetField bind:this={target} node={volume.node} content="images" />

@@ -10,7 +10,7 @@ import { placesIn, type Place } from './storages';
 /** A row of /storage. */
 export type Definition = StorageConfigRow;
 
-export const wordsOf = (list: Definition[string]) =>
+export const wordsOf = (list?: Definition[string]) =>
   String(list ?? '')
     .split(/[,; ]+/)
     .filter(Boolean);
