@@ -5,7 +5,7 @@ import { mayOn } from '../api/session.svelte';
 import { label, sidOf, type Guest } from '../guests/guests';
 import { list } from '../ui/words';
 
-export interface HaResource extends HaResourceRow {
+export type HaResource = HaResourceRow & {
   max_restart?: number;
   max_relocate?: number;
   failback?: number;
@@ -16,9 +16,9 @@ export interface HaResource extends HaResourceRow {
   expendable?: number;
   group?: string;
   comment?: string;
-}
+};
 
-export interface HaRule extends HaRuleRow {
+export type HaRule = HaRuleRow & {
   type: 'node-affinity' | 'resource-affinity';
   resources: string;
   /** "node1:2,node2": a higher number is preferred. */
@@ -27,11 +27,11 @@ export interface HaRule extends HaRuleRow {
   affinity?: 'positive' | 'negative';
   disable?: number;
   comment?: string;
-}
+};
 
 export type OrderRule = StartOrderRow;
 
-export interface Probe extends HaProbeConfig {
+export type Probe = HaProbeConfig & {
   check?: string;
   interval?: number;
   timeout?: number;
@@ -40,7 +40,7 @@ export interface Probe extends HaProbeConfig {
   restarts?: number;
   disable?: number;
   comment?: string;
-}
+};
 
 /** A row has either a site or a problem. */
 export type Site = HaSiteRow;
