@@ -50,7 +50,7 @@ class MessageCodesTest {
     Catalogue catalogue = new Catalogue();
     catalogue.read(
         Documents.SOURCES.files().entrySet().stream()
-            .filter(file -> file.getKey().toString().contains("/src/main/"))
+            .filter(file -> file.getKey().toString().matches("modules/.*/src/main/.*"))
             .map(Map.Entry::getValue)
             .filter(source -> source.contains("Message."))
             .toList());
