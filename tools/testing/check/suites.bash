@@ -261,7 +261,7 @@ suite_console_host() {
 }
 
 suite_console_lab() {
-  prepare lab
+  prepare lab ceph
   stage "the console on real nodes" bin/test-console
 }
 

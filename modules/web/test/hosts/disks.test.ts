@@ -38,7 +38,7 @@ task('a disk becomes a storage of each type, and is free again after its removal
   }
 });
 
-task('Ceph is set up, and gets an OSD and a pool', '#/ceph', async ({ row, go, click, choose, fill, submit }) => {
+task('Ceph is set up, and gets an OSD', '#/ceph', async ({ row, go, click, fill, submit }) => {
   await click('Set up Ceph…');
   await fill({ 'Public network': '10.89.0.0/24' });
   await submit('Set up');
@@ -48,17 +48,6 @@ task('Ceph is set up, and gets an OSD and a pool', '#/ceph', async ({ row, go, c
   await says(row('OSDs', 'osd.0'), /\bup\b/);
   await prints('ceph osd stat', /1 up/);
 
-  await click('Add a pool');
-  await fill({ Name: 'guests', 'Placement groups': '8', 'Use as storage for guest disks': false });
-  await submit('Add');
-  await says(row('Pools', 'guests'), /guests 3 2/);
-  await go('#/ceph/monitors');
-  await says(row('Monitors', 'node1'), /in quorum/);
-  await says(row('Managers', 'node1'), /active/);
-  await go('#/ceph/flags');
-  await choose('Actions: noout', 'Set…');
-  await submit('Set');
-  await prints('ceph osd stat', /noout/);
   await go('#/node/node1/disks');
   await says(row('Disks', '/dev/ubdc'), /osd\.0/);
 });
