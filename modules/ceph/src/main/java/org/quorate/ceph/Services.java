@@ -55,7 +55,9 @@ public final class Services {
       for (DaemonType kind : DaemonSafetyCheck.ESSENTIAL) {
         List<String> ids =
             units.stream().filter(unit -> unit.kind() == kind).map(Unit::id).toList();
-        if (!ids.isEmpty()) {
+        // The clients of a CephFS wait for a metadata server that restarts.
+        boolean harmless = verb == Verb.RESTART && kind == DaemonType.METADATA;
+        if (!ids.isEmpty() && !harmless) {
           new DaemonSafetyCheck(place).require(kind, ids, DaemonSafetyCheck.Action.STOP);
         }
       }

@@ -45,20 +45,24 @@ class LastMetadataServerTest {
   @Test
   void itStopsOnlyByForceOrWithAStandby() throws IOException {
     Services services = new Services(place);
-    for (Services.Verb verb : List.of(Services.Verb.STOP, Services.Verb.RESTART)) {
-      for (String service : List.of("mds.a", "mds", "ceph.target")) {
-        assertThatThrownBy(() -> services.act(verb, service, false, SILENT))
-            .hasMessageStartingWith("metadata server 'a' cannot be stopped now")
-            .hasMessageContaining("insufficient standby");
-      }
+
+    for (String service : List.of("mds.a", "mds", "ceph.target")) {
+      assertThatThrownBy(() -> services.act(Services.Verb.STOP, service, false, SILENT))
+          .hasMessageStartingWith("metadata server 'a' cannot be stopped now")
+          .hasMessageContaining("insufficient standby");
     }
+
     assertThat(systemctl).isEmpty();
 
     services.act(Services.Verb.STOP, "mds.a", true, SILENT);
-    hasStandby = true;
     services.act(Services.Verb.RESTART, "mds.a", false, SILENT);
+    hasStandby = true;
+    services.act(Services.Verb.STOP, "mds.a", false, SILENT);
     assertThat(systemctl)
-        .containsExactly("systemctl stop ceph-mds@a", "systemctl restart ceph-mds@a");
+        .containsExactly(
+            "systemctl stop ceph-mds@a",
+            "systemctl restart ceph-mds@a",
+            "systemctl stop ceph-mds@a");
   }
 
   @Test

@@ -35,6 +35,8 @@ public record ReplicationJobState(
         nextSync,
         duration,
         failCount,
-        problem.replacing(text -> text.substring(0, Math.min(text.length(), PROBLEM_MAX))));
+        problem.text().length() <= PROBLEM_MAX
+            ? problem
+            : Message.verbatim(problem.text().substring(0, PROBLEM_MAX)));
   }
 }

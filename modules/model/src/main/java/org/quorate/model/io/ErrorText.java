@@ -1,6 +1,7 @@
 package org.quorate.model.io;
 
 import java.io.EOFException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.PortUnreachableException;
 import java.net.SocketException;
@@ -73,6 +74,9 @@ public final class ErrorText {
           "the name cannot be resolved";
       case ConnectException _ -> "cannot connect: refused or unreachable";
       case ClosedChannelException _ -> "the file or connection was closed";
+      case Throwable _
+          when failure.getCause() instanceof IOException cause && cause.getMessage() != null ->
+          reason(cause);
       default -> failure.toString();
     };
   }

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import org.quorate.ceph.OsdFlags;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.model.GuestType;
-import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;

@@ -278,7 +278,7 @@ vmstate: tank:100/vm-100-state-suspend.raw""");
     configure("unused0: " + VOLUME);
     var unused = owner.remove(absent);
     assertThat(disks()).doesNotContain(PRESENT);
-assertThat(lostDisks().beforeSync(VM, false)).hasSize(1);
+    assertThat(lostDisks().beforeSync(VM, false)).hasSize(1);
     assertThatThrownBy(() -> lostDisks().beforeSync(VM, true))
         .hasMessageContaining("bring its storage back")
         .hasMessageNotContaining("recover");
@@ -308,7 +308,8 @@ assertThat(lostDisks().beforeSync(VM, false)).hasSize(1);
   @Test
   void aReplicaOnARemovedNodeIsNoRemedy() throws Exception {
     var unused = owner.remove(FILE);
-    assertThatThrownBy(() -> lostDisks().beforeSync(VM, false)).hasMessageContaining("pvesr recover 100");
+    assertThatThrownBy(() -> lostDisks().beforeSync(VM, false))
+        .hasMessageContaining("pvesr recover 100");
     assertThatThrownBy(() -> lostDisks(NODE2).beforeSync(VM, false))
         .hasMessageContaining("from a backup")
         .hasMessageNotContaining("pvesr recover");
