@@ -13,8 +13,8 @@ async function translate() {
   const wanted = wantedLanguage();
   if (wanted.startsWith('fr')) {
     document.documentElement.lang = 'fr';
-    const [own, api, messages] = await Promise.all([import('./ui/fr.json'), import('./ui/api-fr/index'), import('./ui/messages-fr/index')]);
-    speak(wanted, own.default, api.default);
+    const [own, messages] = await Promise.all([import('./ui/fr.json'), import('./ui/messages-fr/index')]);
+    speak(wanted, own.default);
     translateMessages(messages.default);
   } else if (wanted.startsWith('en')) {
     speak(wanted, {});

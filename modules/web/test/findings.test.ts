@@ -1,13 +1,12 @@
 // The health report in French.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import api from '../src/ui/api-fr/index';
 import { say, translated, translateMessages, type Coded } from '../src/ui/messages';
 import messages from '../src/ui/messages-fr/index';
 import { speak } from '../src/ui/words';
 import { report } from './mock/health';
 
-speak('fr', {}, api);
+speak('fr', {});
 translateMessages(messages);
 
 const message = (code: string, args: Coded['args'] = {}, text = ''): Coded => ({ code, args, text });

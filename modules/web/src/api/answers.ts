@@ -2506,6 +2506,7 @@ export type Answers = {
   'GET /nodes/{node}/time': HostTime;
   'GET /nodes/{node}/version': ApiVersion;
   'GET /nodes/{node}/vzdump/defaults': VzdumpDefaults;
+  'GET /nodes/{node}/vzdump/extractconfig': string;
   'GET /nodes/{node}/wakeonlan': WakeOnLanState;
   'GET /pools': ResourcePool[];
   'GET /pools/{poolid}': ResourcePool;

@@ -1,5 +1,4 @@
 // The console's sentences in the browser's language. English is the key; fr.json has the French.
-import { Patterns } from './patterns';
 
 export type Dictionary = Record<string, string>;
 
@@ -7,21 +6,12 @@ let dictionary: Dictionary = {};
 let locale = 'en-GB';
 let plurals = new Intl.PluralRules(locale);
 
-/** Patterns of the API's messages, each with its translation. */
-let known = new Patterns({});
-
-/**
- * Call before anything is shown. @param api the API's messages, with `{name}` for variable parts
- */
-export function speak(language: string, words: Dictionary, api: Dictionary = {}) {
+/** Call before anything is shown. */
+export function speak(language: string, words: Dictionary) {
   locale = language;
   plurals = new Intl.PluralRules(locale);
   dictionary = words;
-  known = new Patterns(api);
 }
-
-/** A sentence of the API; one that nobody translated stays English. */
-export const told = (text: string) => known.translate(text);
 
 export const language = () => locale;
 

@@ -89,7 +89,7 @@ public final class BackupMethods implements MethodSet {
             "Extract the guest configuration from a backup.",
             Parameters.builder().required("volume", Type.text(512), "STORAGE:backup/NAME").build(),
             new StorageRights(storages).backup(call -> VolumeId.parse(call.string("volume"))),
-            this::config));
+            Answering.with(String.class, this::config)));
   }
 
   private Object save(Call call) throws IOException {
@@ -169,7 +169,7 @@ public final class BackupMethods implements MethodSet {
             .map(Long::valueOf));
   }
 
-  private Object config(Call call) throws IOException {
+  private String config(Call call) throws IOException {
     VolumeId volume = VolumeId.parse(call.string("volume"));
 
     if (volume.content() != Content.BACKUP) {
