@@ -15,7 +15,7 @@ const french = (code: string, args: Coded['args']) => translated(message(code, a
 test('plurals, numbers and units are French', () => {
   assert.equal(french('health.quorum.ok', { members: 2, nodes: 3, margin: 0 }), 'quorum atteint avec 2 nœuds sur 3 ; tolère 0 panne de nœud');
   assert.equal(french('health.fence-devices.ok', { count: 2 }), '2 connexions ont réussi la dernière vérification');
-  assert.equal(french('finding.space.system.root', { node: 'a', percent: 91, size: message('verbatim', {}, '3.8 GiB') }), 'le disque racine du nœud a est rempli à 91 % (espace libre : 3,8 Gio)');
+  assert.equal(french('finding.space.system.root', { node: 'a', percent: 91, size: message('joined', { separator: ' ', parts: [message('decimal', { value: '3.8' }), message('byte-size.gib')] }) }), 'le disque racine du nœud a est rempli à 91 % (espace libre : 3,8 Gio)');
   assert.equal(french('finding.versions.restart', { node: 'a', running: '1.0', installed: '1.1' }), 'le nœud a exécute la version 1.0, mais la version 1.1 est installée');
 });
 

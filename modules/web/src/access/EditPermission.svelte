@@ -106,7 +106,7 @@
   <Check
     name="propagate"
     label={t('Propagate')}
-    bind:checked={() => form.propagate === 1, on => (form.propagate = Number(on))}
+    bind:checked={() => form.propagate === 1, on => (form.propagate = on ? 1 : 0)}
     hint={t('The role also applies to all paths below.')}
   />
 </Dialog>

@@ -1,6 +1,7 @@
 <script lang="ts">
   // The usage of a guest, node or storage, from the node's metric history and the console's own
   // samples.
+  import type { MetricRow } from '../api/answers';
   import { live } from '../api/live.svelte';
   import { ApiError, nodesTime } from '../api/request';
   import { place, vary } from '../frame/place.svelte';
@@ -48,9 +49,12 @@
   const spans = $derived(busy ? SPANS : SPANS.slice(1));
   const first = $derived(SPANS[busy ? 1 : 2]);
   const span = $derived(spans.find(({ value }) => value === place().query.get('time')) ?? first);
-  const history = live<Row[]>(() => `${path}/rrddata?timeframe=${span.value === 'now' ? 'hour' : span.value}&cf=AVERAGE`, EVERY_SECONDS);
+  const history = live<MetricRow[]>(
+    () => `${path}/rrddata?timeframe=${span.value === 'now' ? 'hour' : span.value}&cf=AVERAGE`,
+    EVERY_SECONDS,
+  );
   const keepsNone = $derived(history.error instanceof ApiError && history.error.status === NOT_IMPLEMENTED);
-  const past = $derived(history.data?.map(row => ({ ...row, mem: row.memused ?? row.mem })));
+  const past = $derived(history.data?.map((row): Row => ({ ...row, mem: row.memused ?? row.mem })));
   const sampled = $derived(seen(id));
   const own = $derived(busy || kind === 'storage' ? sampled : []);
   const recently = $derived(!past || span.value === 'now');

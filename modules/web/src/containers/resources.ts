@@ -37,8 +37,8 @@ const processors: Kind = {
   text: ({ cores, cpulimit, cpuunits }) =>
     listed(
       cores ? n(Number(cores), '{n} core', '{n} cores') : t('all cores of the node'),
-      Number(cpulimit) > 0 && t('CPU limit {n}', { n: cpulimit }),
-      cpuunits !== undefined && t('CPU units {n}', { n: cpuunits }),
+      Number(cpulimit) > 0 && t('CPU limit {n}', { n: Number(cpulimit) }),
+      cpuunits !== undefined && t('CPU units {n}', { n: Number(cpuunits) }),
     ),
   privileges: ['VM.Config.CPU'],
   inputs: () => [
@@ -124,7 +124,7 @@ const unused: Kind = {
       protectedBy(subject),
       removal(
         subject,
-        t('The volume {volume} and all data on it are destroyed. This cannot be undone.', { volume: subject.config[subject.key] }),
+        t('The volume {volume} and all data on it are destroyed. This cannot be undone.', { volume: String(subject.config[subject.key]) }),
         t('Destroy'),
       ),
     ),

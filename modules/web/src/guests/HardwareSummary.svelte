@@ -1,5 +1,6 @@
 <script lang="ts">
   // A guest's main hardware, with the addresses and the operating system that it reports.
+  import type { AgentResult } from '../api/answers';
   import { live, type Answer } from '../api/live.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
@@ -18,7 +19,10 @@
   const isVm = $derived(guest.type === 'qemu');
   const links = live<Links>(() => linksPath(guest, config), 30);
   const answers = $derived(agentAnswers(guest, config) && links.data !== undefined && !links.error);
-  const system = live<{ result: { 'pretty-name'?: string } }>(() => (answers ? `${pathOf(guest)}/agent/get-osinfo` : ''), 300);
+  const system = live<AgentResult & { result: { 'pretty-name'?: string } }>(
+    () => (answers ? `${pathOf(guest)}/agent/get-osinfo` : ''),
+    300,
+  );
   const os = $derived(system.data?.result['pretty-name'] ?? (config.ostype ? optionText('ostype', String(config.ostype)) : ''));
 </script>
 

@@ -1,5 +1,6 @@
 <script lang="ts">
   // The pool of a new guest. It is hidden when the user may create guests in no pool.
+  import type { ResourcePool } from '../api/answers';
   import { UNRESTRICTED } from '../api/permissions';
   import { call, ownPermissions } from '../api/session.svelte';
   import Field from '../ui/Field.svelte';
@@ -13,7 +14,7 @@
   let visible = $state.raw<string[]>([]);
   let chosen = $state('');
 
-  const loaded = Promise.all([ownPermissions(), call<{ poolid: string }[]>('GET', '/pools').catch(() => [])]).then(([own, pools]) => {
+  const loaded = Promise.all([ownPermissions(), call<ResourcePool[]>('GET', '/pools').catch(() => [])]).then(([own, pools]) => {
     permissions = own;
     visible = pools.map(each => each.poolid);
   });

@@ -1,5 +1,5 @@
 // The IP addresses that a running guest reports.
-import type { ContainerLink } from '../api/answers';
+import type { ContainerLink, AgentResult } from '../api/answers';
 import { pathOf, type Guest } from './guests';
 import { hasAgent, type Config } from './hardware';
 import { mayUse } from './operations';
@@ -8,7 +8,7 @@ import { mayUse } from './operations';
 type Link = Partial<Pick<ContainerLink, 'ip-addresses'>>;
 
 /** A guest agent wraps its answer. */
-export type Links = Link[] | { result: Link[] };
+export type Links = Link[] | (AgentResult & { result: Link[] });
 
 /** Addresses that every guest has. */
 const LOCAL = /^(?:127\.|::1$|fe80:)/i;

@@ -1,5 +1,6 @@
 // A guest's configuration changes, from its file's history.
 import type { FileChangeRow } from '../api/answers';
+import type { Config } from './hardware';
 
 export type HistoryRow = FileChangeRow;
 
@@ -50,7 +51,7 @@ export function changed(diff: string): Changed[] {
  * The options that undo a change; undefined if it cannot be undone or was changed again. A new
  * option is not removed, because in the pending section it may override an active one.
  */
-export function inverse(changes: Changed[], now: Record<string, string | number>): Record<string, string> | undefined {
+export function inverse(changes: Changed[], now: Config): Record<string, string> | undefined {
   const possible =
     changes.length > 0 &&
     changes.every(

@@ -1,10 +1,10 @@
 // What a guest's configuration says about its hardware.
-import type { OptionValue } from '../api/answers';
+import type { Answers } from '../api/answers';
 import { isOn } from '../api/edit';
 import { t } from '../ui/words';
 import { partsOf } from './property';
 
-export type Config = Record<string, OptionValue>;
+export type Config = Answers['GET /nodes/{node}/qemu/{vmid}/config'];
 
 export const DRIVE = /^(?:ide|sata|scsi|virtio)\d+$/;
 

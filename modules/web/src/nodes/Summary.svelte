@@ -56,7 +56,7 @@
     )}
   </p>
 {/if}
-{#if readable && row}<Charts id="node/{node}" {path} total={row.maxmem} cores={row.maxcpu} busy />{/if}
+{#if readable && row}<Charts id="node/{node}" {path} total={row.maxmem ?? 0} cores={row.maxcpu} busy />{/if}
 <div class="columns parts">
   {#if readable}
     <Section title={t('Host')}>

@@ -1,5 +1,6 @@
 <script lang="ts">
   // Adds or edits a target. Stored secrets are never shown; an empty field keeps them.
+  import type { UserRow } from '../api/answers';
   import { flag, type Values } from '../api/edit';
   import { live } from '../api/live.svelte';
   import { ApiError } from '../api/request';
@@ -42,7 +43,7 @@
   let secrets = $state(old?.secret?.map(namedValue) ?? []);
 
   const mails = $derived(text.type === 'smtp' || text.type === 'sendmail');
-  const users = live<{ userid: string; email?: string }[]>(() => (mails ? '/access/users' : ''), 60);
+  const users = live<UserRow[]>(() => (mails ? '/access/users' : ''), 60);
   const addressees = $derived(
     (users.data ?? []).map(({ userid, email }) => ({ value: userid, label: `${userid} (${email || t('no address')})` })),
   );

@@ -1,9 +1,10 @@
 <script lang="ts">
   // One total of the cluster, with its last hour.
+  import type { MetricRow } from '../api/answers';
   import { liveEach } from '../api/live.svelte';
   import { nodesTime } from '../api/request';
   import Chart from '../charts/Chart.svelte';
-  import { RECENT, type Row } from '../charts/history';
+  import { RECENT } from '../charts/history';
   import { seen } from '../charts/seen.svelte';
   import { percent } from '../ui/units';
   import { sum, trend, type Part } from './totals';
@@ -15,7 +16,7 @@
   const HISTORIES_MAX = 16;
   const HOUR = 3600;
 
-  const histories = liveEach<Row[]>(
+  const histories = liveEach<MetricRow[]>(
     () => (parts.length > HISTORIES_MAX ? [] : parts.map(({ path }) => `${path}/rrddata?timeframe=hour&cf=AVERAGE`)),
     60,
   );

@@ -1,6 +1,6 @@
 <script lang="ts">
   // Creates a VM from an OVA archive or an OVF descriptor.
-  import type { ImportMetadata } from '../api/answers';
+  import type { ImportMetadata, HostInterface } from '../api/answers';
   import { filled } from '../api/edit';
   import { live, lookAgain } from '../api/live.svelte';
   import { call, mayOn } from '../api/session.svelte';
@@ -24,7 +24,7 @@
   const metadata = needed(
     live<ImportMetadata>(() => `${storagePath(volume)}/import-metadata?volume=${encodeURIComponent(volume.volid)}`, 3600),
   );
-  const networks = needed(live<{ iface: string }[]>(() => `/nodes/${volume.node}/network?type=any_bridge`, 60));
+  const networks = needed(live<HostInterface[]>(() => `/nodes/${volume.node}/network?type=any_bridge`, 60));
   const bridges = $derived(
     (networks.data ?? []).map(each => each.iface).filter(name => mayOn(`/sdn/zones/localnetwork/${name}`, 'SDN.Use')),
   );

@@ -1,5 +1,6 @@
 <script lang="ts">
   // One option of a storage type, with the scan that suggests its values.
+  import type { Answers } from '../api/answers';
   import { filled, flag, type Values } from '../api/edit';
   import { call } from '../api/session.svelte';
   import Check from '../ui/Check.svelte';
@@ -40,8 +41,12 @@
     busy = true;
     try {
       const parameters = filled(Object.fromEntries(Object.entries(from).map(([name, option]) => [name, all[option].trim()])));
-      const rows = await call<Record<string, string>[]>('GET', `/nodes/${node}/scan/${method}`, parameters);
-      found = [...new Set(rows.map(row => row[field]))];
+      const rows: Record<string, string | number>[] = await call<Answers[`GET /nodes/{node}/scan/${Scan['method']}`]>(
+        'GET',
+        `/nodes/${node}/scan/${method}`,
+        parameters,
+      );
+      found = [...new Set(rows.map(row => String(row[field])))];
       value ||= found.length === 1 ? found[0] : '';
     } catch (error) {
       trouble = capital((error as Error).message);

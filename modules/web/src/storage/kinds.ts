@@ -3,7 +3,7 @@ import { t } from '../ui/words';
 
 /** A scan of the API that suggests values for an option. */
 export interface Scan {
-  method: string;
+  method: 'cifs' | 'iscsi' | 'lvm' | 'lvmthin' | 'nfs' | 'zfs';
   /** The field of its rows that has the value. */
   field: string;
   /** Its parameters, each with the option that fills it; the first is required. */

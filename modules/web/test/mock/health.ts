@@ -47,7 +47,15 @@ const PASSED: Record<string, Result> = {
   'watchdogs': { summary: message('health.watchdogs.ok', 'every node can be fenced') },
   'fence-devices': { summary: message('health.fence-devices.ok', '2 connections passed the last check', { count: 2 }) },
   'ha': { summary: message('health.ha.ok', 'HA is armed and manages 8 guests', { count: 8 }) },
-  'failover': { summary: 'the cluster tolerates 1 node failure with all HA guests recovered; without node1 and node2 there is no quorum' },
+  'failover': {
+    summary: joined(
+      '; ',
+      message('capacity.all-recovered', 'the cluster tolerates 1 node failure with all HA guests recovered', {
+        tolerance: message('capacity.exact', 'the cluster tolerates 1 node failure', { failures: message('capacity.failures', '1 node failure', { count: 1 }) }),
+      }),
+      message('capacity.no-quorum', 'without node1 and node2 there is no quorum', { nodes: ['node1', 'node2'] }),
+    ),
+  },
   'guests': { summary: message('health.guests.ok', '11 running guests, none paused by an error', { count: 11 }) },
   'backups': { summary: joined('; ', message('health.backups.current', '3 of 13 guests with a current backup', { all: 13, current: 3 }), message('health.backups.uncovered', '10 in no backup job', { count: 10 })), partial: 1 },
   'replication': { summary: joined('; ', JOBS, OLDEST) },

@@ -19,7 +19,7 @@
   /** A node's memory is unknown without Sys.Audit. */
   const option = ({ node, mem, maxmem }: NodeRow) => ({
     value: node,
-    label: maxmem ? t('{node}, {size} free', { node, size: size(maxmem - mem) }) : node,
+    label: maxmem && mem !== undefined ? t('{node}, {size} free', { node, size: size(maxmem - mem) }) : node,
   });
 </script>
 

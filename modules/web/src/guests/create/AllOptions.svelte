@@ -19,7 +19,7 @@
   const nodes = $derived(
     plan.candidates.map(({ node, mem, maxmem }) => ({
       value: node,
-      label: maxmem ? t('{node}, {size} free', { node, size: size(maxmem - mem) }) : node,
+      label: maxmem && mem !== undefined ? t('{node}, {size} free', { node, size: size(maxmem - mem) }) : node,
     })),
   );
   const pinned = $derived(

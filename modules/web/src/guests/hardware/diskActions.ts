@@ -50,7 +50,7 @@ export const unusedActions = (subject: Subject): Choice[] => [
     protectedBy(subject),
     removal(
       subject,
-      t('The volume {volume} and all data on it are destroyed. This cannot be undone.', { volume: subject.config[subject.key] }),
+      t('The volume {volume} and all data on it are destroyed. This cannot be undone.', { volume: String(subject.config[subject.key]) }),
       t('Destroy'),
     ),
   ),

@@ -30,9 +30,9 @@ export function processors(config: Config) {
     sockets > 1 && n(sockets, 'in {n} socket', 'in {n} sockets'),
     cputype,
     flags,
-    'vcpus' in config && t('vCPUs: {n}', { n: config.vcpus }),
-    Number(config.cpulimit) > 0 && t('CPU limit {n}', { n: config.cpulimit }),
-    'cpuunits' in config && t('CPU units {n}', { n: config.cpuunits }),
+    'vcpus' in config && t('vCPUs: {n}', { n: Number(config.vcpus) }),
+    Number(config.cpulimit) > 0 && t('CPU limit {n}', { n: Number(config.cpulimit) }),
+    'cpuunits' in config && t('CPU units {n}', { n: Number(config.cpuunits) }),
     isOn(config.numa) && 'NUMA',
   );
 }
