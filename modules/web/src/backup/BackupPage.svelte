@@ -5,7 +5,6 @@
   import { guestsIn, type Resource } from '../guests/guests';
   import type { Task } from '../tasks/tasks';
   import Awaited from '../ui/Awaited.svelte';
-  import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import { t } from '../ui/words';
   import GuestTable from './GuestTable.svelte';
@@ -34,7 +33,7 @@
 
 <Verdict check="backups" title={t('Backup')}>
   {#if mayOn('/', 'Sys.Modify') && resources.data}<button class="button is-main" onclick={() => editJob(resources.data ?? [])}
-      ><Icon shape="add" />{t('Add a job')}</button
+      >{t('Add a job')}</button
     >{/if}
 </Verdict>
 <Section title={t('Backup jobs')}>

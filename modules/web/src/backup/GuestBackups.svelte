@@ -73,7 +73,7 @@
 {/snippet}
 
 {#if audits}
-  <div>
+  <div class:panel={result && own}>
     <Awaited of={results.data ? jobs : results} rows={2} />
     {#if result && own}
       <dl class="props">

@@ -3,6 +3,7 @@
   import type { CephProblem } from '../api/answers';
   import { live, type Answer } from '../api/live.svelte';
   import { isRoot } from '../api/session.svelte';
+  import { cluster } from '../frame/clusterState.svelte';
   import { isOpen, open } from '../frame/dialogs.svelte';
   import { onlineIn, type Resource } from '../guests/guests';
   import Findings from '../overview/Findings.svelte';
@@ -22,7 +23,8 @@
   const { resources, id }: { resources: Answer<Resource[]>; id: string } = $props();
 
   const nodes = $derived(onlineIn(resources.data).map(row => row.node));
-  const node = $derived(nodes[0]);
+  /** The console's own node reports Ceph's health, so it has Ceph whenever the lists are shown. */
+  const node = $derived(nodes.find(each => each === cluster().node) ?? nodes[0]);
 
   /** Empty in a cluster without Ceph, where every other request would fail. */
   const config = live<string>(() => (node ? `/nodes/${node}/ceph/cfg/raw` : ''), 30);

@@ -65,7 +65,7 @@
   ];
 </script>
 
-{#snippet name(osd: CephOsd)}<Icon shape={isUp(osd) ? 'ok' : 'warn'} tone={isUp(osd) ? 'ok' : 'bad'} />
+{#snippet name(osd: CephOsd)}<Icon shape={isUp(osd) && osd.in ? 'ok' : 'warn'} tone={!isUp(osd) ? 'bad' : osd.in ? 'ok' : 'warn'} />
   <span class="name">{osd.name}</span>{/snippet}
 {#snippet usage(osd: CephOsd)}{#if osd.total_space}<Meter share={osd.bytes_used / osd.total_space} text={used(osd)} />{/if}{/snippet}
 

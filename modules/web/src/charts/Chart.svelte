@@ -5,7 +5,7 @@
   import { theme } from '../frame/appearance';
   import { moment } from '../ui/units';
   import { language, t } from '../ui/words';
-  import { timeLabel, type Lines, type Period } from './scale';
+  import { highestOf, timeLabel, type Lines, type Period } from './scale';
 
   interface Properties {
     title: string;
@@ -16,7 +16,7 @@
     /** The names of the series, when there are two. */
     names?: string[];
     text: (value: number) => string;
-    /** The upper end of the axis, and a note beside the value. */
+    /** The upper end of the axis unless a value exceeds it, and a note beside the value. */
     top: number;
     about?: string;
     /** The part of the period that the user has selected. */
@@ -37,7 +37,7 @@
   const dark = new MediaQuery('(prefers-color-scheme: dark)');
   const count = $derived(lines.values.length);
   const shown = $derived(zoom ?? period);
-  const drawing = $derived({ lines, period: shown, top });
+  const drawing = $derived({ lines, period: shown, top: highestOf(lines, top) });
   const range = $derived([shown.from, shown.to].map(time => timeLabel(time, shown, language())).join(' – '));
   const empty = $derived(!lines.values.some(series => series.some((value, index) => value !== null && lines.times[index] >= shown.from)));
 

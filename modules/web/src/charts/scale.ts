@@ -16,13 +16,16 @@ export interface Period {
 const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500];
 const DAY = 86400;
 
+export const highestOf = ({ values }: Lines, least: number) =>
+  values.flat().reduce<number>((most, value) => Math.max(most, value ?? 0), least);
+
 /**
  * The lowest round top of an axis.
  * @param least keeps noise from filling the chart
  * @param base of the units: 1024 for bytes
  */
-export function roundTop({ values }: Lines, least: number, base: number): number {
-  const highest = values.flat().reduce<number>((most, value) => Math.max(most, value ?? 0), least);
+export function roundTop(lines: Lines, least: number, base: number): number {
+  const highest = highestOf(lines, least);
   const unit = base ** Math.floor(Math.log2(highest) / Math.log2(base));
   return (STEPS.find(step => step * unit >= highest) ?? base) * unit;
 }

@@ -125,9 +125,11 @@
   <span class="dim" role="status">{!runs || how === 'ended' ? '' : how === 'waits' ? t('connecting…') : t('connected')}</span>
   <div class="actions">
     {@render choices?.()}
-    {#if !serial}<button class="button" disabled={how !== 'connected'} onclick={() => shown?.keys?.()}>Ctrl+Alt+Del</button>{/if}
-    <button class="button" disabled={how !== 'connected'} onclick={paste}>{t('Paste as keystrokes')}</button>
-    {#if document.fullscreenEnabled}<button class="button" onclick={() => frame.requestFullscreen()}>{t('Full screen')}</button>{/if}
+    {#if runs}
+      {#if !serial}<button class="button" disabled={how !== 'connected'} onclick={() => shown?.keys?.()}>Ctrl+Alt+Del</button>{/if}
+      <button class="button" disabled={how !== 'connected'} onclick={paste}>{t('Paste as keystrokes')}</button>
+      {#if document.fullscreenEnabled}<button class="button" onclick={() => frame.requestFullscreen()}>{t('Full screen')}</button>{/if}
+    {/if}
   </div>
 </div>
 <div class="console" bind:this={frame}>

@@ -16,7 +16,9 @@
 
   const how = $derived(sign(guest));
   const [move] = $derived(migration(guest));
-  const more = $derived(further(guest));
+  const choices = $derived(further(guest));
+  const primary = $derived(guest.template ? choices.find(choice => choice.label === t('Clone…')) : undefined);
+  const more = $derived(choices.filter(choice => choice !== primary));
 </script>
 
 <div class="head">
@@ -36,6 +38,7 @@
   {#if guest.type === 'lxc'}<span class="badge">{t('Container')}</span>{/if}
   <Badges {guest} />
   <div class="actions">
+    {#if primary}<button class="button is-main" aria-haspopup="dialog" onclick={primary.run}>{primary.label}</button>{/if}
     {#if !guest.template && !offline && mayUse(guest, 'VM.Console')}<a class="button" data-key="c" href="#/guest/{guest.vmid}/console"
         ><Icon shape="screen" />{t('Console')}</a
       >{/if}

@@ -21,7 +21,7 @@
   ];
 </script>
 
-{#snippet incident(row: Incident)}<span class="dim num">{row.number}</span>
+{#snippet incident(row: Incident)}<span class="dim num">#{row.number}</span>
   <a class="name" href="#/incident/{row.number}">{cause(row)}</a>{/snippet}
 {#snippet current(row: Incident)}{#if row.open}<Icon shape="warn" tone="warn" /> {t('ongoing')}{:else}{t('closed')}{/if}{/snippet}
 

@@ -1,7 +1,8 @@
 <script lang="ts">
+  import { MediaQuery } from 'svelte/reactivity';
   import GuestIcon from '../guests/GuestIcon.svelte';
   import { every } from '../guests/actions';
-  import { runs } from '../guests/columns';
+  import { onPhone, runs } from '../guests/columns';
   import { guestsIn, haState, sign, type Guest } from '../guests/guests';
   import type { Column } from '../ui/columns';
   import TableSection from '../ui/TableSection.svelte';
@@ -11,10 +12,11 @@
 
   const { node, resources }: NodeProperties = $props();
 
+  const phone = new MediaQuery('(max-width: 719px)');
   const rows = $derived(guestsIn(resources.data).filter(guest => guest.node === node));
   const columns: Column<Guest>[] = [
     { id: 'name', label: t('Name'), text: guest => guest.name ?? '' },
-    { id: 'vmid', label: t('ID'), text: guest => String(guest.vmid) },
+    { id: 'id', label: t('ID'), text: guest => String(guest.vmid) },
     { id: 'type', label: t('Type'), text: guest => (guest.type === 'lxc' ? t('Container') : 'VM') },
     { id: 'status', label: t('Status'), text: guest => sign(guest).word },
     { id: 'ha', label: 'HA', text: haState },
@@ -44,7 +46,7 @@
   of={resources}
   {rows}
   key={guest => guest.id}
-  {columns}
+  columns={phone.current ? columns.map(onPhone) : columns}
   cells={{ name }}
   actions={every}
   empty={t('No guests on this node.')}

@@ -9,6 +9,7 @@
   import { bySid } from '../ha/ha';
   import type { Overview } from '../impairments/impairments';
   import NodeNotices from '../impairments/NodeNotices.svelte';
+  import { health, withFindings } from '../overview/health.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import Icon from '../ui/Icon.svelte';
   import Lazy, { type Loader } from '../ui/Lazy.svelte';
@@ -47,6 +48,7 @@
   const shown = $derived(usable.find(each => each.id === tab));
   const load = $derived(shown?.load as Loader<NodeProperties> | undefined);
 
+  const checked = health();
   const state = $derived.by(() => {
     if (!row || resources.error || resources.stale) {
       return { shape: 'unknown', tone: 'warn', word: t('unknown') } as const;
@@ -61,7 +63,7 @@
   {#if resources.data}<p class="empty">{t('Node {id} does not exist.', { id })} <a href="#/">{t('Overview')}</a></p>{/if}
 {:else}
   <div class="head">
-    <Icon {...state} />
+    <Icon {...withFindings(state, checked.findings({ node: id }))} />
     <h1>{id}</h1>
     <span class="dim">{state.shape === 'ok' && row.uptime ? t('online for {time}', { time: duration(row.uptime) }) : state.word}</span>
     {#if inMaintenance}<span class="badge is-warn">{t('maintenance mode')}</span>{/if}

@@ -8,7 +8,7 @@
   import { percent, sizeOf } from '../ui/units';
   import { t } from '../ui/words';
   import { consequence, type Forecast } from './forecast';
-  import { health, membershipChanged } from './health.svelte';
+  import { health, membershipChanged, withFindings } from './health.svelte';
 
   const { resources }: { resources: Answer<Resource[]> } = $props();
 
@@ -49,7 +49,9 @@
       <tr>
         <td>
           <span class="nowrap">
-            {#if resources.stale}<Icon shape="unknown" tone="off" word={t('status unknown')} />{:else}<Icon {...nodeSign(node)} />{/if}
+            {#if resources.stale}<Icon shape="unknown" tone="off" word={t('status unknown')} />{:else}<Icon
+                {...withFindings(nodeSign(node), checked.findings({ node: node.node }))}
+              />{/if}
             <a class="name" href="#/node/{node.node}">{node.node}</a>
           </span>
           {#if inMaintenance(node)}<span class="badge is-warn">{t('maintenance')}</span>{/if}

@@ -6,7 +6,7 @@ import { ticking } from '../ui/clock';
 import { select, type Check, type Finding, type Report, type Selection } from './report';
 import type { ClusterStatusRow } from '../api/answers';
 
-export { sentence, sign, signOf, type Check, type Finding, type Report, type Selection, type Status } from './report';
+export { sentence, sign, signOf, withFindings, type Check, type Finding, type Report, type Selection, type Status } from './report';
 
 const EVERY_SECONDS = 5;
 

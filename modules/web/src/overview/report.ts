@@ -1,6 +1,6 @@
 // The server's health report: its shape, and selections from it. The console adds no verdict of its own.
 import type { HealthAnswer, HealthCheckRow, HealthFinding } from '../api/answers';
-import { label, type Guest } from '../guests/guests';
+import { label, type Guest, type Sign } from '../guests/guests';
 import type { Shape } from '../ui/shapes';
 import { capital, t } from '../ui/words';
 
@@ -61,12 +61,20 @@ export function sign(status: Status): { shape: Shape; tone: string; word: string
   }
 }
 
+/** An object is not green while there is a finding about it. */
+export function withFindings<Own extends Sign>(own: Own, findings: Finding[]): Own {
+  if (own.tone !== 'ok' || !findings.length) {
+    return own;
+  }
+  return { ...own, ...sign(findings.some(({ status }) => status === 'critical') ? 'critical' : 'warning'), word: t('needs attention') };
+}
+
 /** A check that found nothing is green only if it has verified everything. */
 export function signOf(check: Check): ReturnType<typeof sign> {
   if (check.status === 'ok' && check.unused) {
     return { shape: 'none', tone: 'off', word: t('Not in use') };
   }
-  return check.status === 'ok' && check.partial ? { shape: 'dot', tone: 'off', word: t('Partly protected') } : sign(check.status);
+  return check.status === 'ok' && check.partial ? { shape: 'partial', tone: 'off', word: t('Partly protected') } : sign(check.status);
 }
 
 /** A longer list of findings is folded. */

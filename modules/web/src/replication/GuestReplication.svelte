@@ -3,7 +3,6 @@
   import { live, type Answer } from '../api/live.svelte';
   import type { Guest, Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
-  import Icon from '../ui/Icon.svelte';
   import Section from '../ui/Section.svelte';
   import { t } from '../ui/words';
   import { addJob, replicable } from './actions';
@@ -19,7 +18,7 @@
 
 {#snippet end()}
   {#if mayAdd && own}<button class="button is-main" onclick={() => addJob(resources.data ?? [], [guest], own)}
-      ><Icon shape="add" />{t('Add a replication job')}</button
+      >{t('Add a replication job')}</button
     >{/if}
 {/snippet}
 

@@ -4,7 +4,6 @@
   import Verdict from '../backup/Verdict.svelte';
   import type { Resource } from '../guests/guests';
   import Awaited from '../ui/Awaited.svelte';
-  import Icon from '../ui/Icon.svelte';
   import { t } from '../ui/words';
   import { addJob, replicable } from './actions';
   import type { Job } from './jobs';
@@ -18,7 +17,7 @@
 
 <Verdict check="replication" title={t('Replication')}>
   {#if guests.length && jobs.data}<button class="button is-main" onclick={() => addJob(resources.data ?? [], guests, jobs.data ?? [])}
-      ><Icon shape="add" />{t('Add a replication job')}</button
+      >{t('Add a replication job')}</button
     >{/if}
 </Verdict>
 <div>

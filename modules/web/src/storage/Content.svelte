@@ -19,6 +19,15 @@
     place,
   }: { resources: Answer<Resource[]>; definition: Definition; content: string[]; place: Location } = $props();
 
+  const EMPTY: Record<string, string> = {
+    backup: t('No backups yet. A backup job writes them here, and so does Back up now on a guest’s Backup tab.'),
+    iso: t('No ISO images yet. VMs install their operating system from them. Upload one, or download it from a URL.'),
+    vztmpl: t('No container templates yet. Containers are created from them. Download one, or upload your own.'),
+    images: t('No disks yet. They appear when you create a guest on this storage, or move a disk to it.'),
+    snippets: t('No snippets yet. Copy hook scripts and cloud-init files into the storage’s snippets directory.'),
+    import: t('No disk images or appliances yet. Upload one, or download it from a URL.'),
+  };
+
   const kind = $derived(content[0]);
   const listed = live<Volume[]>(
     () => (content.length > 1 ? `${storagePath(place)}/content` : `${storagePath(place)}/content?content=${kind}`),
@@ -54,22 +63,23 @@
 
 <div class="bar">
   {#if mayAdd && volumes}
-    {#if kind === 'vztmpl'}<button class="button" onclick={templates}>{t('Download a template…')}</button>{/if}
-    <button class="button" onclick={upload}>{t('Upload…')}</button>
+    {#if kind === 'vztmpl'}<button class="button is-main" onclick={templates}>{t('Download a template…')}</button>{/if}
+    <button class="button" class:is-main={kind !== 'vztmpl'} onclick={upload}>{t('Upload…')}</button>
     {#if mayFetch}<button class="button" onclick={fetch}>{t('Download from URL…')}</button>{/if}
   {/if}
+  {#if kind === 'backup' && mayOn('/', 'Sys.Audit')}<a class="button is-main" href="#/backup">{t('Backup jobs')}</a>{/if}
   {#if kind === 'backup' && volumes?.length && mayHere('Datastore.Allocate')}<button class="button" onclick={prune}>{t('Prune…')}</button
     >{/if}
   {#if volumes?.length}<input class="input" type="search" aria-label={t('Filter')} placeholder={t('Filter')} bind:value={wanted} />{/if}
 </div>
-<div>
+<div class="panel">
   <Awaited of={listed} rows={6} />
   {#if found.length && kind === 'backup'}
     <BackupTable backups={found} {resources} />
   {:else if found.length}
     <VolumeTable volumes={found} {guests} {kind} />
   {:else if volumes}
-    <p class="empty">{volumes.length ? t('Nothing matches the filter.') : t('No content.')}</p>
+    <p class="empty">{volumes.length ? t('Nothing matches the filter.') : EMPTY[kind]}</p>
   {/if}
   {#if kind === 'import' && volumes && may('VM.Allocate')}<p class="dim last">
       {t('Create VM offers the disk images here as a VM’s disk. An OVA or OVF file is imported from its menu.')}

@@ -52,7 +52,7 @@
   <h1>{t('Storage')}</h1>
   <div class="actions">
     {#if mayDefine() && resources.data}<button class="button is-main" onclick={() => editStorage(resources.data ?? [])}
-        ><Icon shape="add" />{t('Add a storage')}</button
+        >{t('Add a storage')}</button
       >{/if}
   </div>
 </div>

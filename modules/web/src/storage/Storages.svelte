@@ -2,16 +2,22 @@
   // The list of storages, or one of them.
   import { live } from '../api/live.svelte';
   import type { PageProperties } from '../frame/pages';
+  import { health } from '../overview/health.svelte';
   import Awaited from '../ui/Awaited.svelte';
   import { t } from '../ui/words';
-  import { entriesOf, type Definition } from './definitions';
+  import { entriesOf, judged, type Definition } from './definitions';
   import StorageList from './StorageList.svelte';
   import StoragePage from './StoragePage.svelte';
 
   const { resources, id, tab, query }: PageProperties = $props();
 
   const definitions = live<Definition[]>(() => '/storage', 10);
-  const entries = $derived(definitions.data && resources.data && entriesOf(definitions.data, resources.data));
+  const checked = health();
+  const entries = $derived(
+    definitions.data &&
+      resources.data &&
+      entriesOf(definitions.data, resources.data).map(each => judged(each, checked.findings({ storage: each.name }))),
+  );
   const entry = $derived(entries?.find(each => each.name === id));
 </script>
 

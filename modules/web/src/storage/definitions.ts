@@ -2,6 +2,7 @@
 import type { StorageConfigRow } from '../api/answers';
 import { flag, isOn, type Values } from '../api/edit';
 import { nodesIn, type NodeRow, type Resource, type Sign, type StorageRow } from '../guests/guests';
+import { withFindings, type Finding } from '../overview/report';
 import { say } from '../ui/messages';
 import { t } from '../ui/words';
 import type { Kind } from './kinds';
@@ -93,14 +94,22 @@ export function entriesOf(definitions: Definition[], resources: Resource[]): Ent
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 
+/** With the findings about this storage. One that names no single node applies to all, unless they report where it is inactive. */
+export function judged(entry: Entry, findings: Finding[]): Entry {
+  const located = entry.states.some(state => state.row && !state.active);
+  const on = (node: string) => findings.filter(each => (each.node ? each.node === node : !(located && each.check === 'storages')));
+  return { ...entry, states: entry.states.map(state => withFindings(state, on(state.node))) };
+}
+
 /** The state on the nodes where it is worst. */
 export function worstOf({ states }: Entry): Sign & { text: string } {
-  const worst = ['bad', 'warn', 'off', 'ok'].flatMap(tone => states.filter(state => state.tone === tone)).at(0);
+  const inactiveFirst = states.toSorted((a, b) => Number(a.active) - Number(b.active));
+  const worst = ['bad', 'warn', 'off', 'ok'].flatMap(tone => inactiveFirst.filter(state => state.tone === tone)).at(0);
   if (!worst) {
     return { shape: 'unknown', tone: 'warn', word: t('status unknown'), text: t('none of its nodes exists') };
   }
   const nodes = states
-    .filter(state => state.tone === worst.tone)
+    .filter(state => state.tone === worst.tone && state.word === worst.word)
     .map(state => state.node)
     .join(', ');
   const where = worst.shape === 'warn' || worst.shape === 'unknown' ? t('{state} on {nodes}', { state: worst.word, nodes }) : worst.word;

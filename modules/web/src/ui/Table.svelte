@@ -9,6 +9,7 @@
   import Menu from './Menu.svelte';
   import { preference } from './preference.svelte';
   import { offsetsOf, rowsBetween } from './rowWindow';
+  import { isDate } from './units';
   import { t } from './words';
 
   interface Properties {
@@ -196,7 +197,7 @@
         {#each shown as column, index (column.id)}
           {@const cell = cells[column.id]}
           {@const text = column.text(row)}
-          <td class:right={column.right} data-label={index > 0 && text ? column.label : undefined}
+          <td class:right={column.right} class:nowrap={isDate(text)} data-label={index > 0 && text ? column.label : undefined}
             >{#if selected && index === 0}<input
                 type="checkbox"
                 aria-label={t('Select {name}', { name: text })}

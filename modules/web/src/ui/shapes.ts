@@ -30,6 +30,7 @@ export const SHAPES = {
   network: 'M6 2h4v3.5H6zM8 5.5V8M4 11V8h8v3M2 11h4v3H2zM10 11h4v3h-4z',
   board: 'M2.5 2.5v11M2.5 4h11v7h-11M6 11v2h5v-2M9 7.5h2',
   disc: 'M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M7 8a1 1 0 1 0 2 0 1 1 0 0 0-2 0',
+  partial: 'M8 2l5 1.8V8c0 3-2.2 5-5 6-2.8-1-5-3-5-6V3.8zv12',
   none: 'M5 8h6',
   dot: 'M7 8a1 1 0 1 0 2 0 1 1 0 0 0-2 0',
 } as const;

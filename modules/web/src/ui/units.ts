@@ -46,3 +46,6 @@ export function moment(seconds: number, now = new Date()): string {
     ? time
     : `${when.toLocaleDateString(language(), { day: 'numeric', month: 'short' })}, ${time}`;
 }
+
+/** Whether a text is what {@link moment} writes for another day. */
+export const isDate = (text: string) => /^\S{1,6} \S{1,6}, \d\d[:.]\d\d[:.]\d\d$/.test(text);

@@ -115,3 +115,11 @@ scenario('without Ceph nothing fails, and options keep what their forms do not s
   await choose('Actions: Link 1', 'Remove…');
   await submit('Remove', ['DELETE /cluster/quorate/links/1']);
 }, { ...root, cluster: plain });
+
+scenario('Ceph is asked through the console’s own node, and an OSD that is out is not green', '#/ceph', async ({ page, main }) => {
+  const osd = { id: 7, name: 'osd.7', host: 'node3', status: 'up', in: 0 };
+  await page.route('**/cluster/status', route => route.fulfill({ json: { data: [{ type: 'node', name: 'node2', online: 1, local: 1 }] } }));
+  await page.route('**/nodes/node2/ceph/osd', route => route.fulfill({ json: { data: { root: { children: [osd] } } } }));
+  await page.reload();
+  await main.getByRole('row', { name: /osd\.7/ }).locator('.icon.warn').waitFor();
+});

@@ -103,7 +103,7 @@ scenario('snapshots are taken, described, rolled back to, cloned and deleted', '
   await page.waitForURL(/guest\/300$/);
 
   await go('#/guest/112');
-  await choose('More: debian-13', 'Clone…');
+  await steps.click('Clone…');
   await fill({ ID: '301' });
   await submit('Clone', ['POST /nodes/node1/qemu/112/clone', { newid: '301', name: 'debian-13-copy' }]);
   await page.waitForURL(/guest\/301$/);

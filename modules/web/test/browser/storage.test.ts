@@ -89,3 +89,26 @@ scenario('files are downloaded, uploaded, imported and removed', '#/storage/loca
   await dialog.getByText('Type 100 to confirm.').waitFor();
   assert.deepEqual(sent(), []);
 });
+
+scenario('a finding overrides the green of its storage', '#/storage', async ({ page, cluster, main, go }) => {
+  Object.assign(cluster.storages[2], { active: 1 });
+  await page.reload();
+  await main.getByRole('row', { name: /backup NFS needs attention on node1, node2, node3/ }).locator('.icon.bad').waitFor();
+  await main.getByRole('row', { name: /vmstore/ }).locator('.icon.ok').waitFor();
+  await go('#/storage/backup');
+  await main.getByRole('row', { name: 'node1 needs attention' }).waitFor();
+  assert.equal(await main.locator('.icon.ok').count(), 0);
+});
+
+scenario('a click on a row edits it, unless it is on a control', '#/storage', async ({ page, main, dialog, click, press }) => {
+  const row = main.getByRole('row', { name: /vmstore/ });
+  await row.getByRole('cell', { name: 'NFS', exact: true }).click();
+  await dialog.getByRole('heading', { name: /vmstore/ }).waitFor();
+  await press('Cancel');
+  await click('Actions: vmstore');
+  await page.getByRole('menuitem', { name: 'Remove…' }).waitFor();
+  await page.keyboard.press('Escape');
+  await row.getByRole('link').click();
+  await main.getByRole('heading', { name: 'vmstore', level: 1 }).waitFor();
+  assert.equal(await dialog.count(), 0);
+});
