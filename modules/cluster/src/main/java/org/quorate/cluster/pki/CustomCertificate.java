@@ -45,20 +45,22 @@ record CustomCertificate(PrivateKey key, List<X509Certificate> chain) {
     if (!files.stream().allMatch(Files::exists)) {
       return Optional.empty();
     }
-    Path certificate = files.getFirst();
-    Path key = files.getLast();
     try {
-      return Optional.of(
-          of(
-              ReadLimit.DEFAULT.readString(key),
-              ReadLimit.DEFAULT.readString(certificate),
-              certificate.toString()));
+      return Optional.of(load(files));
     } catch (IOException | InvalidInput unusable) {
       LOG.warn(
           "cannot use the custom certificate, so port 8006 uses the one from the cluster CA: {}",
           ErrorText.describe(unusable));
       return Optional.empty();
     }
+  }
+
+  /** Reads the {@link #files}. */
+  static CustomCertificate load(List<Path> files) throws IOException {
+    return of(
+        ReadLimit.DEFAULT.readString(files.getLast()),
+        ReadLimit.DEFAULT.readString(files.getFirst()),
+        files.getFirst().toString());
   }
 
   /**

@@ -1,7 +1,9 @@
 package org.quorate.cluster.pki;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -93,6 +95,18 @@ public final class NodeCertificates {
               "certificate.key-unusable",
               "{cause}: specify the certificate's private key, without a passphrase",
               ErrorText.message(unusable)));
+    }
+  }
+
+  /** Why port 8006 cannot present the custom certificate; empty if it can, or if there is none. */
+  public Optional<Message> customFault() throws IOException {
+    try {
+      if (Files.exists(customCertificate())) {
+        CustomCertificate.load(keys.customCertificateFiles(node));
+      }
+      return Optional.empty();
+    } catch (NoSuchFileException | CharacterCodingException | InvalidInput unusable) {
+      return Optional.of(ErrorText.message(unusable));
     }
   }
 

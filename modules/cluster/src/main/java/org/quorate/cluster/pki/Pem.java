@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -18,6 +19,7 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.io.ErrorText;
@@ -26,11 +28,17 @@ import org.quorate.model.io.ErrorText;
 public final class Pem {
   private Pem() {}
 
-  /** Writes a certificate or a key; RSA private keys as {@code RSA PRIVATE KEY}. */
+  /**
+   * Writes a certificate or a key; RSA private keys as {@code RSA PRIVATE KEY}, others as PKCS#8.
+   */
   public static String write(Object object) {
     StringWriter out = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(out)) {
-      writer.writeObject(object);
+      // The traditional form of an EC key would lack its curve.
+      writer.writeObject(
+          object instanceof PrivateKey key && !(key instanceof RSAKey)
+              ? new JcaPKCS8Generator(key, null)
+              : object);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.json.JsonData;
+import org.quorate.model.process.Program;
 
 /** An administrator views a node's certificates and uploads a custom one. */
 class NodeCertificatesTest {
@@ -105,5 +109,32 @@ class NodeCertificatesTest {
         .isInstanceOfSatisfying(
             Refused.class, no -> assertThat(why(no)).contains("contains no certificate"));
     assertThat(certificates.all()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ec -pkeyopt ec_paramgen_curve:P-256",
+        "ec -pkeyopt ec_paramgen_curve:P-384",
+        "ed25519"
+      })
+  void otherTypesOfKeysArePresented(String type) throws Exception {
+    String command = "openssl req -x509 -nodes -subj /CN=www -keyout - -newkey " + type;
+    String both = Program.run(List.of(command.split(" ")), Duration.ofMinutes(1)).output();
+
+    certificates.installCustom(both, Optional.of(both), false);
+
+    assertThat(certificates.customFault()).isEmpty();
+    assertThat(keys.readShownCertificate(NODE)).isEqualTo(Pem.certificate(both, "input"));
+  }
+
+  @Test
+  void aCertificateWithAWrongOrNoKeyIsAFault() throws IOException {
+    assertThat(certificates.customFault()).isEmpty();
+    List<Path> files = keys.customCertificateFiles(NODE);
+    Files.writeString(files.getFirst(), bought);
+    assertThat(certificates.customFault()).get().asString().contains("does not exist");
+    Files.copy(keys.key(NODE), files.getLast());
+    assertThat(certificates.customFault()).get().asString().contains("does not match");
   }
 }

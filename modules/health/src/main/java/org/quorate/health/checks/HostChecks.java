@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.quorate.cluster.clock.ClockFinding;
 import org.quorate.cluster.clock.ClockOffset;
+import org.quorate.cluster.pki.CertificateRow;
 import org.quorate.cluster.pki.ClusterKeys;
 import org.quorate.cluster.pki.NodeCertificates;
 import org.quorate.health.CheckOutcome;
@@ -24,7 +25,6 @@ import org.quorate.health.node.HostReadings;
 import org.quorate.health.node.NodeReport;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
-import org.quorate.model.json.JsonData;
 
 /** The checks {@code clocks}, {@code names}, {@code versions} and {@code certificates}. */
 public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, ClockOffset>> offsets) {
@@ -35,8 +35,6 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
 
   /** Versions differ, and reboots are pending, for as long as an update takes. */
   static final Duration UPDATE_TIME = Duration.ofHours(12);
-
-  private record CertificateFile(String filename, String fingerprint, long notafter) {}
 
   public CheckOutcome clocks() {
     NodeName self = cluster.info().node();
@@ -194,9 +192,10 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
     List<Finding> findings = new ArrayList<>();
     Duration shortest = Duration.ofDays(Integer.MAX_VALUE);
     for (NodeName node : cluster.nodes()) {
-      List<CertificateFile> certificates =
-          JsonData.readList(new NodeCertificates(keys, node).all(), CertificateFile.class);
-      for (CertificateFile certificate : certificates) {
+      NodeCertificates files = new NodeCertificates(keys, node);
+      files.customFault().ifPresent(cause -> findings.add(unusable(node, cause)));
+      List<CertificateRow> certificates = files.all();
+      for (CertificateRow certificate : certificates) {
         Duration left =
             Duration.between(
                 cluster.clock().instant(), Instant.ofEpochSecond(certificate.notafter()));
@@ -221,6 +220,21 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
         .without(cluster.except(checked));
   }
 
+  private static Finding unusable(NodeName node, Message cause) {
+    return Finding.of(
+            HealthStatus.WARNING,
+            "certificates/" + node + ":unusable",
+            Message.of(
+                "finding.certificates.unusable",
+                "node {node} cannot use its custom certificate: {cause}",
+                node,
+                cause),
+            Message.of(
+                "remedy.certificates.unusable",
+                "Upload it again with its key, on the node's Certificates tab or with 'pvenode cert set --force 1'."))
+        .about(Finding.NODE, node);
+  }
+
   private static Finding expiry(NodeName node, String file, Duration left) {
     HealthStatus status = left.isNegative() ? HealthStatus.CRITICAL : HealthStatus.WARNING;
     Message when =
@@ -240,7 +254,7 @@ public record HostChecks(ClusterFacts cluster, Supplier<SortedMap<NodeName, Cloc
         file.startsWith("pveproxy")
             ? Message.of(
                 "remedy.certificates.node.custom",
-                "Install a renewed certificate as /etc/pve/nodes/{node}/{file}.",
+                "Upload a renewed certificate on the node's Certificates tab, or install it as /etc/pve/nodes/{node}/{file}.",
                 node,
                 file)
             : Message.of(
