@@ -48,7 +48,7 @@ class BooleanReadingTest {
           Map.entry("access/users/EntryReader.java", ""), // more spellings would grant more
           Map.entry("guest/network/Bridge.java", "filtering"), // sysfs
           Map.entry("guest/network/Topology.java", "filtering"), // sysfs
-          Map.entry("guest/start/HostMemory.java", "shortage"), // a mode of the kernel
+          Map.entry("guest/start/HostMemory.java", "case "), // a mode of the kernel
           Map.entry("guest/lxc/launch/HostSupport.java", "max_user_namespaces"), // a number
           Map.entry("model/container/ContainerCgroup.java", "pids"), // a pid
           Map.entry("model/writes/FileTarget.java", "waiting"), // a number

@@ -51,6 +51,7 @@ class ManualPagesTest {
       Map.ofEntries(
           Map.entry("vmid", "100"),
           Map.entry("timeout", "0"),
+          Map.entry("pvesm add port", "3260"),
           Map.entry("volume", "local:vm-100-disk-0"),
           Map.entry("source", "local:import/a.ova"),
           Map.entry("storage", "other"),

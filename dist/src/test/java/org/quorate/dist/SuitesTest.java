@@ -114,7 +114,8 @@ class SuitesTest {
 
   @Test
   void everyDirectoryWithTestsOfTheConsoleIsRun() throws IOException {
-    StringBuilder scripts = new StringBuilder();
+    StringBuilder scripts =
+        new StringBuilder(Files.readString(ROOT.resolve("dist/src/test/hosts/browser.bash")));
     for (String name : found(Pattern.compile(" (bin/[a-z-]+)"), stages())) {
       scripts.append(Files.readString(ROOT.resolve(name)));
     }

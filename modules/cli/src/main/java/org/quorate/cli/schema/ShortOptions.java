@@ -72,15 +72,17 @@ public final class ShortOptions {
       }
       int equals = word.indexOf('=');
       String typed = equals < 0 ? word : word.substring(0, equals);
-      @Nullable OptionSpec option = option(spec, typed);
+      boolean last = i + 1 == arguments.size();
+      String next = last ? "1" : arguments.get(i + 1);
+      String value = equals < 0 ? next : word.substring(equals + 1);
+      @Nullable OptionSpec option = option(spec, typed, value);
       if (option == null) {
         out.add(word);
         continue;
       }
       String name = List.of(option.names()).contains(typed) ? typed : option.longestName();
-      boolean last = i + 1 == arguments.size();
-      String next = last ? "1" : arguments.get(i + 1);
-      Options.requireSupported(option, equals < 0 ? next : word.substring(equals + 1));
+
+      Options.requireSupported(option, value);
       if (equals >= 0) {
         out.add(name + word.substring(equals));
       } else if (option.arity().min() > 0 || (option.hidden() && next.isBlank())) {
@@ -97,9 +99,11 @@ public final class ShortOptions {
     return out;
   }
 
-  private static @Nullable OptionSpec option(CommandSpec spec, String typed) {
+  private static @Nullable OptionSpec option(CommandSpec spec, String typed, String value) {
     Released released = RELEASED.get(bare(typed));
+    boolean portNumber = bare(typed).equals("port") && value.matches("[1-9][0-9]*");
     if (released != null
+        && !portNumber
         && namesBeginningWith(spec, bare(typed))
             .equals(Set.of(released.option(), released.added()))) {
       return spec.findOption(released.option());
