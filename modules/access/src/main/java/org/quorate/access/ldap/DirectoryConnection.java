@@ -20,7 +20,10 @@ import javax.naming.ldap.PagedResultsResponseControl;
 import javax.naming.ldap.StartTlsRequest;
 import javax.naming.ldap.StartTlsResponse;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
+import org.quorate.model.io.ErrorText;
 
 /** A connection to an LDAP directory; anonymous until {@link #login}. */
 final class DirectoryConnection implements AutoCloseable {
@@ -63,6 +66,17 @@ final class DirectoryConnection implements AutoCloseable {
       context.close();
       throw refused;
     }
+  }
+
+  /** JNDI's own message is often only the server's address. */
+  static Message describe(Exception failure) {
+    Message cause = ErrorText.message(ErrorText.innermost(failure));
+    return failure instanceof SSLException || failure.getCause() instanceof SSLException
+        ? Message.of(
+            "access.ldap-tls",
+            "TLS failed ({cause}): check the server's certificate, and that the mode matches the port (ldaps: 636, others: 389)",
+            cause)
+        : cause;
   }
 
   void login(String name, String password) throws NamingException {

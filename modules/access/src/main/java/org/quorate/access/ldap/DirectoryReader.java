@@ -102,7 +102,7 @@ public final class DirectoryReader {
                     "access.ldap-failed",
                     "LDAP request to {address} failed: {cause}",
                     address,
-                    failed),
+                    DirectoryConnection.describe(failed)),
                 failed);
       }
     }

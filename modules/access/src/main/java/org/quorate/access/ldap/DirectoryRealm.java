@@ -46,7 +46,7 @@ public final class DirectoryRealm implements ConnectionCheck {
       } catch (AuthenticationException refused) {
         return WRONG;
       } catch (NamingException | IOException away) {
-        last = address + " is unreachable: " + away;
+        last = address + " is unreachable: " + DirectoryConnection.describe(away);
       }
     }
     return last;

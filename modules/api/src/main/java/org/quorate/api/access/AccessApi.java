@@ -28,7 +28,7 @@ public final class AccessApi {
         new AccessMethods(
             store, access.passwordLogin(), reply, access.users(), access.confirmation()),
         new FactorMethods(store, access.factors(), access.factorEditor(), access.confirmation()),
-        new UserMethods(store, access.users()),
+        new UserMethods(store, access.users(), access.realmFile()),
         new TokenMethods(store, access.tokens()),
         new GroupMethods(store, access.groups()),
         new RoleMethods(store, access.roles()),

@@ -3,12 +3,14 @@ package org.quorate.api.access;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorate.access.account.UserEditor;
 import org.quorate.access.realm.PveRealm;
+import org.quorate.access.realm.RealmFile;
 import org.quorate.access.store.AccessStore;
 import org.quorate.access.users.UserEntry;
 import org.quorate.access.users.UserFile;
@@ -61,8 +63,10 @@ final class UserMethods implements MethodSet {
 
   private final AccessStore users;
   private final UserEditor editor;
+  private final RealmFile realms;
 
-  UserMethods(AccessStore users, UserEditor editor) {
+  UserMethods(AccessStore users, UserEditor editor, RealmFile realms) {
+    this.realms = realms;
     this.users = users;
     this.editor = editor;
   }
@@ -145,6 +149,8 @@ final class UserMethods implements MethodSet {
       all.addFirst(file.requireUser(UserId.ROOT));
     }
     boolean full = call.flag("full", false);
+    Map<String, String> types = new HashMap<>();
+    realms.all().forEach(realm -> types.put(realm.id(), realm.type()));
     List<UserRow> rows = new ArrayList<>();
     for (UserEntry.User user : all) {
       if (call.optional("enabled").map(Flag::isOn).orElse(user.enabled()) == user.enabled()) {
@@ -152,7 +158,7 @@ final class UserMethods implements MethodSet {
             new UserRow(
                 user.id(),
                 settings(user),
-                user.id().realm(),
+                types.getOrDefault(user.id().realm(), user.id().realm()),
                 full ? String.join(",", file.groupsOf(user.id())) : null,
                 full ? TokenMethods.rows(file, user.id()) : null));
       }

@@ -104,6 +104,13 @@ class NodeSettingsTest {
     assertThat(file).content().isEqualTo("127.0.0.1 localhost\n192.0.2.1 a\n");
     assertThatThrownBy(() -> call(Verb.POST, "hosts", "data", "x", "digest", digest))
         .hasMessageContaining("changed by other user");
+    for (String wrong : List.of("192.0.2 a", "a 192.0.2.1", "::g a")) {
+      assertThatThrownBy(() -> call(Verb.POST, "hosts", "data", wrong))
+          .hasMessageContaining("verification failed");
+    }
+    Files.writeString(file, "odd line\n");
+    call(Verb.POST, "hosts", "data", "odd line\n\n # note\nfe80::1%lo\ta # b");
+    assertThat(file).content().endsWith("a # b\n");
   }
 
   @Test

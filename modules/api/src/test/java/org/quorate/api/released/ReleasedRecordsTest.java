@@ -368,7 +368,7 @@ class ReleasedRecordsTest {
     NotificationEntry hook = new NotificationEditor(tree, LOCK).get(EntryType.WEBHOOK, "hook");
     assertThat(hook.comment()).hasValue(Message.verbatim("Zürich: 100%"));
     assertThat(hook.header()).hasValue(List.of("name=Content-Type,value=YXBwbGljYXRpb24vanNvbg=="));
-    assertThat(hook.secret()).hasValue(List.of("name=key"));
+    assertThat(hook.maskedNames()).hasValue(List.of("name=key"));
   }
 
   @Test

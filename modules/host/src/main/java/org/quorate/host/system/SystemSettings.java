@@ -3,14 +3,17 @@ package org.quorate.host.system;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.host.command.HostCommands;
 import org.quorate.model.Message;
+import org.quorate.model.Quoted;
 import org.quorate.model.Refused;
 import org.quorate.model.config.FileText;
 import org.quorate.model.io.DurableFile;
@@ -101,7 +104,30 @@ public final class SystemSettings {
       TextDigest.require(seen, text("hosts"));
     }
     String data = text.replace("\r\n", "\n");
+    Set<String> present = Set.copyOf(text("hosts").lines().toList());
+    for (String line : data.lines().toList()) {
+      if (!present.contains(line) && !isHostsLine(line)) {
+        throw Refused.parameter(
+            "data",
+            Message.of(
+                "host.hosts-line",
+                "the line '{line}' does not begin with an IP address: write '192.0.2.1 name'",
+                Quoted.of(line)));
+      }
+    }
     replace("hosts", data.endsWith("\n") ? data : data + "\n");
+  }
+
+  /** The resolver silently skips other lines, also the short IPv4 forms that Java accepts. */
+  private static boolean isHostsLine(String line) {
+    String address = line.strip().split("[\\s#%]", 2)[0];
+    try {
+      return address.isEmpty()
+          || InetAddress.ofLiteral(address).getHostAddress().equals(address)
+          || address.contains(":");
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
   }
 
   /** Written in place: containers and resolvconf reference these files through links and mounts. */

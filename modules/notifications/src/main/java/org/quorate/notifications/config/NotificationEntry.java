@@ -1,5 +1,6 @@
 package org.quorate.notifications.config;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,7 +14,7 @@ import org.quorate.model.json.OptionValue;
  *
  * @param origin see {@link NotificationConfig#origin}
  * @param port a number, unless the file has something else
- * @param secret only the names
+ * @param maskedNames those of the secrets
  * @param digest only if the entry is read by itself
  */
 public record NotificationEntry(
@@ -38,7 +39,7 @@ public record NotificationEntry(
     Optional<List<String>> matchField,
     Optional<List<String>> matchSeverity,
     Optional<List<String>> target,
-    Optional<List<String>> secret,
+    @JsonProperty("secret") Optional<List<String>> maskedNames,
     Optional<String> digest) {
   static NotificationEntry of(
       NotificationConfig config, Section entry, List<String> secrets, Optional<String> digest) {

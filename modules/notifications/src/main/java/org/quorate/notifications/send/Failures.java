@@ -2,6 +2,7 @@ package org.quorate.notifications.send;
 
 import java.util.Collection;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import org.quorate.model.Message;
 import org.quorate.model.Secret;
 import org.quorate.model.io.ErrorText;
@@ -38,6 +39,12 @@ final class Failures {
     }
     String text =
         masked(ErrorText.describe(cause), List.of(secrets)).replaceAll("\\p{Cntrl}+", " ").strip();
-    return Message.verbatim(text.substring(0, Math.min(text.length(), REASON_MAX)));
+    Message reason = Message.verbatim(text.substring(0, Math.min(text.length(), REASON_MAX)));
+    return cause instanceof SSLException
+        ? Message.of(
+            "notification.send.tls",
+            "TLS failed ({cause}): check that the encryption matches the server's port",
+            reason)
+        : reason;
   }
 }

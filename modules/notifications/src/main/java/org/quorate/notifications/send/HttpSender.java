@@ -142,12 +142,19 @@ final class HttpSender {
       }
     }
     if (status / 100 != 2) {
-      throw new ExplainedIOException(
+      Message refusal =
           Message.of(
               "notification.send.http-status",
               "{host} returned HTTP status {status}",
               whole.getAuthority().getHostName(),
-              status));
+              status);
+      throw new ExplainedIOException(
+          proxy.isEmpty()
+              ? refusal
+              : Message.of(
+                  "notification.send.through-proxy",
+                  "{refusal}, through the datacenter's HTTP proxy",
+                  refusal));
     }
   }
 
