@@ -584,6 +584,7 @@ export type FenceDrillResult = {
   time: number;
   passed: 0 | 1;
   detail: string;
+  'detail-coded'?: CodedMessage;
 };
 
 export type FenceSettings = {

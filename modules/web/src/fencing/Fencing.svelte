@@ -95,7 +95,7 @@
     </p>{/if}
 {/snippet}
 {#snippet drill(own: Connection[])}<span class="nowrap">{drillText(own)}</span>{#if own[0].drill?.passed === 0}<Problem
-      text={own[0].drill.detail}
+      text={say(own[0].drill, 'detail')}
     />{/if}{/snippet}
 
 <Section title={t('Fencing by node')} {end}>

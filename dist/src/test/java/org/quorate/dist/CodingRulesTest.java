@@ -6,6 +6,7 @@ import static org.quorate.dist.ProductClasses.installed;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
@@ -21,6 +22,10 @@ import java.util.stream.Stream;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.quorate.api.ApiException;
+import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
+import org.quorate.model.Refused;
 
 /**
  * Installed code uses the shared ways to replace files, run programs, read input and hold secrets.
@@ -113,6 +118,18 @@ class CodingRulesTest {
           Map.entry("PseudoTerminal", "a getty lives as long as its session"),
           Map.entry("QemuTool", "progress is parsed while qemu-img runs"),
           Map.entry("ZfsChanges", "a pipeline whose output grows with the disk"));
+
+  /** The packages that refuse with plain text, and why they can. */
+  private static final Map<String, String> REFUSE_WITHOUT_CODE =
+      Map.of(
+          "cli",
+          "usage errors, on a terminal",
+          "preflight",
+          "a report on a terminal",
+          "ha.takeover",
+          "runs on Proxmox VE hosts, without the API",
+          "clusterfs",
+          "the parsers of its protocols and database, for the log");
 
   /** The classes outside the module {@code storage} with a storage type's name as a string. */
   private static final Map<String, String> NAME_STORAGE_TYPES =
@@ -241,6 +258,35 @@ class CodingRulesTest {
   void exceptionsAreDescribedInOnePlace() {
     assertThat(sourcesWith("[a-z]+", "(\\.|::)get(Localized)?Message\\b"))
         .containsExactlyInAnyOrder("ErrorText");
+  }
+
+  /** The console translates a refusal by its code: pass a {@link Message}. */
+  @Test
+  void aRefusalHasACode() {
+    Set<String> refusals =
+        Set.of(Refused.class.getName(), InvalidInput.class.getName(), ApiException.class.getName());
+    assertThat(
+            installed()
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> refusals.contains(call.getTargetOwner().getName()))
+                .filter(call -> takes(call, String.class) && !takes(call, Message.class))
+                .map(
+                    call ->
+                        REFUSE_WITHOUT_CODE.keySet().stream()
+                            .filter(
+                                exempt ->
+                                    call.getOriginOwner()
+                                        .getName()
+                                        .startsWith("org.quorate." + exempt + "."))
+                            .findFirst()
+                            .orElseGet(call::getDescription))
+                .distinct())
+        .containsExactlyInAnyOrderElementsOf(REFUSE_WITHOUT_CODE.keySet());
+  }
+
+  private static boolean takes(JavaCodeUnitAccess<?> call, Class<?> parameter) {
+    return call.getTarget().getRawParameterTypes().stream()
+        .anyMatch(type -> type.isEquivalentTo(parameter));
   }
 
   /** NullAway checks only the packages that are marked. */

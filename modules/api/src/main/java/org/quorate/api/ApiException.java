@@ -19,10 +19,6 @@ public final class ApiException extends RuntimeException implements Explained {
   private final transient Map<String, Message> errors;
   private final boolean verbatim;
 
-  public ApiException(int status, String message) {
-    this(status, Message.verbatim(message));
-  }
-
   public ApiException(int status, Message message) {
     this(status, message, Map.of(), false);
   }
@@ -36,10 +32,6 @@ public final class ApiException extends RuntimeException implements Explained {
   }
 
   /** Status 400: one parameter is refused. */
-  public static ApiException parameter(String name, String why) {
-    return parameter(name, Message.verbatim(why));
-  }
-
   public static ApiException parameter(String name, Message why) {
     return parameters(Map.of(name, why));
   }
@@ -50,19 +42,11 @@ public final class ApiException extends RuntimeException implements Explained {
   }
 
   /** Status 403: the caller lacks what {@code reason} names. */
-  public static ApiException denied(String reason) {
-    return denied(Message.verbatim(reason));
-  }
-
   public static ApiException denied(Message reason) {
     return of(Refused.denied(reason));
   }
 
   /** Status 500: the work failed; the message says why. */
-  public static ApiException failed(String message) {
-    return failed(Message.verbatim(message));
-  }
-
   public static ApiException failed(Message message) {
     return new ApiException(500, message);
   }

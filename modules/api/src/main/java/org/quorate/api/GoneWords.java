@@ -46,17 +46,20 @@ final class GoneWords {
     if (error.status() != FAILED || error.isVerbatim()) {
       return error;
     }
-    String text =
-        SYSTEM_ERROR.matcher(error.sentence()).replaceAll("missing file or socket (ENOENT)");
-    if (verb == Verb.GET || verb == Verb.DELETE) {
-      text = text.replace("does not exist", "is missing");
-    }
-    if (text.equals(error.sentence())) {
+    // Also in the arguments: some clients search the whole body.
+    Message message = error.message().replacing(text -> reworded(verb, text));
+    if (message.equals(error.message())) {
       return error;
     }
-    // Without its code: the coded form repeats the words, and some clients search the whole body.
-    ApiException reworded = ApiException.failed(Message.verbatim(text));
+    ApiException reworded = ApiException.failed(message);
     reworded.initCause(error.getCause());
     return reworded;
+  }
+
+  private static String reworded(Verb verb, String text) {
+    String plain = SYSTEM_ERROR.matcher(text).replaceAll("missing file or socket (ENOENT)");
+    return verb == Verb.GET || verb == Verb.DELETE
+        ? plain.replace("does not exist", "is missing")
+        : plain;
   }
 }

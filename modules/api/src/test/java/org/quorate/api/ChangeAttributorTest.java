@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 
@@ -31,7 +32,7 @@ class ChangeAttributorTest {
                 onBehalf.call(
                     ALICE,
                     () -> {
-                      throw ApiException.failed("no");
+                      throw ApiException.failed(Message.verbatim("no"));
                     }))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("no");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.UserId;
 import org.quorate.operations.tasks.Tasks;
 import org.quorate.testing.property.ForAll;
@@ -19,7 +20,7 @@ import org.quorate.testing.property.Property;
 class MethodTableTest {
   private static final Tasks NO_TASKS =
       (type, id, user, body) -> {
-        throw ApiException.failed("no tasks here");
+        throw ApiException.failed(Message.verbatim("no tasks here"));
       };
   private static final Caller EVE =
       new Caller(new UserId("eve", "pve"), "10.0.0.9", null, null, false);

@@ -20,6 +20,7 @@ import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.LocalCalls;
+import org.quorate.model.Message;
 
 /** The commands as administrators type them, and what they read. */
 class ProgramsTest {
@@ -183,7 +184,7 @@ class ProgramsTest {
     Terminal terminal =
         terminal(
             (verb, path, parameters) -> {
-              throw ApiException.parameter("vmid", "invalid format");
+              throw ApiException.parameter("vmid", Message.verbatim("invalid format"));
             });
     assertThat(terminal.run("qm", "create", "7")).isEqualTo(255);
     assertThat(terminal.complained())

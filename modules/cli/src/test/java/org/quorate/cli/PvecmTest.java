@@ -20,6 +20,7 @@ import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.LocalCalls;
+import org.quorate.model.Message;
 
 /** {@code pvecm} as administrators type it. */
 class PvecmTest {
@@ -97,7 +98,8 @@ class PvecmTest {
     Terminal terminal =
         terminal(
             (verb, path, parameters) -> {
-              throw ApiException.failed("this node is in the cluster 'demo' already");
+              throw ApiException.failed(
+                  Message.verbatim("this node is in the cluster 'demo' already"));
             });
     assertThat(terminal.run("pvecm", "add", "10.0.1.1")).isEqualTo(255);
     assertThat(terminal.complained()).contains("'demo' already").doesNotContain("password");

@@ -17,6 +17,7 @@ import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.LocalCalls;
+import org.quorate.model.Message;
 
 /** {@code pvesh} as scripts and people at a terminal use it. */
 class PveshTest {
@@ -81,7 +82,7 @@ class PveshTest {
     assertThat(refused("pvesh", "ls", "/nosuch")).startsWith("API path '/nosuch' does not exist");
     LocalCalls away =
         (verb, path, parameters) -> {
-          throw ApiException.failed("no quorum");
+          throw ApiException.failed(Message.verbatim("no quorum"));
         };
     assertThat(shown(away, "pvesh", "ls", "/nodes")).isEqualTo("D----        {node}\n");
   }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.local.LocalCalls;
+import org.quorate.model.Message;
 
 /** {@code quorate history} and {@code quorate clusterfs status} as administrators see them. */
 class QuorateTest {
@@ -74,7 +75,7 @@ class QuorateTest {
     return (verb, path, parameters) -> {
       List<Map<String, Object>> rows = byNode.get(path.split("/")[2]);
       if (rows == null) {
-        throw new ApiException(595, "No route to host");
+        throw new ApiException(595, Message.verbatim("No route to host"));
       }
       return rows;
     };
@@ -139,7 +140,7 @@ class QuorateTest {
                   Map.of("running", 1, "allowed-nodes", List.of("node2"));
               case "/nodes/node1/qemu/100/migrate" ->
                   Map.of("running", 1, "allowed_nodes", List.of("node2"));
-              default -> throw ApiException.parameter("path", "no such method");
+              default -> throw ApiException.parameter("path", Message.verbatim("no such method"));
             };
     Terminal one = new Terminal(List.of(), answers);
     assertThat(one.run("quorate", "migratable", "101")).isZero();

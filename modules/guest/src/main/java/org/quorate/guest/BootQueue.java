@@ -8,13 +8,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.io.DurableFile;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.json.CodedText;
 import org.quorate.operations.journal.Journal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The guests that still have to be started after the host's boot, and why they wait. Each has a
@@ -25,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class BootQueue {
   private static final Logger log = LoggerFactory.getLogger(BootQueue.class);
   private static final String REPORTED = ".reported";
+
+  /** The reason's code has a file of its own, because 0.3.0 reads the guest's file as text. */
+  private static final String CODED = ".coded";
 
   /** Makes checking and changing a file atomic. */
   private static final Object FILES = new Object();
@@ -45,11 +52,12 @@ public final class BootQueue {
   }
 
   /** Queues the guest or replaces its reason; nothing happens to one that was settled. */
-  public void put(VmId vmid, String reason) throws IOException {
+  public void put(VmId vmid, Message reason) throws IOException {
     synchronized (FILES) {
       boolean changed = reason(vmid).filter(old -> !old.equals(reason)).isPresent();
       if (changed || !Files.exists(file(vmid))) {
-        DurableFile.writeUnsynced(file(vmid), reason);
+        DurableFile.writeUnsynced(file(vmid), reason.text());
+        writeCode(vmid, reason);
       }
     }
   }
@@ -76,17 +84,38 @@ public final class BootQueue {
   }
 
   /** Why the guest waits; empty if it is not queued. */
-  public Optional<String> reason(VmId vmid) throws IOException {
+  public Optional<Message> reason(VmId vmid) throws IOException {
     try {
-      return Optional.of(ReadLimit.DEFAULT.readString(file(vmid))).filter(text -> !text.isEmpty());
+      return Optional.of(ReadLimit.DEFAULT.readString(file(vmid)))
+          .filter(text -> !text.isEmpty())
+          .map(text -> withCode(vmid, text));
     } catch (NoSuchFileException notQueued) {
       return Optional.empty();
     }
   }
 
+  private void writeCode(VmId vmid, Message reason) {
+    try {
+      DurableFile.writeUnsynced(
+          directory.resolve(vmid + CODED),
+          JsonMapper.shared().writeValueAsString(CodedText.write(reason)));
+    } catch (IOException failed) {
+      log.debug("guest {}: its reason to wait has no code: {}", vmid, ErrorText.describe(failed));
+    }
+  }
+
+  private Message withCode(VmId vmid, String text) {
+    try {
+      String json = ReadLimit.DEFAULT.readString(directory.resolve(vmid + CODED));
+      return CodedText.message(text, JsonMapper.shared().readTree(json));
+    } catch (IOException | JacksonException noCode) {
+      return Message.verbatim(text);
+    }
+  }
+
   /** The queued guests with their reasons. */
-  public SortedMap<VmId, String> waiting() throws IOException {
-    SortedMap<VmId, String> waiting = new TreeMap<>();
+  public SortedMap<VmId, Message> waiting() throws IOException {
+    SortedMap<VmId, Message> waiting = new TreeMap<>();
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[1-9]*[0-9]")) {
         for (Path file : files) {

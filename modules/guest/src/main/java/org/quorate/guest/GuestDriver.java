@@ -95,7 +95,7 @@ public interface GuestDriver {
    * The live operation that has locked the guest on this node, as a noun phrase. Empty for a lock
    * that only an administrator removes.
    */
-  Optional<String> lockedBy(VmId vmid) throws IOException;
+  Optional<Message> lockedBy(VmId vmid) throws IOException;
 
   /** Applies this rule to every start that the HA manager does not make itself. */
   void enforce(GuardedStart.HaRule rule);

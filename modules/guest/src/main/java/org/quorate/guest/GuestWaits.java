@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -29,7 +30,7 @@ public final class GuestWaits {
   public record Locked() implements State {}
 
   /** The guest is still locked at the limit. */
-  public record TimedOut(String message) implements State {}
+  public record TimedOut(Message message) implements State {}
 
   /** Another node has the guest now. */
   public record Moved(NodeName node) implements State {}
@@ -44,7 +45,7 @@ public final class GuestWaits {
   private final Map<VmId, Long> sinceNanos = new ConcurrentHashMap<>();
 
   /** The operation that the log has last named for each guest. */
-  private final Map<VmId, String> logged = new ConcurrentHashMap<>();
+  private final Map<VmId, Message> logged = new ConcurrentHashMap<>();
 
   public GuestWaits(Duration limit, Consumer<String> log) {
     this.limit = limit;
@@ -54,7 +55,7 @@ public final class GuestWaits {
   /** Does not wait. A guest whose state is unreadable is ready: its operation reports the error. */
   public State check(GuestDriver driver, VmId vmid) {
     try {
-      Optional<String> operation = driver.lockedBy(vmid);
+      Optional<Message> operation = driver.lockedBy(vmid);
       if (operation.isPresent()) {
         return locked(driver.type().label(vmid), vmid, operation.get());
       }
@@ -81,12 +82,16 @@ public final class GuestWaits {
   }
 
   /** The state of a guest that this operation has, given as a noun phrase. */
-  public State locked(String guest, VmId vmid, String operation) {
+  public State locked(String guest, VmId vmid, Message operation) {
     long since = sinceNanos.computeIfAbsent(vmid, _ -> System.nanoTime());
     if (System.nanoTime() - since >= limit.toNanos()) {
       return new TimedOut(
-          "%s is locked by %s, which did not finish within %d min (lockwait)"
-              .formatted(guest, operation, limit.toMinutes()));
+          Message.of(
+              "guest.lockwait-expired",
+              "{guest} is locked by {operation}, which did not finish within {minutes} min (lockwait)",
+              guest,
+              operation,
+              limit.toMinutes()));
     }
     if (!operation.equals(logged.put(vmid, operation))) {
       log.accept(

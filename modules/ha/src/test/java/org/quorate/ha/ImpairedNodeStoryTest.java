@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.crm.CrmMemory;
 import org.quorate.ha.crm.EvacuationPlan;
 import org.quorate.ha.crm.EvacuationVerdict;
-import org.quorate.ha.crm.EvacuationVerdict.Reason;
 import org.quorate.ha.crm.PlacementReading;
 import org.quorate.ha.files.StatusJson;
 import org.quorate.ha.impairment.Facility;
@@ -30,6 +29,7 @@ import org.quorate.ha.impairment.ImpairmentWatch;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.NodeFailures;
 import org.quorate.ha.impairment.SensorReading;
+import org.quorate.ha.impairment.StayReason;
 import org.quorate.ha.lrm.Remedy;
 import org.quorate.ha.placement.NodeMemory;
 import org.quorate.ha.placement.ReplicaPlacement;
@@ -78,7 +78,7 @@ class ImpairedNodeStoryTest {
     stage.told.clear();
     lacks("node2", LAN);
     rounds(1);
-    assertThat(reason(VM)).isEqualTo(Reason.GRACE_PERIOD);
+    assertThat(reason(VM)).isEqualTo(StayReason.GRACE_PERIOD);
     rounds(6);
     assertThat(List.of(host(VM), host("ct:200"))).containsExactlyInAnyOrder("node1", "node3");
     assertThat(host("vm:101")).isEqualTo("node2");
@@ -89,7 +89,7 @@ class ImpairedNodeStoryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NOT_ENABLED", "RELOADING", "WIDESPREAD", "NO_TARGET", "NO_MEMORY"})
-  void aGuestStays(Reason reason) {
+  void aGuestStays(StayReason reason) {
     lacks("node2", LAN);
     switch (reason) {
       case NOT_ENABLED -> settings = ImpairmentSettings.REPORT_ONLY;
@@ -178,7 +178,7 @@ class ImpairedNodeStoryTest {
     rounds(60);
     List.of("node1", "node3").forEach(this::lacks);
     rounds(18);
-    assertThat(reason(VM)).isEqualTo(Reason.NO_TARGET);
+    assertThat(reason(VM)).isEqualTo(StayReason.NO_TARGET);
     rounds(1);
     assertThat(EvacuationPlan.of(stage.placement, stage.status, stage.services).get(sid(VM)))
         .isInstanceOf(EvacuationVerdict.Leave.class);
@@ -278,7 +278,7 @@ class ImpairedNodeStoryTest {
     lacks("node3", DMZ);
     rounds(2);
     assertThat(stage.state(VM)).isEqualTo(ServiceState.MIGRATE);
-    assertThat(reason("vm:101")).isEqualTo(Reason.NODE_LIMIT);
+    assertThat(reason("vm:101")).isEqualTo(StayReason.NODE_LIMIT);
     rounds(6);
     assertThat(host("vm:101")).isNotEqualTo("node3");
   }
@@ -292,7 +292,7 @@ class ImpairedNodeStoryTest {
       rounds(1);
     }
     assertThat(stage.serviceChanges).filteredOn("started migrate"::equals).hasSize(3);
-    assertThat(reason(VM)).isEqualTo(Reason.MOVED_TOO_OFTEN);
+    assertThat(reason(VM)).isEqualTo(StayReason.MOVED_TOO_OFTEN);
   }
 
   @ParameterizedTest
@@ -380,7 +380,7 @@ class ImpairedNodeStoryTest {
         .orElseThrow();
   }
 
-  private Reason reason(String guest) {
+  private StayReason reason(String guest) {
     var plan = EvacuationPlan.of(stage.placement, stage.status, stage.services);
     return ((EvacuationVerdict.Stay) plan.get(sid(guest))).reason();
   }

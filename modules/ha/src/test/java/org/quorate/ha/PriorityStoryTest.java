@@ -71,7 +71,7 @@ class PriorityStoryTest {
             Map.of(
                 node("node3"),
                     new StartReport(
-                        Map.of(guest, "quorate-api is not running"),
+                        Map.of(guest, Message.verbatim("quorate-api is not running")),
                         Set.of(guest),
                         Set.of(),
                         false),

@@ -9,6 +9,7 @@ public final class InvalidInput extends IllegalArgumentException implements Expl
 
   private final transient Message message;
 
+  /** Without a code: only for input that does not come through the API. */
   public InvalidInput(String message) {
     this(Message.verbatim(message));
   }

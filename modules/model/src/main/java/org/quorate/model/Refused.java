@@ -31,12 +31,9 @@ public final class Refused extends RuntimeException implements Explained {
   private final transient Message message;
   private final transient Map<String, Message> parameters;
 
+  /** Without a code: only for a refusal that the API never reports. */
   public Refused(String message) {
-    this(Reason.STATE, message);
-  }
-
-  public Refused(String message, Throwable cause) {
-    this(Message.verbatim(message), cause);
+    this(Message.verbatim(message));
   }
 
   public Refused(Message message) {
@@ -45,10 +42,6 @@ public final class Refused extends RuntimeException implements Explained {
 
   public Refused(Message message, Throwable cause) {
     this(Reason.STATE, message, Map.of(), cause);
-  }
-
-  public Refused(Reason reason, String message) {
-    this(reason, Message.verbatim(message));
   }
 
   public Refused(Reason reason, Message message) {
@@ -64,10 +57,6 @@ public final class Refused extends RuntimeException implements Explained {
   }
 
   /** The value of one named parameter is wrong. */
-  public static Refused parameter(String name, String why) {
-    return parameter(name, Message.verbatim(why));
-  }
-
   public static Refused parameter(String name, Message why) {
     return ofParameters(Map.of(name, why));
   }
@@ -82,10 +71,6 @@ public final class Refused extends RuntimeException implements Explained {
   }
 
   /** The named object does not exist. The message must have the words for that. */
-  public static Refused missing(String message) {
-    return missing(Message.verbatim(message));
-  }
-
   public static Refused missing(Message message) {
     return new Refused(Reason.MISSING, message);
   }
@@ -96,10 +81,6 @@ public final class Refused extends RuntimeException implements Explained {
   }
 
   /** The caller lacks the privilege that {@code missing} names. */
-  public static Refused denied(String missing) {
-    return denied(Message.verbatim(missing));
-  }
-
   public static Refused denied(Message missing) {
     return new Refused(
         Reason.FORBIDDEN,

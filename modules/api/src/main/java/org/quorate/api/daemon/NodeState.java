@@ -1,15 +1,18 @@
 package org.quorate.api.daemon;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.quorate.api.overview.ClusterMethods;
 import org.quorate.cluster.status.GuestStates;
+import org.quorate.cluster.status.ReportedStorage;
 import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.host.status.HostStatus;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.StorageId;
 import org.quorate.operations.tasks.TaskList;
 import org.quorate.operations.tasks.TaskSummary;
+import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.node.StorageStatus;
 
 /** The status that this node publishes; the metric history records the same readings. */
@@ -36,16 +39,33 @@ final class NodeState {
     return host.summary();
   }
 
-  private List<Map<String, Object>> storages() {
-    List<Map<String, Object>> rows = storages.resources();
-    for (Map<String, Object> row : rows) {
-      if ("available".equals(row.get("status"))) {
+  private List<ReportedStorage> storages() {
+    List<ReportedStorage> rows = storages.resources().stream().map(NodeState::row).toList();
+    for (ReportedStorage row : rows) {
+      if (row.available()) {
         history.storage(
-            new StorageId(String.valueOf(row.get("storage"))),
-            Map.of("total", row.getOrDefault("maxdisk", 0), "used", row.getOrDefault("disk", 0)));
+            new StorageId(row.storage()),
+            Map.of("total", row.totalBytes(), "used", row.usedBytes()));
       }
     }
     return rows;
+  }
+
+  private static ReportedStorage row(StorageStatus.Reading reading) {
+    StorageDefinition storage = reading.storage();
+    return new ReportedStorage(
+        "storage/" + reading.node() + "/" + storage.id(),
+        ReportedStorage.Kind.STORAGE,
+        reading.node().value(),
+        storage.id().value(),
+        reading.space().total() > 0 ? "available" : "unknown",
+        reading.space().used(),
+        reading.space().total(),
+        storage.shared(),
+        storage.contentList(),
+        storage.type(),
+        reading.absence().map(Duration::toSeconds),
+        reading.reason());
   }
 
   private List<TaskSummary> tasks() {

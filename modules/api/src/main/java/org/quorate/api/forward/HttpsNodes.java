@@ -326,9 +326,13 @@ public final class HttpsNodes implements NodeForwarder {
       throws ConnectException, InterruptedException {
     Optional<SharedNetwork> network = fallback.to(node);
     if (request.upload() != null && network.filter(SharedNetwork::carriesCorosync).isPresent()) {
-      throw new ConnectException(
-          "unreachable at %s, and uploads are not sent over a Corosync link: repair that network first"
-              .formatted(usual.host()));
+      throw new ApiException(
+          CONNECT_FAILED,
+          Message.of(
+              "forward.upload-over-corosync",
+              "{node}: unreachable at {address}, and uploads are not sent over a Corosync link: repair that network first",
+              node,
+              usual.host()));
     }
     return network.map(other -> new Address(other.host(), usual.port())).orElse(usual);
   }

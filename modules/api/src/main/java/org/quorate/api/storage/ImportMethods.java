@@ -14,6 +14,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.rights.StorageRights;
+import org.quorate.api.storage.ImportMetadata.ImportedNic;
 import org.quorate.guest.importing.VolumeCopy;
 import org.quorate.guest.ovf.OvfMachine;
 import org.quorate.guest.vm.Guests;
@@ -29,14 +30,6 @@ import org.quorate.storage.usage.PreallocatedDisks;
 
 /** The methods for copying volumes and reading the import metadata of other products' guests. */
 public final class ImportMethods implements MethodSet {
-  record ImportMetadata(
-      String type,
-      String source,
-      Map<String, OptionValue> createArgs,
-      Map<String, String> disks,
-      Map<String, ImportedNic> net) {}
-
-  record ImportedNic(String model) {}
 
   private final Storages storages;
   private final Guests guests;

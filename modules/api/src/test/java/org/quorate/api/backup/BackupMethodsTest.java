@@ -34,6 +34,7 @@ import org.quorate.guest.backup.job.BackupRecipients;
 import org.quorate.guest.backup.job.BackupRunner;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
@@ -289,7 +290,7 @@ class BackupMethodsTest {
         jobs.look(
             START,
             (type, id, user, body) -> {
-              throw ApiException.failed("too many tasks are running");
+              throw ApiException.failed(Message.verbatim("too many tasks are running"));
             });
     assertThat(jobs.look(seen, tasks)).isEqualTo(now);
     assertThat(log)

@@ -379,7 +379,7 @@ class BulkMethodsTest {
     String held = "VM 102: waiting to start: VM 100 precedes it in the start order";
     await().atMost(LIMIT).until(() -> log.contains(held));
     assertThat(running()).isEmpty();
-    assertThat(guests.bootQueue().reason(new VmId(100)).orElseThrow())
+    assertThat(guests.bootQueue().reason(new VmId(100)).orElseThrow().text())
         .startsWith("waiting to start: storage 'nas' is not available");
     storageComesUp();
     assertThat(log)
@@ -417,7 +417,7 @@ class BulkMethodsTest {
     boot();
     await().atMost(LIMIT).until(() -> clusterLog.size() == 2 || log.contains("startall ended"));
     assertThat(running()).isEmpty();
-    assertThat(guests.bootQueue().reason(locked).orElseThrow()).contains("locked (backup)");
+    assertThat(guests.bootQueue().reason(locked).orElseThrow().text()).contains("locked (backup)");
 
     guests.configs().write(locked, guests.config(locked).without("lock"));
     journal.remove(reassignment.kind(), reassignment.subject());
@@ -492,7 +492,7 @@ class BulkMethodsTest {
     create(101, "onboot", "1");
     Files.createDirectories(dir.resolve("run/quorate"));
     Files.writeString(dir.resolve("run/quorate/guests-at-boot"), "queued");
-    guests.bootQueue().put(new VmId(100), "waiting for quorum");
+    guests.bootQueue().put(new VmId(100), Message.verbatim("waiting for quorum"));
     assertThat(guests.bootQueue().markReported(new VmId(100))).isTrue();
     boot();
     await().atMost(LIMIT).until(() -> log.toString().contains("VM 100: waiting to start"));
@@ -644,7 +644,7 @@ class BulkMethodsTest {
                     guests,
                     request -> {
                       sent.add(request);
-                      throw ApiException.denied("/vms/100");
+                      throw ApiException.denied(Message.verbatim("/vms/100"));
                     })));
     Map<String, String> parameters =
         action.equals("migrateall")

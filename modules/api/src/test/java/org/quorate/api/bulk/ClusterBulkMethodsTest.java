@@ -17,6 +17,7 @@ import org.quorate.api.Page;
 import org.quorate.api.Request;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.VmId;
@@ -47,7 +48,7 @@ class ClusterBulkMethodsTest {
   private @Nullable Object answer(Request request) {
     String[] path = request.path().split("/", 5);
     if (path[2].equals("node3")) {
-      throw new ApiException(595, "node3: Connection timed out");
+      throw new ApiException(595, Message.verbatim("node3: Connection timed out"));
     }
     if (request.verb() == Verb.POST) {
       asked.add(path[2] + " " + path[3] + " " + new TreeMap<>(request.parameters()));

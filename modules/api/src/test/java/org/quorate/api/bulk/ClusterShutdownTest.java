@@ -22,6 +22,7 @@ import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.shutdown.ClusterShutdown;
 import org.quorate.ha.order.OrderFile;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -77,7 +78,7 @@ class ClusterShutdownTest {
     onRequest =
         line -> {
           if (line.equals(request)) {
-            throw new ApiException(status, "refused");
+            throw new ApiException(status, Message.verbatim("refused"));
           }
         };
   }

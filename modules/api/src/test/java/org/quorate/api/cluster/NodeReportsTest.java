@@ -7,6 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.quorate.api.ApiException;
 import org.quorate.api.NodeForwarder;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /** The paths that released nodes answer, and how their errors reach the cluster module. */
@@ -29,7 +30,7 @@ class NodeReportsTest {
   void anUnreachableNodeIsAnIoError() {
     NodeForwarder down =
         (node, request) -> {
-          throw new ApiException(595, node + ": Connection refused");
+          throw new ApiException(595, Message.verbatim(node + ": Connection refused"));
         };
     assertThatThrownBy(() -> NodeReports.links(down).ask(NODE))
         .isInstanceOf(IOException.class)

@@ -167,8 +167,8 @@ class ForwardingTest {
                     throw Refused.parameter("text", ObjectKind.POOL.absence("web"));
                   }
                   throw call.path("what").equals("parameter")
-                      ? ApiException.parameter("text", "is wrong")
-                      : ApiException.failed(me + " failed: " + call.path("what"));
+                      ? ApiException.parameter("text", Message.verbatim("is wrong"))
+                      : ApiException.failed(Message.verbatim(me + " failed: " + call.path("what")));
                 }));
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import org.quorate.api.ApiException;
 import org.quorate.cluster.restore.ConfigRestore;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.tree.Tree;
 
@@ -21,7 +22,7 @@ public final class LocalRestore {
                 new NodeName("node1"), 0, false, true, true, false, "", 0, 1, List.of()),
         new RemoteGuestNodes(
             request -> {
-              throw new ApiException(501, "not implemented");
+              throw new ApiException(501, Message.verbatim("not implemented"));
             }));
   }
 }

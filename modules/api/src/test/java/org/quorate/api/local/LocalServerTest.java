@@ -31,6 +31,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.local.LocalFrame;
 import org.quorate.model.local.LocalFrame.Kind;
@@ -82,7 +83,7 @@ class LocalServerTest {
             NODE,
             table,
             (type, id, user, body) -> {
-              throw ApiException.failed("no tasks here");
+              throw ApiException.failed(Message.verbatim("no tasks here"));
             },
             (node, request) -> null,
             ChangeAttributor.NOBODY);

@@ -13,6 +13,7 @@ import org.quorate.api.ApiException;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.migration.Migration;
 import org.quorate.guest.migration.MigrationId;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.Upid;
@@ -50,7 +51,7 @@ class RemoteContainerTargetTest {
   @Test
   void aStartWaitsForTheFileAndThenForItsTask() throws Exception {
     answering(
-            ApiException.failed("CT 200 is on node 'node1'"),
+            ApiException.failed(Message.verbatim("CT 200 is on node 'node1'")),
             TASK.toString(),
             Map.of("status", "running"),
             ended("OK"))
@@ -69,14 +70,16 @@ class RemoteContainerTargetTest {
 
   @Test
   void aStartWithAnUnknownOutcomeIsNotRepeated() {
-    assertThatThrownBy(() -> answering(new ApiException(596, "reset")).start(CT))
+    assertThatThrownBy(() -> answering(new ApiException(596, Message.verbatim("reset"))).start(CT))
         .isInstanceOf(IOException.class);
     assertThat(paths).hasSize(1);
   }
 
   @Test
   void anEarlierReleaseIsNamedAsTheObstacle() {
-    assertThatThrownBy(() -> answering(new ApiException(501, "no such method")).obstacles(CT))
+    assertThatThrownBy(
+            () ->
+                answering(new ApiException(501, Message.verbatim("no such method"))).obstacles(CT))
         .isInstanceOf(Refused.class)
         .hasMessageContaining("upgrade that node");
   }

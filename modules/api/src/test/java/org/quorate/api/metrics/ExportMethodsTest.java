@@ -24,6 +24,7 @@ import org.quorate.api.Verb;
 import org.quorate.metrics.query.MetricExport;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 import org.quorate.model.VmId;
@@ -37,7 +38,7 @@ class ExportMethodsTest {
   private static final NodeForwarder NODES =
       (node, request) -> {
         if (node.value().equals("node3")) {
-          throw ApiException.failed("no route to host");
+          throw ApiException.failed(Message.verbatim("no route to host"));
         }
         assertThat(request.parameters()).containsEntry("local-only", "1");
         return Map.of("data", List.of("what node2 said"));

@@ -20,6 +20,7 @@ import org.quorate.metrics.rrd.Timeframe;
 import org.quorate.metrics.store.MetricRow;
 import org.quorate.metrics.store.MetricStore;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
@@ -48,7 +49,7 @@ class GuestHistoryTest {
   private static final NodeForwarder NODES =
       (node, request) -> {
         if (node.value().equals("dead")) {
-          throw ApiException.failed("no route to host");
+          throw ApiException.failed(Message.verbatim("no route to host"));
         }
         assertThat(request.path()).isEqualTo("/nodes/old/qemu/100/quorate/rrddata");
         assertThat(request.parameters()).containsEntry("timeframe", "hour");

@@ -13,6 +13,7 @@ import org.quorate.api.Verb;
 import org.quorate.cluster.status.ChangeCounter;
 import org.quorate.clusterfs.client.ClusterEvent;
 import org.quorate.clusterfs.client.ClusterInfo;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 
 /**
@@ -43,7 +44,7 @@ class ChangeMethodsTest {
         "/cluster/quorate/changes",
         after.isEmpty() ? Map.of() : Map.of("after", after),
         (type, id, user, body) -> {
-          throw ApiException.failed("no tasks here");
+          throw ApiException.failed(Message.verbatim("no tasks here"));
         });
   }
 

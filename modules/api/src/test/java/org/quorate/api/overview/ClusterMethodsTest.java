@@ -34,6 +34,7 @@ import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.clusterfs.client.status.GuestState;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.guest.monitor.StatusReader;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
@@ -105,7 +106,9 @@ class ClusterMethodsTest {
         .containsEntry("status", "stopped")
         .containsEntry("status-reason", "waiting");
     assertThat(new PublishedStatus(new FakeCluster()).state(new NodeName("n1"), new VmId(100)))
-        .contains(new GuestState("running", "io-error", Optional.of("full"), Optional.empty()));
+        .contains(
+            new GuestState(
+                "running", "io-error", Optional.of(Message.verbatim("full")), Optional.empty()));
   }
 
   @Test
@@ -172,7 +175,7 @@ class ClusterMethodsTest {
             path,
             parameters,
             (type, id, user, body) -> {
-              throw ApiException.failed("no tasks here");
+              throw ApiException.failed(Message.verbatim("no tasks here"));
             });
   }
 
@@ -309,7 +312,7 @@ class ClusterMethodsTest {
         "/cluster/nextid",
         parameters,
         (type, id, user, body) -> {
-          throw ApiException.failed("no tasks here");
+          throw ApiException.failed(Message.verbatim("no tasks here"));
         });
   }
 

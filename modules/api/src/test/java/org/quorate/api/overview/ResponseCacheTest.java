@@ -25,6 +25,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.guest.monitor.StatusReader;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.UserId;
 
@@ -91,7 +92,7 @@ final class ResponseCacheTest {
             new Caller(user, "10.0.0.9", null, null, false),
             Map.of("type", "vm"),
             (type, id, owner, body) -> {
-              throw ApiException.failed("no tasks here");
+              throw ApiException.failed(Message.verbatim("no tasks here"));
             });
     assertThat(answer).isInstanceOf(CachedAnswer.class);
     return (CachedAnswer) answer;

@@ -137,7 +137,7 @@ class QemuMethodsTest {
           @Override
           public List<String> forget(ServiceId sid) {
             if (forgetful) {
-              throw ApiException.failed("cluster not ready - no quorum?");
+              throw ApiException.failed(Message.verbatim("cluster not ready - no quorum?"));
             }
             return managed.remove(sid) ? List.of("HA's resources") : List.of();
           }

@@ -113,7 +113,8 @@ class RemoteTargetNodeTest {
         target(
             (node, request) -> {
               if (request.parameters().containsKey("kvm")) {
-                throw ApiException.parameter("kvm", "property is not defined in schema");
+                throw ApiException.parameter(
+                    "kvm", Message.verbatim("property is not defined in schema"));
               }
               return List.of(Map.of("id", "pc-q35-7.2"));
             });
@@ -122,7 +123,7 @@ class RemoteTargetNodeTest {
     TargetNode broken =
         target(
             (node, request) -> {
-              throw ApiException.failed("QEMU is missing");
+              throw ApiException.failed(Message.verbatim("QEMU is missing"));
             });
     assertThatThrownBy(() -> broken.arrivalObstacles(vmid, arrival)).hasMessage("QEMU is missing");
   }
@@ -133,7 +134,7 @@ class RemoteTargetNodeTest {
     TargetNode broken =
         target(
             (node, request) -> {
-              throw ApiException.failed("the storage hangs");
+              throw ApiException.failed(Message.verbatim("the storage hangs"));
             });
     assertThatThrownBy(() -> broken.obstacles(MIGRATION.vmid(), false))
         .isInstanceOf(IOException.class)
@@ -169,7 +170,8 @@ class RemoteTargetNodeTest {
             (node, request) -> {
               calls.add(request.parameters().getOrDefault("encrypted", "unsaid"));
               if (request.parameters().containsKey("encrypted")) {
-                throw ApiException.parameter("encrypted", "property is not defined in schema");
+                throw ApiException.parameter(
+                    "encrypted", Message.verbatim("property is not defined in schema"));
               }
               return Map.of("address", "10.0.0.2", "port", 60_000);
             });
@@ -187,7 +189,8 @@ class RemoteTargetNodeTest {
             (node, request) -> {
               for (String unknown : List.of("multifd", "encrypted")) {
                 if (request.parameters().containsKey(unknown)) {
-                  throw ApiException.parameter(unknown, "property is not defined in schema");
+                  throw ApiException.parameter(
+                      unknown, Message.verbatim("property is not defined in schema"));
                 }
               }
               return Map.of("address", "10.0.0.2", "port", 60_000);
@@ -208,7 +211,8 @@ class RemoteTargetNodeTest {
     TargetNode no =
         target(
             (node, request) -> {
-              throw ApiException.failed("bridge 'vmbr1' does not exist on this node");
+              throw ApiException.failed(
+                  Message.verbatim("bridge 'vmbr1' does not exist on this node"));
             });
     assertThatThrownBy(() -> no.prepare(MIGRATION, HARDWARE, StreamOptions.USUAL))
         .isInstanceOf(Refused.class)
@@ -216,7 +220,7 @@ class RemoteTargetNodeTest {
     TargetNode silent =
         target(
             (node, request) -> {
-              throw new ApiException(596, "node2: Connection timed out");
+              throw new ApiException(596, Message.verbatim("node2: Connection timed out"));
             });
     assertThatThrownBy(() -> silent.drop(MIGRATION)).isInstanceOf(IOException.class);
   }

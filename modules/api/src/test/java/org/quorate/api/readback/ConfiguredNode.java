@@ -76,6 +76,7 @@ import org.quorate.host.network.NetworkReload;
 import org.quorate.host.network.NetworkStatus;
 import org.quorate.host.system.SystemSettings;
 import org.quorate.metrics.push.MetricServers;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.FileLock;
@@ -177,7 +178,7 @@ public final class ConfiguredNode implements AutoCloseable {
     given.replaceAll((name, value) -> expanded(value));
     Object answer = table.answer(verb, path, given, new TasksAtOnce(NODE, log));
     if (!log.isEmpty() && log.getLast().startsWith("TASK ERROR")) {
-      throw ApiException.failed(log.getLast());
+      throw ApiException.failed(Message.verbatim(log.getLast()));
     }
     return JsonMapper.shared().readTree(JsonMapper.shared().writeValueAsString(answer));
   }

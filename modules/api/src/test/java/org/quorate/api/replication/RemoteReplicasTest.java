@@ -25,6 +25,7 @@ import org.quorate.guest.replication.nodes.ReplicaInventory;
 import org.quorate.guest.replication.nodes.SyncRequest;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -93,7 +94,8 @@ class RemoteReplicasTest {
         new RemoteReplicas(
             NODE2,
             (node, request) -> {
-              throw ApiException.parameter("mirrors", "property is not defined in schema");
+              throw ApiException.parameter(
+                  "mirrors", Message.verbatim("property is not defined in schema"));
             });
     assertThat(earlierRelease.openMirrors(arrival, Optional.empty())).isEmpty();
   }

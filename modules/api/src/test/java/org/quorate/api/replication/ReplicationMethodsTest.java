@@ -29,6 +29,7 @@ import org.quorate.guest.replication.job.Replicator;
 import org.quorate.guest.replication.nodes.TargetUnreachable;
 import org.quorate.guest.vm.Guests;
 import org.quorate.guest.vmfiles.GuestSettings;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -94,7 +95,9 @@ class ReplicationMethodsTest {
     @Override
     public Optional<Long> copy(ReplicationJob job, Progress progress) throws IOException {
       if (away) {
-        throw new Refused("node2: Connection refused", new TargetUnreachable("Connection refused"));
+        throw new Refused(
+            Message.verbatim("node2: Connection refused"),
+            new TargetUnreachable("Connection refused"));
       }
       if (failure.isPresent()) {
         throw new IOException(failure.get());

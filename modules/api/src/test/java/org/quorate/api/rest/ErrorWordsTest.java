@@ -29,6 +29,7 @@ import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.readback.ConfiguredNode;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 
@@ -230,7 +231,7 @@ class ErrorWordsTest {
   void onlyAnErrorAboutTheNamedObjectMeansGone() {
     String agent = "QEMU guest agent is not running: No such file or directory";
     for (Verb verb : Verb.values()) {
-      assertThat(failing(verb, ApiException.failed(agent)))
+      assertThat(failing(verb, ApiException.failed(Message.verbatim(agent))))
           .startsWith("500 QEMU guest agent is not running")
           .doesNotContainPattern(GONE);
       assertThat(failing(verb, new IOException("/a: No such file or directory")))

@@ -78,6 +78,7 @@ import org.quorate.host.system.ServiceUnits;
 import org.quorate.host.system.SystemLog;
 import org.quorate.host.system.SystemSettings;
 import org.quorate.metrics.push.MetricServers;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
 import org.quorate.model.tree.SectionFile;
@@ -191,12 +192,12 @@ class EveryMethodTest {
                     "/half",
                     call -> {
                       Files.writeString(file, file + String.valueOf(System.nanoTime()));
-                      throw ApiException.failed("no");
+                      throw ApiException.failed(Message.verbatim("no"));
                     }),
                 method(
                     "/mute",
                     call -> {
-                      throw ApiException.failed(" ");
+                      throw ApiException.failed(Message.verbatim(" "));
                     }));
     assertThat(AnyCalls.defects(new MethodTable(List.of(broken)), directory, 1, 1))
         .hasSize(3)

@@ -24,6 +24,7 @@ import org.quorate.api.Permission;
 import org.quorate.api.Target;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 
 /** Tests the real server with what clients were observed to send and to compare. */
 class RestServerTest {
@@ -69,7 +70,8 @@ class RestServerTest {
             "/nodes/{node}/qemu/{vmid}/status/start",
             Parameters.none(),
             call -> {
-              throw ApiException.failed("VM " + call.vmid() + " already running\nsecond line");
+              throw ApiException.failed(
+                  Message.verbatim("VM " + call.vmid() + " already running\nsecond line"));
             }));
     out.add(
         method(

@@ -19,6 +19,7 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Caller;
 import org.quorate.api.Request;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Upid;
 import org.quorate.model.local.LocalFrame;
@@ -103,7 +104,7 @@ final class ApiSocket implements AutoCloseable {
       return Map.of("status", exit.isEmpty() ? "running" : "stopped", "exitstatus", exit);
     }
     if (refusesFinalSyncs && path.endsWith("/final-sync")) {
-      throw ApiException.failed("injected fault");
+      throw ApiException.failed(Message.verbatim("injected fault"));
     }
     Map<String, String> parameters = new TreeMap<>();
     call.path("params").forEachEntry((key, value) -> parameters.put(key, value.asString()));

@@ -34,6 +34,7 @@ import org.quorate.guest.recovery.GuestRecovery;
 import org.quorate.guest.recovery.Reattach;
 import org.quorate.guest.replication.replica.LocalReplicas;
 import org.quorate.guest.volume.Allocation;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Upid;
@@ -200,14 +201,15 @@ final class Daemon implements NodeForwarder, InstantSource {
             }
           });
     } catch (Exception failed) {
-      throw ApiException.failed(Objects.toString(failed.getMessage(), failed.toString()));
+      throw ApiException.failed(
+          Message.verbatim(Objects.toString(failed.getMessage(), failed.toString())));
     }
   }
 
   /** Runs work on a thread of this daemon and waits for it, or for the daemon's death. */
   Object execute(Callable<Object> work) {
     if (isDead()) {
-      throw new ApiException(CONNECT_FAILED, node + ": connection refused");
+      throw new ApiException(CONNECT_FAILED, Message.verbatim(node + ": connection refused"));
     }
     CompletableFuture<Object> result = new CompletableFuture<>();
     Thread thread =
@@ -226,7 +228,7 @@ final class Daemon implements NodeForwarder, InstantSource {
       return CompletableFuture.anyOf(result, death).get(Host.LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
       if (isDead()) {
-        throw new ApiException(ANSWER_FAILED, node + ": daemon killed");
+        throw new ApiException(ANSWER_FAILED, Message.verbatim(node + ": daemon killed"));
       }
       throw failed.getCause() instanceof ApiException known
           ? known
@@ -235,7 +237,7 @@ final class Daemon implements NodeForwarder, InstantSource {
       throw new IllegalStateException(node + " hangs at " + List.of(thread.getStackTrace()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ApiException(ANSWER_FAILED, "interrupted");
+      throw new ApiException(ANSWER_FAILED, Message.verbatim("interrupted"));
     }
   }
 
@@ -245,7 +247,7 @@ final class Daemon implements NodeForwarder, InstantSource {
     Daemon peer = peer(other.value());
     peer.reach("call");
     if (cluster.faults().dropsCall()) {
-      throw new ApiException(CONNECT_FAILED, other + ": no route to host");
+      throw new ApiException(CONNECT_FAILED, Message.verbatim(other + ": no route to host"));
     }
     Caller caller = new Caller(UserId.ROOT, cluster.address(node), null, null, true, true);
     Object answer;
@@ -258,7 +260,7 @@ final class Daemon implements NodeForwarder, InstantSource {
       stopIfDead();
     }
     if (peer.isDead() || cluster.faults().dropsCall()) {
-      throw new ApiException(ANSWER_FAILED, other + ": connection reset");
+      throw new ApiException(ANSWER_FAILED, Message.verbatim(other + ": connection reset"));
     }
     return answer;
   }

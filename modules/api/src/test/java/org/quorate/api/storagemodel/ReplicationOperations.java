@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.quorate.api.ApiException;
 import org.quorate.api.Page;
 import org.quorate.api.Verb;
+import org.quorate.model.Message;
 
 /** Replication jobs, failover and failback. */
 final class ReplicationOperations {
@@ -92,7 +93,8 @@ final class ReplicationOperations {
           Observation.Job after = Observation.Job.of(node, (Map<?, ?>) row);
           target.set(after.target());
           if (!after.ok() || after.lastSync() < began) {
-            throw ApiException.failed(after.error().isEmpty() ? "no sync was made" : after.error());
+            throw ApiException.failed(
+                Message.verbatim(after.error().isEmpty() ? "no sync was made" : after.error()));
           }
         };
     Map<String, Volume> disks = c.seen().replicatedDisks(c.file());

@@ -28,15 +28,4 @@ public final class Rows {
     rows.sort((a, b) -> NaturalOrder.compare(a.get(key), b.get(key)));
     return rows;
   }
-
-  /** Empty when there is none. */
-  public static String text(Map<?, ?> row, String key) {
-    Object value = row.get(key);
-    return value == null ? "" : value.toString();
-  }
-
-  /** 0 when there is none. */
-  public static long number(Map<?, ?> row, String key) {
-    return row.get(key) instanceof Number number ? number.longValue() : 0;
-  }
 }

@@ -13,6 +13,7 @@ import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
 import org.quorate.cli.schema.Commands;
 import org.quorate.cli.schema.Options;
+import org.quorate.model.Message;
 import org.quorate.model.local.LocalSocket;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -110,7 +111,8 @@ final class ConsoleCommands {
   /** The key that is pressed with Ctrl; {@code @} sends the byte 0, {@code A} the byte 1. */
   private static char controlKey(String typed) {
     if (!typed.matches("\\^?[@-_a-z]")) {
-      throw ApiException.parameter("escape", "give a control key, such as ^O or ^]");
+      throw ApiException.parameter(
+          "escape", Message.of("terminal.bad-escape", "give a control key, such as ^O or ^]"));
     }
     return Character.toUpperCase(typed.charAt(typed.length() - 1));
   }

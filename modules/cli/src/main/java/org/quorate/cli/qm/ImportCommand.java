@@ -8,14 +8,17 @@ import org.quorate.api.ApiException;
 import org.quorate.api.Type;
 import org.quorate.api.Verb;
 import org.quorate.api.local.CommandSession;
+import org.quorate.api.storage.ImportMetadata;
 import org.quorate.cli.schema.ApiCommand;
 import org.quorate.cli.schema.Options;
 import org.quorate.cli.schema.PathText;
 import org.quorate.cli.schema.TaskFollower;
 import org.quorate.cli.schema.Unsupported;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.Flag;
+import org.quorate.model.json.JsonData;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code qm import}: creates a VM from an OVF descriptor or OVA archive on a storage. */
@@ -49,10 +52,10 @@ final class ImportCommand {
     if (!given.containsKey("storage")) {
       throw new InvalidInput("the storage for the VM's disks is missing: add --storage");
     }
-    Map<?, ?> metadata = metadata(session, given.getOrDefault("source", ""));
+    ImportMetadata metadata = metadata(session, given.getOrDefault("source", ""));
     Map<String, String> options = options(metadata, given);
-    for (Object device : part(metadata, "net").keySet()) {
-      if (!options.containsKey(device.toString())) {
+    for (String device : metadata.net().keySet()) {
+      if (!options.containsKey(device)) {
         session
             .err()
             .printf(
@@ -70,7 +73,7 @@ final class ImportCommand {
     return 0;
   }
 
-  private static Map<?, ?> metadata(CommandSession session, String source) {
+  private static ImportMetadata metadata(CommandSession session, String source) {
     int colon = source.indexOf(':');
     if (colon < 1) {
       throw new InvalidInput(
@@ -81,40 +84,37 @@ final class ImportCommand {
     String path =
         "/nodes/%s/storage/%s/import-metadata"
             .formatted(session.node(), PathText.encode(source.substring(0, colon)));
-    return session.calls().call(Verb.GET, path, Map.of("volume", source)) instanceof Map<?, ?> found
-        ? found
-        : Map.of();
+    return JsonData.read(
+        session.calls().call(Verb.GET, path, Map.of("volume", source)), ImportMetadata.class);
   }
 
   /** The parameters of {@code qm create}. */
-  private static Map<String, String> options(Map<?, ?> metadata, Map<String, String> given) {
+  private static Map<String, String> options(ImportMetadata metadata, Map<String, String> given) {
     String format = given.get("format");
     String drive =
         given.get("storage")
             + ":0"
             + (format == null ? "" : ",format=" + Options.checked("format", FORMAT, format));
     Map<String, String> options = new TreeMap<>();
-    part(metadata, "create-args")
-        .forEach((key, value) -> options.put(key.toString(), String.valueOf(value)));
-    Map<?, ?> disks = part(metadata, "disks");
-    disks.forEach((key, volume) -> options.put(key.toString(), drive + ",import-from=" + volume));
+    metadata.createArgs().forEach((key, value) -> options.put(key, String.valueOf(value)));
+    Map<String, String> disks = metadata.disks();
+    disks.forEach((key, volume) -> options.put(key, drive + ",import-from=" + volume));
     for (String key : given.getOrDefault("delete", "").split("[,; ]+", -1)) {
       if (!key.isEmpty() && options.remove(key) == null) {
         throw ApiException.parameter(
-            "delete", "the source has no option '" + Quoted.of(key) + "': see --dryrun");
+            "delete",
+            Message.of(
+                "import.unknown-option",
+                "the source has no option '{key}': see --dryrun",
+                Quoted.of(key)));
       }
     }
     disks.keySet().stream()
-        .map(Object::toString)
         .filter(options::containsKey)
         .findFirst()
         .ifPresent(first -> options.put("boot", "order=" + first));
     options.putAll(given);
     options.keySet().removeAll(OWN);
     return options;
-  }
-
-  private static Map<?, ?> part(Map<?, ?> metadata, String name) {
-    return metadata.get(name) instanceof Map<?, ?> part ? part : Map.of();
   }
 }

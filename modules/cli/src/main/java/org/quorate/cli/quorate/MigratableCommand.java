@@ -14,7 +14,9 @@ import org.quorate.api.guests.MigrationTargets.MigrationReasons;
 import org.quorate.api.local.CommandSession;
 import org.quorate.api.qemu.MigrationEstimate;
 import org.quorate.api.qemu.MigrationEstimate.MigrationTime;
+import org.quorate.cli.output.Rows;
 import org.quorate.cli.schema.Commands;
+import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.model.GuestType;
 import org.quorate.model.Message;
 import org.quorate.model.json.JsonData;
@@ -75,10 +77,8 @@ final class MigratableCommand {
     String only = parsed.matchedPositionalValue(0, "");
     List<Row> rows = new ArrayList<>();
     Object all = session.calls().call(Verb.GET, "/cluster/resources", Map.of("type", "vm"));
-    for (Object each : all instanceof List<?> list ? list : List.of()) {
-      if (each instanceof Map<?, ?> guest
-          && GuestType.ofApiName(String.valueOf(guest.get("type"))).isPresent()
-          && (only.isEmpty() || only.equals(String.valueOf(guest.get("vmid"))))) {
+    for (ReportedGuest guest : JsonData.readList(Rows.of(all), ReportedGuest.class)) {
+      if (only.isEmpty() || only.equals(guest.vmid().toString())) {
         rows.add(row(session, guest, only.isEmpty()));
       }
     }
@@ -101,10 +101,10 @@ final class MigratableCommand {
   }
 
   /** In a list, a container whose node is offline or runs 0.2.0 hides no other guest. */
-  private static Row row(CommandSession session, Map<?, ?> guest, boolean inList) {
-    GuestType type = GuestType.ofRow(guest);
-    String vmid = String.valueOf(guest.get("vmid"));
-    String node = String.valueOf(guest.get("node"));
+  private static Row row(CommandSession session, ReportedGuest guest, boolean inList) {
+    GuestType type = guest.type();
+    String vmid = guest.vmid().toString();
+    String node = guest.node().toString();
     String path = "/nodes/" + node + "/" + type.apiName() + "/" + vmid + "/migrate";
     MigrationTargets answer = new MigrationTargets(false, List.of(), Map.of(), null);
     try {
@@ -116,7 +116,7 @@ final class MigratableCommand {
       }
       session.err().println("cannot check CT " + vmid + ": " + unknown.sentence());
     }
-    return new Row(type, vmid, String.valueOf(guest.get("name")), node, answer);
+    return new Row(type, vmid, guest.name(), node, answer);
   }
 
   /** The estimated migration time of a running VM. */

@@ -14,6 +14,7 @@ import org.quorate.api.daemon.ApiDaemon;
 import org.quorate.api.daemon.ApiSettings;
 import org.quorate.cli.Programs;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.io.ErrorText;
@@ -88,7 +89,10 @@ public final class AotTraining {
             daemon.methods(),
             (_, _, _) -> {
               throw new ApiException(
-                  501, "API calls are not available while manual pages are generated");
+                  501,
+                  Message.of(
+                      "request.unavailable-in-build",
+                      "API calls are not available while manual pages are generated"));
             });
     if (new Programs().run(List.of("quorate", "manual", program), session) != 0) {
       throw new IOException(

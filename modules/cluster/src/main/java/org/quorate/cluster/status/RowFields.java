@@ -34,11 +34,6 @@ record RowFields(Map<String, Object> row) {
   }
 
   Optional<Message> message(String key) {
-    return optional(key)
-        .map(
-            text ->
-                CodedText.read(row.get(key + CodedText.SUFFIX)) instanceof Message coded
-                    ? coded
-                    : Message.verbatim(text));
+    return optional(key).map(text -> CodedText.message(text, row.get(key + CodedText.SUFFIX)));
   }
 }

@@ -81,7 +81,7 @@ public final class StatusPublisher {
   public record Sources(
       Supplier<Map<String, Object>> node,
       GuestStates guests,
-      Supplier<List<Map<String, Object>>> storages,
+      Supplier<List<ReportedStorage>> storages,
       Supplier<List<TaskSummary>> tasks) {}
 
   private final ClusterFsClient client;

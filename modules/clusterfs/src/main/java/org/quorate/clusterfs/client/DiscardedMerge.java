@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileNotice;
 
 /**
@@ -16,9 +17,11 @@ public record DiscardedMerge(Instant time, int changes, String directory) {
   public static final String DATABASE = "config.db";
 
   /** Says that such a database was discarded, and how to restore its files from that path. */
-  public static String aboutDatabase(String copy) {
-    return "config.db was replaced by an older copy, which synchronization with the cluster has discarded. To restore its files, begin with 'quorate config preview %s'"
-        .formatted(copy);
+  public static Message aboutDatabase(String copy) {
+    return Message.of(
+        "clusterfs.database-discarded",
+        "config.db was replaced by an older copy, which synchronization with the cluster has discarded. To restore its files, begin with 'quorate config preview {copy}'",
+        copy);
   }
 
   /** As {@link #aboutDatabase}; empty if only changes were discarded. */
@@ -29,7 +32,10 @@ public record DiscardedMerge(Instant time, int changes, String directory) {
             new FileNotice(
                 copy.toString(),
                 0,
-                aboutDatabase(copy.toString()) + "; delete that directory afterwards"))
+                aboutDatabase(copy.toString())
+                    .then(
+                        "; ",
+                        Message.of("clusterfs.delete-copy", "delete that directory afterwards"))))
         : Optional.empty();
   }
 }

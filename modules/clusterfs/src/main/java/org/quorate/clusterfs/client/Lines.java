@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
+import org.quorate.model.json.CodedText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -205,7 +206,9 @@ public final class Lines {
       return answer;
     }
     throw new ClusterFsRefused(
-        answer.path("error").asString("clusterfs refused the request without a reason"));
+        CodedText.message(
+            answer.path("error").asString("clusterfs refused the request without a reason"),
+            answer.get("error" + CodedText.SUFFIX)));
   }
 
   static String text(JsonNode object, String key) {

@@ -129,13 +129,13 @@ public final class DiscardedChanges {
       Path kept = fresh(clock.instant());
       Path database = kept.resolve(DiscardedMerge.DATABASE);
       copy.writeTo(database);
-      sentence = DiscardedMerge.aboutDatabase(database.toString());
+      sentence = DiscardedMerge.aboutDatabase(database.toString()).text();
       write(
           kept.resolve(REPORT),
           ("1 database discarded: " + sentence + ".\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
       LOG.error("cannot save the discarded database in {}", directory, failed);
-      sentence = DiscardedMerge.aboutDatabase("COPY");
+      sentence = DiscardedMerge.aboutDatabase("COPY").text();
     }
     LOG.warn("{}", sentence);
     announce.accept(sentence);

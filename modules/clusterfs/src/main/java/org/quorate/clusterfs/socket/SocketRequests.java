@@ -18,9 +18,11 @@ import org.quorate.clusterfs.client.Lines;
 import org.quorate.clusterfs.client.LogEntry;
 import org.quorate.clusterfs.client.OpenEpoch;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Quoted;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.json.CodedText;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -118,7 +120,11 @@ final class SocketRequests {
   }
 
   static ObjectNode error(String sentence) {
-    return Lines.object().put("ok", false).put("error", sentence);
+    return error(Message.verbatim(sentence));
+  }
+
+  private static ObjectNode error(Message sentence) {
+    return CodedText.put(Lines.object().put("ok", false), "error", sentence);
   }
 
   private static ObjectNode durability(ObjectNode ok, Durability durability) {
@@ -259,14 +265,21 @@ final class SocketRequests {
     return text;
   }
 
-  private static String sentence(FsException refused) {
+  private static Message sentence(FsException refused) {
     Errno errno = refused.errno();
     return switch (errno) {
-      case EACCES -> "the node is not quorate, so the cluster configuration is read-only";
+      case EACCES ->
+          Message.of(
+              "clusterfs.read-only",
+              "the node is not quorate, so the cluster configuration is read-only");
       case EBUSY ->
-          "the node lost contact with the cluster before the result was known: the operation"
-              + " may have been applied";
-      case ENOENT -> "there is no such entry (" + ErrorText.describe(refused) + ")";
+          Message.of(
+              "clusterfs.result-unknown",
+              "the node lost contact with the cluster before the result was known: the operation"
+                  + " may have been applied");
+      case ENOENT ->
+          Message.of(
+              "clusterfs.no-entry", "there is no such entry ({cause})", ErrorText.message(refused));
       case EPERM,
           EIO,
           EEXIST,
@@ -281,7 +294,8 @@ final class SocketRequests {
           ENOTEMPTY,
           ENOTSUP,
           ESTALE ->
-          "the operation failed: " + ErrorText.describe(refused);
+          Message.of(
+              "clusterfs.failed", "the operation failed: {cause}", ErrorText.message(refused));
     };
   }
 }

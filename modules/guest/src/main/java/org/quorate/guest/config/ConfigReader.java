@@ -66,17 +66,22 @@ final class ConfigReader {
     String text = raw.replaceAll("^[\\s\\h]+|[\\s\\h]+$", "");
     Matcher m = (container ? CONTAINER_HEADER : HEADER).matcher(text);
     if (!m.matches()) {
-      skip(number, "'" + Quoted.line(text) + "' is not a section header");
+      skip(
+          number,
+          Message.of(
+              "guest-file.bad-header", "'{line}' is not a section header", Quoted.line(text)));
       openSkipped(raw);
     } else if (!names.add(m.group(1))) {
-      skip(number, "duplicate section '" + m.group(1) + "'");
+      skip(
+          number,
+          Message.of("guest-file.duplicate-section", "duplicate section '{name}'", m.group(1)));
       openSkipped(raw);
     } else {
       open(m.group(1), raw);
     }
   }
 
-  private void skip(int number, String reason) {
+  private void skip(int number, Message reason) {
     problems.add(new LineNotice(number, reason));
   }
 
@@ -99,7 +104,12 @@ final class ConfigReader {
     if (forLxc.isPresent()) {
       lines.add(new ConfigSection.Line(raw, null, "", forLxc.get()));
     } else if (OptionLine.read(raw).filter(read -> read.key().contains(".")).isPresent()) {
-      skip(number, "'" + Quoted.line(raw) + "' is neither an option nor a line 'lxc.KEY: value'");
+      skip(
+          number,
+          Message.of(
+              "guest-file.bad-raw-line",
+              "'{line}' is neither an option nor a line 'lxc.KEY: value'",
+              Quoted.line(raw)));
       keep(raw);
     } else if (empty.matches()) {
       lines.add(new ConfigSection.Line(raw, empty.group(1).toLowerCase(Locale.ROOT), ""));
@@ -111,13 +121,16 @@ final class ConfigReader {
   private void option(String raw, int number) {
     OptionLine option = OptionLine.read(raw).orElse(null);
     if (option == null) {
-      skip(number, "'" + Quoted.line(raw) + "' is not an option 'key: value'");
+      skip(
+          number,
+          Message.of(
+              "guest-file.bad-line", "'{line}' is not an option 'key: value'", Quoted.line(raw)));
       keep(raw);
     } else if (!keys.add(option.key())) {
       skip(
           number,
-          Message.of("option.given-twice", "option '{key}' is given twice", Quoted.of(option.key()))
-              .text());
+          Message.of(
+              "option.given-twice", "option '{key}' is given twice", Quoted.of(option.key())));
       keep(raw);
     } else {
       lines.add(new ConfigSection.Line(raw, option.key(), option.value()));

@@ -27,7 +27,7 @@ public final class OptionWarnings {
       try {
         // Clients treat a task with a warning as failed.
         UnsupportedOptions.refusal(key, values).map(Message::text).ifPresent(progress::line);
-        UnsupportedOptions.warnings(key, values).forEach(progress::line);
+        UnsupportedOptions.warnings(key, values).forEach(warning -> progress.line(warning.text()));
       } catch (InvalidInput unreadable) {
         progress.line(ErrorText.describe(unreadable));
       }

@@ -39,7 +39,7 @@ public final class GuestNotices {
    */
   public static List<FileNotice> of(GuestType type, String path, FileText file) {
     List<FileNotice> notices = new ArrayList<>();
-    Function<String, List<String>> problems;
+    Function<String, List<Message>> problems;
     if (type == GuestType.VM) {
       VmConfig config = VmConfig.parse(file);
       SortedMap<String, String> values = config.values();
@@ -49,9 +49,7 @@ public final class GuestNotices {
       ContainerConfig config = ContainerConfig.parse(file);
       SortedMap<String, String> values = config.values();
       config.problems().forEach(problem -> notices.add(problem.in(path)));
-      Stream.concat(
-              config.invalidOptions().stream().map(Message::text),
-              IgnoredSettings.inRawLines(config).stream())
+      Stream.concat(config.invalidOptions().stream(), IgnoredSettings.inRawLines(config).stream())
           .forEach(problem -> notices.add(new FileNotice(path, 0, problem)));
       problems =
           key ->
@@ -64,33 +62,34 @@ public final class GuestNotices {
       OptionLine option = OptionLine.read(lines[i]).orElse(null);
       if (option != null && seen.add(option.key())) {
         Stream.concat(
-                problems.apply(option.key()).stream().map(Message::verbatim),
-                OptionLines.indentation(lines[i]).stream())
+                problems.apply(option.key()).stream(), OptionLines.indentation(lines[i]).stream())
             .forEach(problem -> notices.add(new FileNotice(path, number, problem)));
       }
     }
     return notices;
   }
 
-  private static List<String> ofVm(String key, SortedMap<String, String> values) {
+  private static List<Message> ofVm(String key, SortedMap<String, String> values) {
     if (RECORDED.matcher(key).matches() || !values.containsKey(key)) {
       return List.of();
     }
     VmOption option = VmOption.of(key).orElse(null);
     if (option == null) {
       return List.of(
-          "option '%s' has no effect: it is not a VM option. Correct or delete it"
-              .formatted(Quoted.of(key)));
+          Message.of(
+              "guest-file.unknown-vm-option",
+              "option '{key}' has no effect: it is not a VM option. Correct or delete it",
+              Quoted.of(key)));
     }
     try {
       if (isPlain(option.kind())) {
         var valid = OptionValidator.normal(key, values.getOrDefault(key, ""));
       }
       return UnsupportedOptions.warnings(key, values).stream()
-          .filter(warning -> !warning.contains("firewall"))
+          .filter(warning -> !warning.text().contains("firewall"))
           .toList();
     } catch (InvalidInput invalid) {
-      return List.of(ErrorText.describe(invalid));
+      return List.of(ErrorText.message(invalid));
     }
   }
 
@@ -102,11 +101,11 @@ public final class GuestNotices {
         || kind instanceof VmOption.Kind.Choice;
   }
 
-  private static List<String> ofContainer(String key, String value) {
-    List<String> problems = new ArrayList<>(IgnoredSettings.inOption(key, value));
+  private static List<Message> ofContainer(String key, String value) {
+    List<Message> problems = new ArrayList<>(IgnoredSettings.inOption(key, value));
     try {
       if (MountPoint.isKey(key)) {
-        MountPoint.parse(key, value).unsupported().forEach(why -> problems.add(key + ": " + why));
+        MountPoint.parse(key, value).unsupported().forEach(why -> problems.add(why.about(key)));
       }
     } catch (InvalidInput invalid) {
       // ContainerConfig.invalidOptions names it.

@@ -136,10 +136,7 @@ public final class StartCheck {
         found.addAll(ofHost);
         processes
             .awaitWrites(vmid, QemuProcesses.PROOF_LIMIT)
-            .map(
-                why ->
-                    new StartObstacle(
-                        StartObstacle.Kind.STORAGE, PENDING_WRITES, Message.verbatim(why)))
+            .map(why -> new StartObstacle(StartObstacle.Kind.STORAGE, PENDING_WRITES, why))
             .ifPresent(found::add);
         found.addAll(
             absent

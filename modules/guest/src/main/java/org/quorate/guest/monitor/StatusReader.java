@@ -91,8 +91,8 @@ public final class StatusReader {
   public GuestStatus status(VmId vmid, VmConfig config, boolean ask)
       throws IOException, InterruptedException {
     Optional<QemuProcess> process = nodeProcesses.find(vmid);
-    Optional<String> pending = process.isEmpty() ? pendingWrites(vmid) : Optional.empty();
-    Optional<String> waiting = pending.isPresent() ? pending : bootQueue.reason(vmid);
+    Optional<Message> pending = process.isEmpty() ? pendingWrites(vmid) : Optional.empty();
+    Optional<Message> waiting = pending.isPresent() ? pending : bootQueue.reason(vmid);
     return with(stopped(vmid, config), process, waiting, ask);
   }
 
@@ -100,7 +100,7 @@ public final class StatusReader {
   public List<GuestStatus> all() throws IOException, InterruptedException {
     Map<VmId, Stopped> now = read();
     Map<VmId, QemuProcess> processes = QemuProcess.findAll(runFiles, now.keySet());
-    Map<VmId, String> waiting = new HashMap<>(bootQueue.waiting());
+    Map<VmId, Message> waiting = new HashMap<>(bootQueue.waiting());
     for (VmId vmid : nodeProcesses.mayHaveWrites()) {
       if (now.containsKey(vmid) && !processes.containsKey(vmid)) {
         pendingWrites(vmid).ifPresent(why -> waiting.put(vmid, why));
@@ -119,7 +119,7 @@ public final class StatusReader {
     return all;
   }
 
-  private Optional<String> pendingWrites(VmId vmid) throws InterruptedException {
+  private Optional<Message> pendingWrites(VmId vmid) throws InterruptedException {
     return nodeProcesses.awaitWrites(vmid, Duration.ZERO);
   }
 
@@ -174,13 +174,11 @@ public final class StatusReader {
   }
 
   private GuestStatus with(
-      GuestStatus stopped, Optional<QemuProcess> process, Optional<String> waiting, boolean ask)
+      GuestStatus stopped, Optional<QemuProcess> process, Optional<Message> waiting, boolean ask)
       throws IOException, InterruptedException {
     if (process.isEmpty()) {
       samples.remove(stopped.vmid());
-      return waiting.isEmpty()
-          ? stopped
-          : stopped.with(Optional.empty(), waiting.map(Message::verbatim));
+      return waiting.isEmpty() ? stopped : stopped.with(Optional.empty(), waiting);
     }
     Optional<PauseState> pause = standstills.known(stopped.vmid(), process.get());
     String state = pause.map(PauseState::state).orElse("");

@@ -102,7 +102,7 @@ public final class UnsupportedOptions {
               why -> {
                 throw new InvalidInput(why);
               });
-      warnings.addAll(warnings(key, values));
+      warnings.addAll(warnings(key, values).stream().map(Message::text).toList());
     }
     return warnings;
   }
@@ -147,13 +147,16 @@ public final class UnsupportedOptions {
    *
    * @param values all options of the VM, this one included
    */
-  public static List<String> warnings(String key, SortedMap<String, String> values) {
+  public static List<Message> warnings(String key, SortedMap<String, String> values) {
     String value = values.getOrDefault(key, "");
     String option = VmOption.of(key).map(VmOption::name).orElse(key);
     if (IDLE.contains(option)) {
-      return Flag.isOff(value) ? List.of() : List.of("option '" + key + "' has no effect yet");
+      return Flag.isOff(value)
+          ? List.of()
+          : List.of(
+              Message.of("guest-file.option-ignored", "option '{key}' has no effect yet", key));
     }
-    Optional<String> idleWithout = without(option, key, values);
+    Optional<Message> idleWithout = without(option, key, values);
     if (idleWithout.isPresent()) {
       return List.of(idleWithout.get());
     }
@@ -166,10 +169,10 @@ public final class UnsupportedOptions {
       return read
           ? List.of()
           : List.of(
-              "option '"
-                  + key
-                  + "' has no effect without a cloud-init drive: add one with"
-                  + " --ide2 STORAGE:cloudinit");
+              Message.of(
+                  "guest-file.needs-cloud-init",
+                  "option '{key}' has no effect without a cloud-init drive: add one with --ide2 STORAGE:cloudinit",
+                  key));
     }
     Optional<Drive> drive = Drive.of(key, value);
     if (drive.isPresent()) {
@@ -191,7 +194,7 @@ public final class UnsupportedOptions {
   }
 
   /** What an option lacks to have an effect. */
-  private static Optional<String> without(
+  private static Optional<Message> without(
       String option, String key, SortedMap<String, String> values) {
     String needed = NEEDS.getOrDefault(option, "");
     boolean numaNode = key.matches("numa[0-9]");
@@ -204,7 +207,12 @@ public final class UnsupportedOptions {
         };
     String remedy = numaNode ? "numa: 1" : needed.equals("vga") ? "vga: qxl" : needed;
     return idle
-        ? Optional.of("option '" + key + "' has no effect without " + remedy)
+        ? Optional.of(
+            Message.of(
+                "guest-file.needs-option",
+                "option '{key}' has no effect without {other}",
+                key,
+                remedy))
         : Optional.empty();
   }
 
@@ -237,11 +245,17 @@ public final class UnsupportedOptions {
     return Net.MODELS.contains(part);
   }
 
-  private static List<String> idleParts(String key, PropertyString given, List<String> parts) {
+  private static List<Message> idleParts(String key, PropertyString given, List<String> parts) {
     return given.asMap().entrySet().stream()
         .filter(part -> !parts.contains(part.getKey()) && !Throttle.isLimit(part.getKey()))
         .filter(part -> !Flag.isOff(part.getValue()))
-        .map(part -> key + ": '" + part.getKey() + "' has no effect yet")
+        .map(
+            part ->
+                Message.of(
+                    "guest-file.property-ignored",
+                    "{key}: '{property}' has no effect yet",
+                    key,
+                    part.getKey()))
         .toList();
   }
 }

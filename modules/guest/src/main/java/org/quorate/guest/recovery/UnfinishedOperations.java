@@ -52,13 +52,12 @@ public final class UnfinishedOperations {
   }
 
   /** As {@link GuestDriver#lockedBy}. A recovery counts until it has failed. */
-  public static Optional<String> live(
+  public static Optional<Message> live(
       Journal journal, GuestLocker locker, ConfigStore<?> store, VmId vmid) throws IOException {
     Optional<String> lock = store.read(vmid).flatMap(config -> config.get("lock"));
-    Optional<String> task =
+    Optional<Message> task =
         lock.flatMap(name -> LockOwners.describe(vmid, name))
-            .or(() -> locker.holder(vmid).map(Upid::phrase))
-            .map(Message::text);
+            .or(() -> locker.holder(vmid).map(Upid::phrase));
     if (task.isPresent() || lock.isEmpty()) {
       return task;
     }
@@ -68,7 +67,12 @@ public final class UnfinishedOperations {
         .filter(operation -> !operation.kind().equals(PendingRestart.KIND))
         .filter(operation -> operation.mainSubject().equals(vmid.toString()))
         .findFirst()
-        .map(operation -> "the operation " + operation.id() + " (see 'quorate operations')");
+        .map(
+            operation ->
+                Message.of(
+                    "guest.locking-operation",
+                    "the operation {id} (see 'quorate operations')",
+                    operation.id()));
   }
 
   /** A lock that only an administrator removes is no obstacle: the start reports it. */

@@ -119,7 +119,7 @@ public final class QemuProcesses {
    */
   public void requireEnded(VmId vmid, Duration limit) throws IOException {
     try {
-      Optional<String> pending = awaitWrites(vmid, limit);
+      Optional<Message> pending = awaitWrites(vmid, limit);
       if (pending.isPresent()) {
         throw new Refused(
             Message.of(
@@ -137,7 +137,7 @@ public final class QemuProcesses {
   }
 
   /** Why this node may still write for a QEMU that has exited; empty on proof within the limit. */
-  public Optional<String> awaitWrites(VmId vmid, Duration limit) throws InterruptedException {
+  public Optional<Message> awaitWrites(VmId vmid, Duration limit) throws InterruptedException {
     return writes.await(vmid, PendingWrites.Scope.ALL, limit);
   }
 

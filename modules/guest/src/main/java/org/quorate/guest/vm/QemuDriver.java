@@ -128,7 +128,7 @@ public final class QemuDriver implements GuestDriver {
   }
 
   @Override
-  public Optional<String> lockedBy(VmId vmid) throws IOException {
+  public Optional<Message> lockedBy(VmId vmid) throws IOException {
     return UnfinishedOperations.live(
         wiring.runtime.journal, wiring.runtime.locker, wiring.runtime.store, vmid);
   }

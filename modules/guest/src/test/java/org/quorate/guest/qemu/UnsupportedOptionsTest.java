@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.config.VmOption;
+import org.quorate.model.Message;
 
 /** Every configuration option either has an effect or produces a message. */
 class UnsupportedOptionsTest {
@@ -120,7 +121,9 @@ class UnsupportedOptionsTest {
             + " with --ide2 STORAGE:cloudinit",
       })
   void aWordWithoutEffectIsNamed(String key, String value, String sentence) {
-    assertThat(UnsupportedOptions.warnings(key, values(key, value))).containsExactly(sentence);
+    assertThat(UnsupportedOptions.warnings(key, values(key, value)))
+        .map(Message::text)
+        .containsExactly(sentence);
   }
 
   @ParameterizedTest

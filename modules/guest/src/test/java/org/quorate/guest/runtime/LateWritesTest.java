@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.process.HostProcess;
 import org.quorate.model.process.Program;
@@ -106,7 +107,7 @@ class LateWritesTest {
     }
 
     Optional<String> pending(Duration limit) throws InterruptedException {
-      return writes.await(id, Scope.SHARED, limit);
+      return writes.await(id, Scope.SHARED, limit).map(Message::text);
     }
 
     void overwrite(int block) throws IOException {
@@ -313,7 +314,7 @@ class LateWritesTest {
     vm.kill();
     await().atMost(LIMIT).until(vm::hasExited);
     assertThat(vm.pending(Duration.ZERO)).isEmpty();
-    assertThat(writes.await(vm.id, Scope.ALL, OUTAGE).orElseThrow()).contains("node1-late");
+    assertThat(writes.await(vm.id, Scope.ALL, OUTAGE).orElseThrow().text()).contains("node1-late");
     sh("dmsetup resume node1-late");
     assertThat(writes.await(vm.id, Scope.ALL, LIMIT)).isEmpty();
   }

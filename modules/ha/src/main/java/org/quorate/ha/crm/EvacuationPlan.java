@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.quorate.ha.crm.EvacuationVerdict.Leave;
-import org.quorate.ha.crm.EvacuationVerdict.Reason;
 import org.quorate.ha.crm.EvacuationVerdict.Stay;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentAction;
@@ -24,6 +23,7 @@ import org.quorate.ha.impairment.ImpairmentKind;
 import org.quorate.ha.impairment.ImpairmentOption;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.PastEvacuations;
+import org.quorate.ha.impairment.StayReason;
 import org.quorate.ha.placement.Bundles;
 import org.quorate.ha.placement.Preference;
 import org.quorate.ha.rules.CompiledRules;
@@ -207,24 +207,24 @@ public final class EvacuationPlan {
   }
 
   /** Why the impairment causes no action. */
-  private Optional<Reason> restraint(ServiceId sid, NodeName node, Impairment cause) {
+  private Optional<StayReason> restraint(ServiceId sid, NodeName node, Impairment cause) {
     if (!impairments.action(sid, cause.kind()).includes(ImpairmentAction.MIGRATE)) {
-      return Optional.of(Reason.NOT_ENABLED);
+      return Optional.of(StayReason.NOT_ENABLED);
     }
     if (status.disarm() != null) {
-      return Optional.of(Reason.DISARMED);
+      return Optional.of(StayReason.DISARMED);
     }
     if (impairments.isReloading(node)) {
-      return Optional.of(Reason.RELOADING);
+      return Optional.of(StayReason.RELOADING);
     }
     if (impairments.isWidespread(cause.facility())) {
-      return Optional.of(Reason.WIDESPREAD);
+      return Optional.of(StayReason.WIDESPREAD);
     }
-    return isDue(sid, cause) ? Optional.empty() : Optional.of(Reason.GRACE_PERIOD);
+    return isDue(sid, cause) ? Optional.empty() : Optional.of(StayReason.GRACE_PERIOD);
   }
 
   /** Why the guest cannot leave, wherever it would go. */
-  private Optional<Reason> obstacle(ServiceId sid, boolean restart) {
+  private Optional<StayReason> obstacle(ServiceId sid, boolean restart) {
     ServiceRecord record = record(sid);
     ServiceConfig config = configs.get(sid);
     if (config == null
@@ -232,15 +232,17 @@ public final class EvacuationPlan {
         || record.state() != ServiceState.STARTED
         || !record.command().isEmpty()
         || (!restart && !canMigrate(sid, record))) {
-      return Optional.of(Reason.BUSY);
+      return Optional.of(StayReason.BUSY);
     }
     if (config.maxRelocate() == 0) {
-      return Optional.of(Reason.NO_RELOCATION);
+      return Optional.of(StayReason.NO_RELOCATION);
     }
     if (restart && placement.replicas().guest(sid).isPresent()) {
-      return Optional.of(Reason.LOCAL_DISKS);
+      return Optional.of(StayReason.LOCAL_DISKS);
     }
-    return past.allows(sid, record.node()) ? Optional.empty() : Optional.of(Reason.MOVED_TOO_OFTEN);
+    return past.allows(sid, record.node())
+        ? Optional.empty()
+        : Optional.of(StayReason.MOVED_TOO_OFTEN);
   }
 
   private boolean canMigrate(ServiceId sid, ServiceRecord record) {
@@ -281,7 +283,7 @@ public final class EvacuationPlan {
     }
     Optional<NodeName> any = best(sid, targets);
     if (any.isEmpty()) {
-      return new Stay(cause, Reason.NO_TARGET);
+      return new Stay(cause, StayReason.NO_TARGET);
     }
     targets.removeIf(
         target -> !Bundles.fits(bundle, target, placement.replicas().memory(), services));
@@ -290,13 +292,13 @@ public final class EvacuationPlan {
     if (fitting.isEmpty()
         && cause.kind() != ImpairmentKind.STORAGE
         && impairments.settings().number(ImpairmentOption.OVERCOMMIT) == 0) {
-      return new Stay(cause, Reason.NO_MEMORY);
+      return new Stay(cause, StayReason.NO_MEMORY);
     }
     Set<NodeName> ahead = cause.kind().concernsAllGuests() ? emptying : urgent;
     return ahead.contains(node)
             || ahead.size() < impairments.settings().number(ImpairmentOption.MAX_NODES)
         ? new Leave(cause, fitting.orElse(any.get()))
-        : new Stay(cause, Reason.NODE_LIMIT);
+        : new Stay(cause, StayReason.NODE_LIMIT);
   }
 
   private Optional<NodeName> best(ServiceId sid, Set<NodeName> targets) {

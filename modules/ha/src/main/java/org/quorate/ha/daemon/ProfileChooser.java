@@ -16,6 +16,7 @@ import org.quorate.ha.files.ProfileFiles;
 import org.quorate.ha.guestcalls.GuestGuard;
 import org.quorate.ha.guestcalls.GuestMemory;
 import org.quorate.ha.profile.ProfileChoice;
+import org.quorate.ha.profile.ProfileReasons;
 import org.quorate.ha.profile.ProfileSettings;
 import org.quorate.ha.profile.RingFacts;
 import org.quorate.ha.watchdog.Protection;
@@ -77,7 +78,7 @@ final class ProfileChooser {
     Optional<String> foreignManager = foreignManager(info);
     Optional<String> foreign =
         foreignManager.or(
-            () -> info.foreign() ? Optional.of("a node runs pmxcfs") : Optional.empty());
+            () -> info.foreign() ? Optional.of(ProfileReasons.PMXCFS.text()) : Optional.empty());
     ProfileChoice.Facts facts =
         new ProfileChoice.Facts(
             foreign,
@@ -89,7 +90,9 @@ final class ProfileChooser {
     ProfileChoice choice = withTimeToFreeMemory(ProfileChoice.of(settings, facts));
     Set<AnnouncedRestart> restarts = AnnouncedRestart.current(host.run(), bootMs);
     if (!restarts.isEmpty()) {
-      choice = choice.extendedTo(choice.lease().outlastingRestart(), "the restart of a daemon");
+      choice =
+          choice.extendedTo(
+              choice.lease().outlastingRestart(), ProfileReasons.DAEMON_RESTART.text());
     }
     say(choice);
     return new Chosen(
@@ -161,15 +164,14 @@ final class ProfileChooser {
         new GuestMemory(host.guestRun(), Path.of("/proc"))
             .freeingMs(GuestGuard.read(host.run().resolve(Protection.GUESTS)).orElse(Set.of()));
     return choice.extendedTo(
-        choice.lease().allowingProofOf(freeingMs),
-        "a guest with a large memory that does not use huge pages");
+        choice.lease().allowingProofOf(freeingMs), ProfileReasons.LARGE_GUEST.text());
   }
 
   /** A member that runs a foreign LRM. */
   private Optional<String> foreignManager(ClusterInfo info) throws IOException {
     for (ClusterNode node : info.nodes()) {
       if (node.member() && !node.name().equals(self) && isForeign(node.name())) {
-        return Optional.of(node.name() + " runs an LRM other than Quorate's");
+        return Optional.of(ProfileReasons.FOREIGN_LRM.text(node.name()));
       }
     }
     return Optional.empty();

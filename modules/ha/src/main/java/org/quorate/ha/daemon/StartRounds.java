@@ -21,6 +21,7 @@ import org.quorate.ha.round.WaitReasons;
 import org.quorate.ha.status.StartReport;
 import org.quorate.ha.watch.Cluster;
 import org.quorate.ha.watch.Rounds;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.ErrorText;
@@ -102,7 +103,7 @@ final class StartRounds implements Rounds.Round {
 
   private boolean check(ServiceId sid) {
     try {
-      Optional<String> obstacle = guests.obstacle(sid);
+      Optional<Message> obstacle = guests.obstacle(sid);
       if (watch.checked(sid, obstacle)) {
         LOG.info(
             "{}: {}",
@@ -159,8 +160,13 @@ final class StartRounds implements Rounds.Round {
     reasons.news(report).forEach(this::log);
   }
 
-  private void log(ServiceId sid, String obstacle) {
-    String why = "is waiting because it cannot start on " + node.self() + ": " + obstacle;
+  private void log(ServiceId sid, Message obstacle) {
+    Message why =
+        Message.of(
+            "decision.cannot-start",
+            "is waiting because it cannot start on {node}: {obstacle}",
+            node.self(),
+            obstacle);
     node.cluster()
         .remember(
             HaEvent.of(DecisionText.GUEST_FAILED, "service", sid, "why", why),

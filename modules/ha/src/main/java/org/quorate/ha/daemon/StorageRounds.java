@@ -22,6 +22,7 @@ import org.quorate.ha.files.ImpairmentJson;
 import org.quorate.ha.files.PlacementFiles;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.ResetTexts;
 import org.quorate.ha.impairment.SensorNote;
 import org.quorate.ha.impairment.SensorReading;
 import org.quorate.ha.lrm.Remedy;
@@ -175,7 +176,7 @@ final class StorageRounds implements Rounds.Round {
   private NodeReset.Verdict mayReset(Input now) {
     ShutdownView view = peers.view().filter(ShutdownView::quorate).orElse(null);
     if (view == null) {
-      return new NodeReset.Forbidden("it has no quorum");
+      return new NodeReset.Forbidden(ResetTexts.NO_QUORUM.text());
     }
     boolean hasLease =
         leasesCount.getAsBoolean()
@@ -191,8 +192,7 @@ final class StorageRounds implements Rounds.Round {
               look.workload())
           .decide();
     } catch (IOException | InvalidInput unknown) {
-      return new NodeReset.Forbidden(
-          "its guests are unknown (" + ErrorText.describe(unknown) + ")");
+      return new NodeReset.Forbidden(ResetTexts.GUESTS_UNKNOWN.text(ErrorText.describe(unknown)));
     }
   }
 

@@ -160,13 +160,19 @@ public final class DecisionFormats {
                   values[0],
                   ReplicatedGuest.parseAge(values[1])));
   static final Format REPLICA_SKIPPED =
-      ALL.add(
-          values ->
-              Message.of(
-                  "decision.replica-skipped",
-                  "the newer replica on {node} was skipped: {why}",
-                  values[0],
-                  values[1]));
+      ALL.add(values -> replicaSkipped(values[0], Message.verbatim(values[1])));
+  static final Format START_FAILED =
+      ALL.add(_ -> Message.of("decision.start-failed", "start failed"));
+  static final Format STOP_FAILED = ALL.add(_ -> Message.of("decision.stop-failed", "stop failed"));
+  static final Format MOVE_FAILED = ALL.add(_ -> Message.of("decision.move-failed", "move failed"));
+  static final Format START_ERROR =
+      ALL.add(values -> Message.of("decision.start-error", "start failed: {why}", values[0]));
+  static final Format STOP_ERROR =
+      ALL.add(values -> Message.of("decision.stop-error", "stop failed: {why}", values[0]));
+  static final Format SHUTDOWN_ERROR =
+      ALL.add(values -> Message.of("decision.shutdown-error", "shutdown failed: {why}", values[0]));
+  static final Format MIGRATE_ERROR =
+      ALL.add(values -> Message.of("decision.migrate-error", "migrate failed: {why}", values[0]));
   static final Format PREEMPTED = ALL.add(values -> Displacement.shutDownFor(values[0]));
 
   private DecisionFormats() {}
@@ -174,6 +180,11 @@ public final class DecisionFormats {
   public static Message parse(String text) {
     Message known = ALL.parse(text);
     return known.code().equals(Message.VERBATIM) ? ProbeReasons.parse(text) : known;
+  }
+
+  static Message replicaSkipped(String node, Message why) {
+    return Message.of(
+        "decision.replica-skipped", "the newer replica on {node} was skipped: {why}", node, why);
   }
 
   private static Message action(String word) {

@@ -35,9 +35,11 @@ public final class DecisionText {
 
   private DecisionText() {}
 
-  /** Nodes publish their decisions as text, so only a recovery gets its code back. */
+  /** Only an entry that quotes a reason is published with its code; the others have formats. */
   public static Message message(PastDecision past) {
-    return DecisionFormats.parse(past.sentence());
+    return past.message().code().equals(Message.VERBATIM)
+        ? DecisionFormats.parse(past.sentence())
+        : past.message();
   }
 
   /** Whether the entry records the choice of a new node after a node failure. */
@@ -72,7 +74,25 @@ public final class DecisionText {
       return Optional.empty();
     }
     return Optional.ofNullable(sentence(event.event(), event.fields()))
-        .map(sentence -> new PastDecision(wallSeconds, service, sentence, evacuation(event)));
+        .map(
+            sentence ->
+                new PastDecision(
+                    wallSeconds, service, withCode(sentence, event), evacuation(event)));
+  }
+
+  /** A sentence that was shortened has none. */
+  private static Message withCode(String sentence, HaEvent event) {
+    if (event.fields().get("why") instanceof Message why) {
+      Message whole =
+          event.event().equals(NodeReasons.REPLICA_PASSED_OVER)
+                  && event.fields().get("at") instanceof NodeName node
+              ? DecisionFormats.replicaSkipped(node.value(), NodeText.about(node, why))
+              : why;
+      if (whole.text().equals(sentence)) {
+        return whole;
+      }
+    }
+    return Message.verbatim(sentence);
   }
 
   private static Optional<PastDecision.Evacuation> evacuation(HaEvent event) {

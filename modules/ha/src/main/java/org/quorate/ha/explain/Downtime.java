@@ -44,7 +44,7 @@ public record Downtime(String state, Message why) {
       NodePresence presence,
       boolean lrmSilent,
       Optional<Boolean> running,
-      Optional<String> paused) {
+      Optional<Message> paused) {
     public boolean online() {
       return presence == NodePresence.ONLINE;
     }
@@ -102,7 +102,7 @@ public record Downtime(String state, Message why) {
               why ->
                   new Downtime(
                       "paused",
-                      why.startsWith("paused")
+                      why.text().startsWith("paused")
                           ? is(why)
                           : Message.of("downtime.paused", "is paused: {why}", why)));
     }
@@ -120,7 +120,7 @@ public record Downtime(String state, Message why) {
   private static Optional<Downtime> notRunning(
       ServiceId sid, ServiceRecord record, StartConstraints starts, Observed observed) {
     NodeName node = record.node();
-    Optional<String> awaited = starts.awaited(sid, node);
+    Optional<Message> awaited = starts.awaited(sid, node);
     if (awaited.isPresent()) {
       return Optional.of(
           new Downtime(
@@ -153,7 +153,10 @@ public record Downtime(String state, Message why) {
   }
 
   /** From the state that the guest's node has published. */
-  public static Message is(String state) {
-    return Message.of("downtime.state", "is {state}", PUBLISHED.parse(state));
+  public static Message is(Message state) {
+    return Message.of(
+        "downtime.state",
+        "is {state}",
+        state.code().equals(Message.VERBATIM) ? PUBLISHED.parse(state.text()) : state);
   }
 }

@@ -16,6 +16,7 @@ import org.quorate.ha.impairment.ImpairmentOption;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.NodeFailures;
 import org.quorate.ha.impairment.ResetTexts;
+import org.quorate.ha.impairment.StayReason;
 import org.quorate.ha.placement.Ranking;
 import org.quorate.ha.rules.CompiledRules;
 import org.quorate.ha.situation.Situation;
@@ -114,8 +115,7 @@ public record EvacuationText(Situation situation, ServiceId sid, ServiceRecord r
 
   /** What would let a guest leave that stays. */
   public Optional<Message> remedy(EvacuationVerdict verdict) {
-    if (!(verdict
-        instanceof EvacuationVerdict.Stay(Impairment cause, EvacuationVerdict.Reason reason))) {
+    if (!(verdict instanceof EvacuationVerdict.Stay(Impairment cause, StayReason reason))) {
       return Optional.empty();
     }
     return Optional.of(

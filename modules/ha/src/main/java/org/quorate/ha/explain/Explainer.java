@@ -536,7 +536,7 @@ public final class Explainer {
           Message.of(
               "why.start-obstacle",
               "{obstacle}, on {node}",
-              Message.verbatim(starts.awaited(sid, node).get()),
+              starts.awaited(sid, node).get(),
               node));
       boolean stays = config.maxRelocate() == 0 || pin().isPresent();
       next.add(
@@ -547,7 +547,7 @@ public final class Explainer {
               : Message.of(
                   "why.starts-when-resolved-or-elsewhere",
                   "it starts automatically when that is resolved, or on another node that can start it; no start is attempted or counted until then"));
-      if (pin().isPresent() && namesVolume(starts.awaited(sid, node).get())) {
+      if (pin().isPresent() && namesVolume(starts.awaited(sid, node).get().text())) {
         next.add(
             Message.of(
                 "why.follow-disk",

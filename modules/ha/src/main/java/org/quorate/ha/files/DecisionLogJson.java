@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import org.quorate.ha.explain.PastDecision;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.json.CodedText;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -27,11 +29,15 @@ public final class DecisionLogJson {
 
   private DecisionLogJson() {}
 
-  /** Serializes the newest entries that fit. */
+  /** Serializes the newest entries that fit; their codes are left out first. */
   public static byte[] bytes(List<PastDecision> past) {
+    byte[] coded = all(past, true).toString().getBytes(StandardCharsets.UTF_8);
+    if (coded.length <= BYTES_MAX) {
+      return coded;
+    }
     List<PastDecision> kept = new ArrayList<>(past);
     while (true) {
-      byte[] bytes = all(kept).toString().getBytes(StandardCharsets.UTF_8);
+      byte[] bytes = all(kept, false).toString().getBytes(StandardCharsets.UTF_8);
       if (bytes.length <= BYTES_MAX || kept.isEmpty()) {
         return bytes;
       }
@@ -39,16 +45,13 @@ public final class DecisionLogJson {
     }
   }
 
-  private static ObjectNode all(List<PastDecision> past) {
+  private static ObjectNode all(List<PastDecision> past, boolean withCodes) {
     ObjectNode json = Json.object();
     ArrayNode entries = json.putArray("past");
     for (PastDecision one : past) {
       ObjectNode entry =
-          entries
-              .addObject()
-              .put("t", one.wallSeconds())
-              .put("sid", one.service().toString())
-              .put("text", one.sentence());
+          entries.addObject().put("t", one.wallSeconds()).put("sid", one.service().toString());
+      CodedText.put(entry, "text", withCodes ? one.message() : Message.verbatim(one.sentence()));
       one.evacuation()
           .ifPresent(
               order ->
@@ -78,7 +81,7 @@ public final class DecisionLogJson {
             new PastDecision(
                 Json.number(entry, "t", 0),
                 ServiceId.parse(Json.text(entry, "sid")),
-                Json.text(entry, "text"),
+                CodedText.message(Json.text(entry, "text"), entry.get("text" + CodedText.SUFFIX)),
                 evacuation(entry.path("evacuation"))));
       } catch (InvalidInput other) {
         continue; // written by a newer version

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorate.ha.status.StartReport;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.json.CodedText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,7 +39,14 @@ public final class StartReportJson {
   /** The quotation marks and the comma around a name. */
   private static final int NAME_OVERHEAD_BYTES = 3;
 
-  private static final String SEE_LOG = "see 'journalctl -u quorate-ha' on that node";
+  private static final Message SEE_LOG =
+      Message.of("ha-start.see-log", "see 'journalctl -u quorate-ha' on that node");
+
+  /** The coded forms of the obstacles, each of which contains its text. */
+  private static final String CODED = "obstacles" + CodedText.SUFFIX;
+
+  /** A larger value is published without {@link #CODED}. */
+  private static final int CODED_MAX_BYTES = 30_000;
 
   private StartReportJson() {}
 
@@ -57,14 +67,15 @@ public final class StartReportJson {
   public static Optional<StartReport> parse(byte[] value) {
     try {
       JsonNode json = Json.parse(new String(value, StandardCharsets.UTF_8), KEY);
-      Map<ServiceId, String> obstacles = new TreeMap<>();
-      json.path("obstacles")
-          .properties()
-          .forEach(
-              one ->
-                  services(one.getValue())
-                      .forEach(
-                          sid -> obstacles.put(sid, one.getKey().replaceAll("\\p{Cntrl}", " "))));
+      Map<ServiceId, Message> obstacles = new TreeMap<>();
+      Map<String, JsonNode> codes = new HashMap<>();
+      json.path(CODED).forEach(coded -> codes.put(coded.path("text").asString(""), coded));
+      for (Map.Entry<String, JsonNode> one : json.path("obstacles").properties()) {
+        Message why =
+            CodedText.message(one.getKey(), codes.get(one.getKey()))
+                .replacing(text -> text.replaceAll("\\p{Cntrl}", " "));
+        services(one.getValue()).forEach(sid -> obstacles.put(sid, why));
+      }
       return Optional.of(
           new StartReport(
               obstacles,
@@ -101,7 +112,7 @@ public final class StartReportJson {
         kept.add(sid);
       }
     }
-    Map<ServiceId, String> obstacles = new HashMap<>(report.obstacles());
+    Map<ServiceId, Message> obstacles = new HashMap<>(report.obstacles());
     obstacles.keySet().retainAll(kept);
     return new StartReport(
         obstacles,
@@ -115,19 +126,28 @@ public final class StartReportJson {
     StartReport report = fitted(whole);
     ObjectNode json = Json.object();
     ObjectNode obstacles = json.putObject("obstacles");
+    Set<Message> coded = new LinkedHashSet<>();
     int bytes = 0;
-    for (Map.Entry<ServiceId, String> one : new TreeMap<>(report.obstacles()).entrySet()) {
-      String why = one.getValue();
-      if (!obstacles.has(why)) {
-        bytes += Json.object().put(why, "").toString().getBytes(StandardCharsets.UTF_8).length;
+    for (Map.Entry<ServiceId, Message> one : new TreeMap<>(report.obstacles()).entrySet()) {
+      Message why = one.getValue();
+      if (!obstacles.has(why.text())) {
+        bytes +=
+            Json.object().put(why.text(), "").toString().getBytes(StandardCharsets.UTF_8).length;
         why = bytes <= REASONS_MAX_BYTES ? why : SEE_LOG;
+        coded.add(why);
       }
-      obstacles.withArrayProperty(why).add(one.getKey().toString());
+      obstacles.withArrayProperty(why.text()).add(one.getKey().toString());
     }
     put(json, "waiting", report.waiting());
     put(json, "ready", report.ready());
     json.put("without-lock", report.withoutLock() ? 1 : 0);
-    return json.toString();
+    String plain = json.toString();
+    coded.removeIf(why -> why.code().equals(Message.VERBATIM));
+    if (coded.isEmpty()) {
+      return plain;
+    }
+    String withCodes = json.putPOJO(CODED, CodedText.write(List.copyOf(coded))).toString();
+    return withCodes.getBytes(StandardCharsets.UTF_8).length <= CODED_MAX_BYTES ? withCodes : plain;
   }
 
   private static void put(ObjectNode json, String field, Set<ServiceId> services) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorate.ha.files.PublishedGuests;
 import org.quorate.ha.status.RecoveryProof;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.Upid;
@@ -29,6 +30,7 @@ import org.quorate.model.container.VolumeRelease;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ReadLimit;
+import org.quorate.model.json.CodedText;
 import org.quorate.model.process.GuestLockFiles;
 import org.quorate.model.writes.PendingWrites;
 import org.slf4j.Logger;
@@ -66,8 +68,10 @@ public final class ApiGuests implements Guests {
   /** After a start that got no response; time for the master to find another node. */
   private static final Duration UNANSWERED_PAUSE = Duration.ofSeconds(30);
 
-  private static final String NO_RESPONSE =
-      "quorate-api does not respond: see 'systemctl status quorate-api'";
+  private static final Message NO_RESPONSE =
+      Message.of(
+          "ha-start.api-silent",
+          "quorate-api does not respond: see 'systemctl status quorate-api'");
 
   private static final String START = "/status/start";
   private static final String STOP = "/status/stop";
@@ -198,7 +202,7 @@ public final class ApiGuests implements Guests {
   }
 
   @Override
-  public Optional<String> obstacle(ServiceId sid) throws IOException {
+  public Optional<Message> obstacle(ServiceId sid) throws IOException {
     if (GuestType.of(sid).isEmpty()) {
       return Optional.empty();
     }
@@ -206,7 +210,10 @@ public final class ApiGuests implements Guests {
     try {
       response = startHangs(sid) ? Optional.empty() : condition.query(path(sid) + "/start-check");
     } catch (LocalApi.Absent absent) {
-      return Optional.of("quorate-api is not running: see 'systemctl status quorate-api'");
+      return Optional.of(
+          Message.of(
+              "ha-start.api-absent",
+              "quorate-api is not running: see 'systemctl status quorate-api'"));
     }
     if (response.isEmpty()) {
       return Optional.of(NO_RESPONSE);
@@ -216,11 +223,11 @@ public final class ApiGuests implements Guests {
       throw new IOException("unexpected response from quorate-api");
     }
     startLimits.put(sid, Duration.ofSeconds(check.path("timeout").asLong(0)));
-    List<String> texts = new ArrayList<>();
-    check.path("obstacles").forEach(obstacle -> texts.add(obstacle.path("text").asString("")));
+    List<Message> texts = new ArrayList<>();
+    check.path("obstacles").forEach(obstacle -> texts.add(CodedText.get(obstacle, "text")));
     return texts.isEmpty() || isHookDue(sid)
         ? Optional.empty()
-        : Optional.of(String.join("; ", texts));
+        : Optional.of(Message.joined("; ", texts));
   }
 
   /** A hook script may mount or create what is missing, and only a start runs it. */
@@ -427,7 +434,7 @@ public final class ApiGuests implements Guests {
   private boolean acceptsMove(ServiceId sid) {
     boolean hangs = startHangs(sid) || condition.state() == ApiCondition.State.SILENT;
     if (hangs) {
-      tell(sid, MIGRATE, NO_RESPONSE);
+      tell(sid, MIGRATE, NO_RESPONSE.text());
     }
     return !hangs;
   }

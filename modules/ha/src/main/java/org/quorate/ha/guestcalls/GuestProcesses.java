@@ -145,7 +145,9 @@ public final class GuestProcesses implements AutoCloseable {
     Map<VmId, String> pending = new TreeMap<>();
     for (VmId vmid : vmids) {
       Duration left = Duration.ofNanos(endNanos - System.nanoTime());
-      writes.await(vmid, PendingWrites.Scope.SHARED, left).ifPresent(why -> pending.put(vmid, why));
+      writes
+          .await(vmid, PendingWrites.Scope.SHARED, left)
+          .ifPresent(why -> pending.put(vmid, why.text()));
     }
     if (waitMs > 0) {
       logged.keySet().retainAll(pending.keySet());

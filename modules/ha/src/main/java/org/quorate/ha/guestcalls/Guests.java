@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.status.RecoveryProof;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -40,7 +41,7 @@ public interface Guests {
    *
    * @throws IOException if the check itself failed
    */
-  default Optional<String> obstacle(ServiceId sid) throws IOException {
+  default Optional<Message> obstacle(ServiceId sid) throws IOException {
     return Optional.empty();
   }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
@@ -133,13 +134,13 @@ public final class RunningGuests {
     try {
       return qemu(sid).isPresent()
           ? Optional.empty()
-          : writes.await(vmid, PendingWrites.Scope.ALL, limit);
+          : writes.await(vmid, PendingWrites.Scope.ALL, limit).map(Message::text);
     } catch (IOException unknown) {
       return Optional.of(
           "cannot check whether its QEMU has exited: " + ErrorText.describe(unknown));
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      return writes.of(vmid, PendingWrites.Scope.ALL);
+      return writes.of(vmid, PendingWrites.Scope.ALL).map(Message::text);
     }
   }
 

@@ -1,5 +1,6 @@
 package org.quorate.ha.impairment;
 
+import java.util.stream.Stream;
 import org.quorate.ha.text.TextFormats;
 import org.quorate.ha.text.TextFormats.Format;
 import org.quorate.model.Message;
@@ -58,11 +59,29 @@ public final class ResetTexts {
       ALL.add(
           values ->
               Message.of(
-                  "node-reset.guest-stays", "{sid} cannot leave: {why}", values[0], values[1]));
+                  "node-reset.guest-stays",
+                  "{sid} cannot leave: {why}",
+                  values[0],
+                  stayReason(values[1])));
+  public static final Format GUESTS_UNKNOWN =
+      ALL.add(
+          values ->
+              Message.of(
+                  "node-reset.guests-unknown", "its guests are unknown ({cause})", values[0]));
+  public static final Format NO_QUORUM =
+      ALL.add(_ -> Message.of("node-reset.no-quorum", "it has no quorum"));
 
   private ResetTexts() {}
 
   public static Message parse(String text) {
     return ALL.parse(text);
+  }
+
+  private static Message stayReason(String text) {
+    return Stream.of(StayReason.values())
+        .map(StayReason::message)
+        .filter(reason -> reason.text().equals(text))
+        .findFirst()
+        .orElseGet(() -> Message.verbatim(text));
   }
 }

@@ -15,6 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterDaemon;
 import org.quorate.ha.LockName;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.tree.Tree;
 
 /**
@@ -34,10 +36,10 @@ public final class EditLock {
 
   private static final Duration MOMENT = Duration.ofMillis(200);
 
-  private static final class Taken extends IOException {
+  private static final class Taken extends ExplainedIOException {
     private static final long serialVersionUID = 1;
 
-    Taken(String message) {
+    Taken(Message message) {
       super(message);
     }
   }
@@ -141,11 +143,11 @@ public final class EditLock {
 
   private Taken taken() {
     return new Taken(
-        "cannot lock the configuration ("
-            + lock.directory()
-            + ") within "
-            + WAIT.toSeconds()
-            + " s: another task holds the lock, or this node has no quorum. Try again");
+        Message.of(
+            "ha.edit-lock-taken",
+            "cannot lock the configuration ({directory}) within {seconds} s: another task holds the lock, or this node has no quorum. Try again",
+            lock.directory(),
+            WAIT.toSeconds()));
   }
 
   /**

@@ -12,6 +12,7 @@ import org.quorate.ha.forecast.LossImpact.LossOutcome;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.impairment.Impairment;
 import org.quorate.ha.impairment.ImpairmentKind;
+import org.quorate.ha.impairment.StayReason;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
@@ -186,7 +187,7 @@ record GuestOutcomes(
       return Message.of("loss.not-managed", "it is not managed by HA");
     }
     if (situation.status().disarm() != null) {
-      return EvacuationVerdict.Reason.DISARMED.message();
+      return StayReason.DISARMED.message();
     }
     if (facilities.values().stream().allMatch(lost -> lost.contains(lack))) {
       return Message.of("loss.all-impaired", "all nodes have the same impairment");

@@ -41,12 +41,12 @@ public record StartConstraints(
   }
 
   /** The obstacle that the node reports for starting the guest. */
-  public Optional<String> obstacle(ServiceId sid, NodeName node) {
+  public Optional<Message> obstacle(ServiceId sid, NodeName node) {
     return Optional.ofNullable(report(node).obstacles().get(sid));
   }
 
   /** What the guest waits for, if it is to be started on that node. */
-  public Optional<String> awaited(ServiceId sid, NodeName node) {
+  public Optional<Message> awaited(ServiceId sid, NodeName node) {
     return obstacle(sid, node).filter(why -> report(node).waiting().contains(sid));
   }
 
@@ -59,7 +59,7 @@ public record StartConstraints(
   public Optional<Message> refusal(ServiceId sid, NodeName node) {
     return Optional.ofNullable(ties.get(sid))
         .flatMap(its -> its.barrier(node))
-        .or(() -> obstacle(sid, node).map(Message::verbatim));
+        .or(() -> obstacle(sid, node));
   }
 
   /** Nodes that could start the guest, if it waits on that one. */

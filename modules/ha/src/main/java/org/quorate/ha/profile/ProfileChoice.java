@@ -42,9 +42,8 @@ public record ProfileChoice(
         case FFSPLIT ->
             deviceGuarded
                 ? Optional.empty()
-                : Optional.of("quorate-clusterfs cannot monitor the connection to the QDevice");
-        case OTHER ->
-            Optional.of("two partitions can have quorum at once (two_node, expected_votes or lms)");
+                : Optional.of(ProfileReasons.QDEVICE_UNMONITORED.text());
+        case OTHER -> Optional.of(ProfileReasons.TWO_QUORUMS.text());
       };
     }
   }
@@ -71,8 +70,8 @@ public record ProfileChoice(
                         ? Optional.empty()
                         : Optional.of(
                             lease.feedMs() > settings.leaseSeconds() * 1_000L
-                                ? tooLong(facts.ring()) + " is too long for a shorter lease"
-                                : "the sum of the options 'lease' and 'watchdog-timeout' is too large"));
+                                ? tooLong(facts.ring())
+                                : ProfileReasons.LONG_LEASE.text()));
     if (obstacle.isPresent() && isBesideProxmoxVe(settings, facts)) {
       return besideProxmoxVe(settings, facts.ring());
     }
@@ -89,7 +88,9 @@ public record ProfileChoice(
     }
     return new ProfileChoice(
         Profile.FAST,
-        settings.profile().isPresent() ? "configured" : "all nodes run Quorate's HA manager",
+        settings.profile().isPresent()
+            ? ProfileReasons.CONFIGURED.text()
+            : ProfileReasons.ALL_QUORATE.text(),
         lease,
         OptionalLong.of(lease.victimEndMs()),
         settings.guestsFirst().orElse(true));
@@ -98,14 +99,14 @@ public record ProfileChoice(
   /**
    * This choice with a longer lease, which is promised if the present one is.
    *
-   * @param purpose completes "the lease is extended for …"
+   * @param purpose one of the {@link ProfileReasons}
    */
   public ProfileChoice extendedTo(Lease longer, String purpose) {
     return longer.equals(lease)
         ? this
         : new ProfileChoice(
             profile,
-            reason + "; the lease is extended for " + purpose,
+            reason + "; " + purpose,
             longer,
             promiseMs.isPresent() ? OptionalLong.of(longer.victimEndMs()) : promiseMs,
             guestsFirst);
@@ -129,8 +130,7 @@ public record ProfileChoice(
             && lease.outlasts(waitMs(ring));
     return new ProfileChoice(
         Profile.FAST,
-        "all nodes run Quorate's HA manager; failover from a node without a fence device"
-            + " takes two minutes",
+        ProfileReasons.ALL_QUORATE.text() + "; " + ProfileReasons.SLOW_FAILOVER.text(),
         lease,
         OptionalLong.empty(),
         settings.guestsFirst().orElse(patient));
@@ -143,23 +143,23 @@ public record ProfileChoice(
 
   private static Optional<String> obstacle(ProfileSettings settings, Facts facts) {
     if (settings.profile().equals(Optional.of(Profile.COMPATIBLE))) {
-      return Optional.of("configured");
+      return Optional.of(ProfileReasons.CONFIGURED.text());
     }
     if (settings.watchdog().equals(ProfileSettings.WATCHDOG_NONE)) {
-      return Optional.of("the watchdog is disabled in the configuration");
+      return Optional.of(ProfileReasons.NO_WATCHDOG.text());
     }
     if (facts.foreign().isPresent()) {
       return Optional.of(facts.foreign().get());
     }
     if (facts.multiplexer()) {
-      return Optional.of("watchdog-mux is in use, which resets a host only after 70 s");
+      return Optional.of(ProfileReasons.MULTIPLEXER.text());
     }
     return facts.votingObstacle();
   }
 
   private static String tooLong(RingFacts ring) {
     return ring.deviceWaitMs() > TOKENS * ring.tokenMs()
-        ? "the QDevice's timeout"
-        : "Corosync's token timeout";
+        ? ProfileReasons.QDEVICE_TIMEOUT.text()
+        : ProfileReasons.TOKEN_TIMEOUT.text();
   }
 }

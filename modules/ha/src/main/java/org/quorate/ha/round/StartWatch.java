@@ -12,6 +12,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -23,7 +24,7 @@ import org.quorate.model.ServiceId;
  */
 public final class StartWatch {
   private final NodeName self;
-  private final Map<ServiceId, String> obstacles = new TreeMap<>();
+  private final Map<ServiceId, Message> obstacles = new TreeMap<>();
 
   /** Guests that had no obstacle at their last check; kept while they wait elsewhere. */
   private final Set<ServiceId> clear = new TreeSet<>();
@@ -38,7 +39,7 @@ public final class StartWatch {
    * @param obstacle empty = none was found
    * @return whether the guest had another obstacle before, or none
    */
-  public synchronized boolean checked(ServiceId sid, Optional<String> obstacle) {
+  public synchronized boolean checked(ServiceId sid, Optional<Message> obstacle) {
     if (obstacle.isEmpty()) {
       clear.add(sid);
       return obstacles.remove(sid) != null;

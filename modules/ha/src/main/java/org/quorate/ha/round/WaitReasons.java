@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -18,15 +19,15 @@ public final class WaitReasons {
   static final int LOGGED_MAX = 4;
 
   /** The reasons that were logged of each guest, until it no longer waits. */
-  private final Map<ServiceId, Set<String>> logged = new HashMap<>();
+  private final Map<ServiceId, Set<Message>> logged = new HashMap<>();
 
   /** The guests that wait for a reason which has not been logged yet, with that reason. */
-  public SortedMap<ServiceId, String> news(StartReport report) {
+  public SortedMap<ServiceId, Message> news(StartReport report) {
     logged.keySet().retainAll(report.waiting());
-    SortedMap<ServiceId, String> news = new TreeMap<>();
+    SortedMap<ServiceId, Message> news = new TreeMap<>();
     for (ServiceId sid : report.waiting()) {
-      Set<String> its = logged.computeIfAbsent(sid, first -> new HashSet<>());
-      String reason = report.obstacles().get(sid);
+      Set<Message> its = logged.computeIfAbsent(sid, first -> new HashSet<>());
+      Message reason = report.obstacles().get(sid);
       if (reason != null && its.size() < LOGGED_MAX && its.add(reason)) {
         news.put(sid, reason);
       }

@@ -2,6 +2,7 @@ package org.quorate.ha.status;
 
 import java.util.Map;
 import java.util.Set;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /**
@@ -13,7 +14,7 @@ import org.quorate.model.ServiceId;
  * @param withoutLock this node's LRM has work but does not hold its lock, so it starts nothing
  */
 public record StartReport(
-    Map<ServiceId, String> obstacles,
+    Map<ServiceId, Message> obstacles,
     Set<ServiceId> waiting,
     Set<ServiceId> ready,
     boolean withoutLock) {

@@ -3,6 +3,7 @@ package org.quorate.ha.watchdog;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.quorate.fencing.lease.WatchdogUse.Holder;
+import org.quorate.ha.profile.ProfileReasons;
 import org.quorate.ha.text.Wording;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -63,6 +64,16 @@ public record WatchdogState(
     return parts.length == 1
         ? Wording.remark(node, state)
         : Message.of(
-            "ha-status.watchdog", "{node} ({state}; profile {profile})", node, state, parts[1]);
+            "ha-status.watchdog",
+            "{node} ({state}; profile {profile})",
+            node,
+            state,
+            profile(parts[1]));
+  }
+
+  private static Message profile(String published) {
+    String[] parts = published.split(", ", 2);
+    Message name = Message.verbatim(parts[0]);
+    return parts.length == 1 ? name : name.then(", ", ProfileReasons.parse(parts[1]));
   }
 }

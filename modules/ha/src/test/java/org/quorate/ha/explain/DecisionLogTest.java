@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.HaEvent;
+import org.quorate.ha.crm.NodeReasons;
 import org.quorate.ha.files.DecisionLogJson;
+import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 import org.quorate.testing.property.ForAll;
 import org.quorate.testing.property.Property;
 
@@ -41,6 +44,23 @@ class DecisionLogTest {
                 7))
         .contains(new PastDecision(7, vm(100), "start failed: no space left"));
     assertThat(DecisionText.of(HaEvent.of("node_state", "subject", "node1"), 7)).isEmpty();
+  }
+
+  @Test
+  void aQuotedReasonIsPublishedWithItsCode() {
+    NodeName node = new NodeName("node2");
+    HaEvent skipped =
+        HaEvent.of(
+            NodeReasons.REPLICA_PASSED_OVER,
+            "service",
+            vm(100),
+            "at",
+            node,
+            "why",
+            NodeReasons.OFFLINE);
+    byte[] published = DecisionLogJson.bytes(List.of(DecisionText.of(skipped, 7).orElseThrow()));
+    assertThat(DecisionText.message(DecisionLogJson.parse(published).getFirst()).arguments())
+        .containsEntry("why", NodeText.about(node, NodeReasons.OFFLINE));
   }
 
   @Test
@@ -82,7 +102,10 @@ class DecisionLogTest {
   void anEvacuationKeepsTheReleasedFieldsAndNotificationKey() {
     var past =
         new PastDecision(
-            7, vm(100), "x", Optional.of(new PastDecision.Evacuation("node1", "y", true)));
+            7,
+            vm(100),
+            Message.verbatim("x"),
+            Optional.of(new PastDecision.Evacuation("node1", "y", true)));
     byte[] bytes = DecisionLogJson.bytes(List.of(past));
     assertThat(bytes)
         .asString()
@@ -96,7 +119,10 @@ class DecisionLogTest {
   void aDamagedEvacuationKeepsItsSentence(@ForAll String text) {
     var past =
         new PastDecision(
-            7, vm(100), "x", Optional.of(new PastDecision.Evacuation("/" + text, text, true)));
+            7,
+            vm(100),
+            Message.verbatim("x"),
+            Optional.of(new PastDecision.Evacuation("/" + text, text, true)));
     assertThat(DecisionLogJson.parse(DecisionLogJson.bytes(List.of(past))))
         .containsExactly(new PastDecision(7, vm(100), "x"));
   }

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.quorate.ha.impairment.FaultTexts;
 import org.quorate.ha.impairment.ResetTexts;
 import org.quorate.ha.impairment.SensorTexts;
+import org.quorate.ha.impairment.StayReason;
 import org.quorate.ha.probe.ProbeReasons;
+import org.quorate.ha.profile.ProfileReasons;
 import org.quorate.ha.text.TextFormats;
 import org.quorate.ha.watchdog.WatchdogState;
 import org.quorate.model.Message;
@@ -25,6 +27,7 @@ class PublishedTextsTest {
     readsBack(FaultTexts.class, FaultTexts::parse);
     readsBack(ResetTexts.class, ResetTexts::parse);
     readsBack(ProbeReasons.class, ProbeReasons::parse);
+    readsBack(ProfileReasons.class, ProfileReasons::parse);
   }
 
   private static void readsBack(Class<?> owner, Function<String, Message> parse)
@@ -55,6 +58,12 @@ class PublishedTextsTest {
     Message line = WatchdogState.line(new NodeName("n1"), published);
     assertThat(line.text()).isEqualTo("n1 (" + published + ")");
     assertThat(line.arguments().get("state")).extracting("code").isEqualTo("watchdog.armed");
+    assertThat(line.arguments())
+        .containsEntry(
+            "profile", Message.verbatim("fast").then(", ", ProfileReasons.CONFIGURED.message()));
+    Message busy = StayReason.BUSY.message();
+    assertThat(ResetTexts.parse("vm:1 cannot leave: " + busy).arguments())
+        .containsEntry("why", busy);
   }
 
   @Test

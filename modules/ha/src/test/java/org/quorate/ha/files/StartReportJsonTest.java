@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 import org.quorate.testing.Seeds;
 
@@ -28,7 +29,11 @@ class StartReportJsonTest {
     ServiceId two = ServiceId.parse("vm:101");
     StartReport report =
         new StartReport(
-            Map.of(one, "storage \"nås\"", two, "storage \"nås\""),
+            Map.of(
+                one,
+                Message.of("a.b", "storage \"{id}\"", "nås"),
+                two,
+                Message.verbatim("no code")),
             Set.of(one),
             Set.of(ServiceId.parse("vm:102")),
             true);
@@ -37,11 +42,11 @@ class StartReportJsonTest {
 
   @Test
   void aThousandGuestsWithReasonsOfTheirOwnFit() {
-    Map<ServiceId, String> obstacles = new HashMap<>();
+    Map<ServiceId, Message> obstacles = new HashMap<>();
     for (int id = 1000; id < 2000; id++) {
       obstacles.put(
           ServiceId.parse("vm:" + id),
-          "volume 'nas:%d/vm-%d-disk-0.qcow2' does not exist".formatted(id, id));
+          Message.of("a.b", "volume 'nas:{id}/vm-{id}-disk-0.qcow2' does not exist", id));
     }
     String text =
         StartReportJson.text(new StartReport(obstacles, obstacles.keySet(), Set.of(), false));
@@ -53,7 +58,11 @@ class StartReportJsonTest {
   void damagedValuesAreIgnored() {
     String whole =
         StartReportJson.text(
-            new StartReport(Map.of(ServiceId.parse("vm:100"), "x"), Set.of(), Set.of(), false));
+            new StartReport(
+                Map.of(ServiceId.parse("vm:100"), Message.verbatim("x")),
+                Set.of(),
+                Set.of(),
+                false));
     Random random = new Random(Seeds.ofRun());
     for (int i = 0; i < 2_000; i++) {
       StringBuilder text = new StringBuilder(whole);
@@ -66,11 +75,11 @@ class StartReportJsonTest {
 
   @Test
   void anOutageOfThousandsOfGuestsKeepsThoseThatWaitHere() {
-    Map<ServiceId, String> obstacles = new HashMap<>();
+    Map<ServiceId, Message> obstacles = new HashMap<>();
     Set<ServiceId> waiting = new HashSet<>();
     for (int id = 1000; id < 6000; id++) {
       ServiceId sid = ServiceId.parse("vm:" + id);
-      obstacles.put(sid, "storage \"nas%d\" is offline".formatted(id));
+      obstacles.put(sid, Message.verbatim("storage \"nas%d\" is offline".formatted(id)));
       if (id % 16 == 0) {
         waiting.add(sid);
       }

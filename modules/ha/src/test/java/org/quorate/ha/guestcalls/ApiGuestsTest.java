@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.ha.files.DirectMoves;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.status.RecoveryProof;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
@@ -153,11 +154,14 @@ class ApiGuestsTest {
                 : "{\"status\":500,\"message\":\"no\"}";
     ApiGuests guests = guests();
     configure("memory: 32\n");
-    assertThat(guests.obstacle(VM)).contains("no bridge");
+    assertThat(guests.obstacle(VM)).map(Message::text).contains("no bridge");
     configure("hookscript: local:snippets/bridge.sh\n");
     assertThat(guests.obstacle(VM)).isEmpty();
     assertThat(guests.start(VM)).isFalse();
-    assertThat(guests.obstacle(VM)).as("the failure is not counted").contains("no bridge");
+    assertThat(guests.obstacle(VM))
+        .as("the failure is not counted")
+        .map(Message::text)
+        .contains("no bridge");
   }
 
   @Test

@@ -2,11 +2,13 @@ package org.quorate.ha.round;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.Message;
 import org.quorate.model.ServiceId;
 
 /** Which reasons of a waiting guest are logged. */
@@ -16,7 +18,11 @@ class WaitReasonsTest {
   private final WaitReasons reasons = new WaitReasons();
 
   private Map<ServiceId, String> waits(String why) {
-    return reasons.news(new StartReport(Map.of(VM, why), Set.of(VM), Set.of(), false));
+    Map<ServiceId, String> texts = new HashMap<>();
+    reasons
+        .news(new StartReport(Map.of(VM, Message.verbatim(why)), Set.of(VM), Set.of(), false))
+        .forEach((sid, reason) -> texts.put(sid, reason.text()));
+    return texts;
   }
 
   @Test

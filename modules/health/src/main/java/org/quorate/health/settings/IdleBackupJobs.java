@@ -115,7 +115,7 @@ record IdleBackupJobs(
         .filter(
             named -> named.entry().id().equals(job.id()) && named.entry().type().equals(job.type()))
         .forEach(named -> paths.add(named.target().accessPath()));
-    FileNotice place = jobs.notice(job, problem.text());
+    FileNotice place = jobs.notice(job, problem);
     return new IneffectiveSetting(
         place.file(), place.line(), holder(job), "", problem, Optional.empty(), paths, lasting);
   }

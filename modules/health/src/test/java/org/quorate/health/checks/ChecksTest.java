@@ -1013,7 +1013,10 @@ class ChecksTest {
         StartReportJson.KEY,
         StartReportJson.text(
             new StartReport(
-                Map.of(sid, "storage 'nas' is unreachable"), Set.of(sid), Set.of(), false)));
+                Map.of(sid, Message.verbatim("storage 'nas' is unreachable")),
+                Set.of(sid),
+                Set.of(),
+                false)));
     assertThat(causes()).containsExactly("storages/nas");
   }
 
@@ -1210,8 +1213,8 @@ class ChecksTest {
         () -> {
           cluster.notices.addAll(
               List.of(
-                  new FileNotice("ha/fence.cfg", 7, "CANARY"),
-                  new FileNotice("ha/fence.cfg", 2, "CANARY")));
+                  new FileNotice("ha/fence.cfg", 7, Message.verbatim("CANARY")),
+                  new FileNotice("ha/fence.cfg", 2, Message.verbatim("CANARY"))));
           assertThat(String.valueOf(JsonData.of(cluster.check().data(_ -> true))))
               .doesNotContain("CANARY");
         },
@@ -1224,7 +1227,9 @@ class ChecksTest {
         "configuration/node2:/etc/vzdump.conf",
         WARNING,
         "part of node2:/etc/vzdump.conf has no effect (line 3)",
-        () -> cluster.host(2).notices = List.of(new FileNotice("/etc/vzdump.conf", 3, "why")),
+        () ->
+            cluster.host(2).notices =
+                List.of(new FileNotice("/etc/vzdump.conf", 3, Message.verbatim("why"))),
         () -> cluster.host(2).notices = List.of());
   }
 
@@ -1234,7 +1239,9 @@ class ChecksTest {
         "configuration/node2:/srv/iso",
         WARNING,
         "part of node2:/srv/iso has no effect",
-        () -> cluster.host(2).notices = List.of(new FileNotice("/srv/iso/a,b.iso", 0, "why")),
+        () ->
+            cluster.host(2).notices =
+                List.of(new FileNotice("/srv/iso/a,b.iso", 0, Message.verbatim("why"))),
         () -> cluster.host(2).notices = List.of());
   }
 

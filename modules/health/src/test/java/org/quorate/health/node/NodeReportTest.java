@@ -30,7 +30,8 @@ class NodeReportTest {
                 List.of(
                     new NodeReport.ReplicationStatus(
                         "100-0", "node2", 1, 2, 3, 4.5, 6, Message.of("a.full", "no space")))),
-            Optional.of(List.of(new FileNotice("/etc/vzdump.conf", 2, "unknown option"))),
+            Optional.of(
+                List.of(new FileNotice("/etc/vzdump.conf", 2, Message.verbatim("unknown option")))),
             Optional.of(List.of(new Drift(Drift.Kind.DAEMONS, "corosync"))),
             Optional.of("its disk hangs"),
             Optional.of(List.of()));

@@ -3,9 +3,11 @@ package org.quorate.host.command;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.Map;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 
 /** A program that the host lacks, with the Debian package that provides it. */
-public final class MissingProgram extends IOException {
+public final class MissingProgram extends ExplainedIOException {
   @Serial private static final long serialVersionUID = 1;
 
   private static final Map<String, String> PACKAGES =
@@ -22,13 +24,20 @@ public final class MissingProgram extends IOException {
           "zfsutils-linux");
 
   MissingProgram(String program, IOException cause) {
-    super("'" + program + "' is not installed on this node: " + remedy(program), cause);
+    super(text(program), cause);
   }
 
-  private static String remedy(String program) {
+  private static Message text(String program) {
     String from = program.matches("(pv|vg|lv)[a-z]+") ? "lvm2" : PACKAGES.get(program);
     return from == null
-        ? "install the package that provides it"
-        : "install it with 'apt install " + from + "'";
+        ? Message.of(
+            "host.program-missing",
+            "'{program}' is not installed on this node: install the package that provides it",
+            program)
+        : Message.of(
+            "host.package-missing",
+            "'{program}' is not installed on this node: install it with 'apt install {package}'",
+            program,
+            from);
   }
 }

@@ -166,15 +166,26 @@ public record CephConfig(List<String> lines) {
       } else if (header(line).isPresent()) {
         inside = header(line).orElseThrow();
       } else if (!entry.matches()) {
-        notices.add(new LineNotice(i + 1, "this line is neither '[section]' nor 'key = value'"));
+        notices.add(
+            new LineNotice(
+                i + 1,
+                Message.of(
+                    "ceph-file.bad-line", "this line is neither '[section]' nor 'key = value'")));
       } else if (inside.isEmpty()) {
-        notices.add(new LineNotice(i + 1, "this option is outside a section"));
+        notices.add(
+            new LineNotice(
+                i + 1,
+                Message.of("ceph-file.outside-section", "this option is outside a section")));
       } else {
         Integer earlier = seen.put(List.of(inside, same(entry.group(1))), i + 1);
         if (earlier != null) {
           notices.add(
               new LineNotice(
-                  earlier, "this option has no effect: line " + (i + 1) + " sets it again"));
+                  earlier,
+                  Message.of(
+                      "ceph-file.overridden",
+                      "this option has no effect: line {line} sets it again",
+                      (i + 1))));
         }
       }
     }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorate.model.Message;
 
 /**
  * Splits a file into lines and detects each line's encoding. A file can mix encodings after text
@@ -78,19 +79,24 @@ final class FileLines {
         notices.add(
             new LineNotice(
                 lines.size(),
-                "from here on the text is UTF-16 without a byte-order mark: save the file as"
-                    + " UTF-8"));
+                Message.of(
+                    "file.utf-16-part",
+                    "from here on the text is UTF-16 without a byte-order mark: save the file as UTF-8")));
       }
       at = line.to() + line.end().length() * encoding.width;
     } while (!lines.getLast().end().isEmpty());
     if (foreign > 0) {
-      String others = foreign == 1 ? "" : ", as were " + (foreign - 1) + " more lines below";
+      Message others =
+          foreign == 1
+              ? Message.EMPTY
+              : Message.of("file.more-lines", ", as were {count} more lines below", (foreign - 1));
       notices.add(
           new LineNotice(
               firstForeign,
-              "this line is not UTF-8 and was read as Windows-1252"
-                  + others
-                  + ": save the file as UTF-8"));
+              Message.of(
+                  "file.windows-1252",
+                  "this line is not UTF-8 and was read as Windows-1252{others}: save the file as UTF-8",
+                  others)));
       notices.sort(Comparator.comparingInt(LineNotice::line));
     }
   }

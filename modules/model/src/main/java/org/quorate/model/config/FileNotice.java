@@ -13,10 +13,6 @@ import org.quorate.model.NodeName;
  * @param message what is wrong, without a final full stop
  */
 public record FileNotice(String file, int line, @JsonProperty("reason") Message message) {
-  /** With a reason that has no code. */
-  public FileNotice(String file, int line, String reason) {
-    this(file, line, Message.verbatim(reason));
-  }
 
   public String reason() {
     return message.text();

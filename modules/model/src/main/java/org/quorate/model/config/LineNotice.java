@@ -9,10 +9,6 @@ import org.quorate.model.Message;
  * @param message what is wrong, without a final full stop
  */
 public record LineNotice(int line, Message message) {
-  /** With a reason that has no code. */
-  public LineNotice(int line, String reason) {
-    this(line, Message.verbatim(reason));
-  }
 
   public String reason() {
     return message.text();

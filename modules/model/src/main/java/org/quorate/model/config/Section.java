@@ -98,10 +98,6 @@ public final class Section {
   }
 
   /** What is wrong with this section of the file. */
-  public FileNotice notice(String file, String reason) {
-    return new FileNotice(file, line, reason);
-  }
-
   public FileNotice notice(String file, Message reason) {
     return new FileNotice(file, line, reason);
   }

@@ -3,6 +3,7 @@ package org.quorate.model.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /**
@@ -76,11 +77,12 @@ public final class SectionConfig {
         notices.add(
             section.notice(
                 file,
-                "section '%s' has no effect: its type '%s' is not supported. Use %s"
-                    .formatted(
-                        Quoted.of(section.id()),
-                        Quoted.of(section.type()),
-                        String.join(", ", types))));
+                Message.of(
+                    "section-file.unsupported-type",
+                    "section '{id}' has no effect: its type '{type}' is not supported. Use {types}",
+                    Quoted.of(section.id()),
+                    Quoted.of(section.type()),
+                    String.join(", ", types))));
       }
     }
     return notices;

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 
 /** Reads the lines of one {@link SectionConfig}; used once. */
@@ -71,10 +72,22 @@ final class SectionReader {
     close();
     Header header = Header.of(text).orElse(null);
     if (header == null) {
-      skip(raw, number, "'" + Quoted.line(text) + "' is not a section header 'type: id'");
+      skip(
+          raw,
+          number,
+          Message.of(
+              "section-file.bad-header",
+              "'{line}' is not a section header 'type: id'",
+              Quoted.line(text)));
       skipping = true;
     } else if (!ids.add(header.id())) {
-      skip(raw, number, "section '" + Quoted.of(header.id()) + "' is defined twice");
+      skip(
+          raw,
+          number,
+          Message.of(
+              "section-file.duplicate-section",
+              "section '{id}' is defined twice",
+              Quoted.of(header.id())));
       skipping = true;
     } else {
       open = new Open(number, header.type(), header.id(), raw, new ArrayList<>(), new HashSet<>());
@@ -90,17 +103,33 @@ final class SectionReader {
       skip(
           raw,
           number,
-          "'" + Quoted.line(text) + "' is outside a section (a blank line ends a section)");
+          Message.of(
+              "section-file.outside-section",
+              "'{line}' is outside a section (a blank line ends a section)",
+              Quoted.line(text)));
     } else if (key == null) {
-      skip(raw, number, "'" + Quoted.line(text) + "' is not a property 'key value'");
+      skip(
+          raw,
+          number,
+          Message.of(
+              "section-file.bad-line",
+              "'{line}' is not a property 'key value'",
+              Quoted.line(text)));
     } else if (!open.keys().add(key)) {
-      skip(raw, number, "'" + key + "' of '" + Quoted.of(open.id()) + "' is given twice");
+      skip(
+          raw,
+          number,
+          Message.of(
+              "section-file.duplicate-property",
+              "'{key}' of '{id}' is given twice",
+              key,
+              Quoted.of(open.id())));
     } else {
       open.lines().add(line);
     }
   }
 
-  private void skip(String raw, int number, String reason) {
+  private void skip(String raw, int number, Message reason) {
     problems.add(new LineNotice(number, reason));
     keep(raw);
   }

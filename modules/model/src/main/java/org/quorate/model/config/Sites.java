@@ -55,7 +55,12 @@ public final class Sites {
       } catch (InvalidInput bad) {
         problems.add(
             section.notice(
-                PATH, "'" + section.id() + "' has no effect: " + ErrorText.describe(bad)));
+                PATH,
+                Message.of(
+                    "site-file.ignored",
+                    "'{id}' has no effect: {cause}",
+                    section.id(),
+                    ErrorText.message(bad))));
       }
     }
   }
@@ -85,12 +90,12 @@ public final class Sites {
         problems.add(
             section.notice(
                 PATH,
-                node
-                    + " already belongs to site '"
-                    + other
-                    + "' and cannot also be in '"
-                    + site
-                    + "'"));
+                Message.of(
+                    "site-file.node-twice",
+                    "{node} already belongs to site '{other}' and cannot also be in '{site}'",
+                    node,
+                    other,
+                    site)));
       }
     }
   }

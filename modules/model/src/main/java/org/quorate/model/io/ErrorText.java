@@ -15,6 +15,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeoutException;
 import org.quorate.model.Explained;
@@ -27,6 +28,13 @@ import org.quorate.model.Message;
 public final class ErrorText {
   /** A chain of causes can be a cycle. */
   private static final int CAUSES_MAX = 8;
+
+  /** From strerror(3): the JDK and other programs report no error number. */
+  private static final List<Message> SYSTEM_ERRORS =
+      List.of(
+          Message.of("errno.no-space", "No space left on device"),
+          Message.of("errno.read-only", "Read-only file system"),
+          Message.of("errno.io", "Input/output error"));
 
   private ErrorText() {}
 
@@ -49,7 +57,20 @@ public final class ErrorText {
   public static Message message(Throwable failure) {
     return unwrapped(failure) instanceof Explained explained
         ? explained.message()
-        : Message.verbatim(describe(failure));
+        : withSystemCode(describe(failure));
+  }
+
+  private static Message withSystemCode(String text) {
+    for (Message reason : SYSTEM_ERRORS) {
+      if (text.equals(reason.text())) {
+        return reason;
+      }
+      int objectEnd = text.length() - (": " + reason).length();
+      if (objectEnd > 0 && text.endsWith(": " + reason)) {
+        return reason.about(text.substring(0, objectEnd));
+      }
+    }
+    return Message.verbatim(text);
   }
 
   /** Only why it failed, for a sentence that names the object itself. */

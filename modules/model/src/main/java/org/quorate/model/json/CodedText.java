@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.Message;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The JSON form of a {@link Message}, or of a list of them. Its key keeps the English text that
@@ -108,6 +111,30 @@ public final class CodedText {
           Map.of("code", message.code(), "args", arguments, "text", message.text()));
     }
     return value instanceof List<?> items ? each(items, CodedText::write) : value;
+  }
+
+  /** Writes a message as the fields {@code KEY} and, if it has a code, {@code KEY-coded}. */
+  public static ObjectNode put(ObjectNode json, String key, Message message) {
+    json.put(key, message.text());
+    return hasCode(message)
+        ? json.set(key + SUFFIX, JsonMapper.shared().valueToTree(write(message)))
+        : json;
+  }
+
+  /** A text with its coded form; verbatim if that is missing, damaged or of another text. */
+  public static Message message(String text, @Nullable Object coded) {
+    Object data =
+        coded instanceof ObjectNode tree
+            ? JsonMapper.shared().treeToValue(tree, Object.class)
+            : coded;
+    return read(data) instanceof Message message && message.text().equals(text)
+        ? message
+        : Message.verbatim(text);
+  }
+
+  /** Undoes {@link #put}; empty text if the field is missing. */
+  public static Message get(JsonNode json, String key) {
+    return message(json.path(key).asString(""), json.get(key + SUFFIX));
   }
 
   /** Undoes {@link #write}. */

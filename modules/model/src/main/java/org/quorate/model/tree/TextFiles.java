@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.io.ReadLimit;
 
 /** Reads a configuration file whose absence must be told from a failure to read it. */
@@ -20,11 +22,12 @@ public final class TextFiles {
    */
   public static Optional<FileText> read(Path path) throws IOException {
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(path)) {
-      throw new IOException("it is not a regular file, or a link to one");
+      throw new ExplainedIOException(
+          Message.of("file.not-regular", "it is not a regular file, or a link to one"));
     }
     Optional<FileText> file = Mount.read(path, ReadLimit.DEFAULT::readBytes).map(FileText::of);
     if (file.filter(found -> found.text().indexOf('\0') >= 0).isPresent()) {
-      throw new IOException("it is not a text file");
+      throw new ExplainedIOException(Message.of("file.binary", "it is not a text file"));
     }
     return file;
   }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.quorate.model.VmId;
 import org.quorate.model.hold.WriteRoute;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.writes.Descriptors.Open;
 import org.quorate.model.writes.VmProcesses.Member;
 import org.quorate.model.writes.VmProcesses.Role;
@@ -139,7 +140,7 @@ public final class HeldWrites {
   }
 
   private static IOException pending(Target target, IOException why) {
-    return new IOException(PendingWrites.reason(target, ErrorText.describe(why)), why);
+    return new ExplainedIOException(PendingWrites.reason(target, ErrorText.message(why)), why);
   }
 
   /** Where writes may be queued, as far as that is known without a storage. */

@@ -5,6 +5,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -37,7 +38,7 @@ public final class PendingWrites {
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
   /** Why each record whose proof is in progress still exists; its thread removes the entry. */
-  private static final Map<Path, String> PROVING = new ConcurrentHashMap<>();
+  private static final Map<Path, Message> PROVING = new ConcurrentHashMap<>();
 
   /** Which writes count. */
   public enum Scope {
@@ -59,37 +60,41 @@ public final class PendingWrites {
    * Why the host may still write for a VM whose QEMU has exited, as {@code writes to '/dev/sdb' may
    * be pending (…)}; empty on proof. It does not wait.
    */
-  public Optional<String> of(VmId vmid, Scope scope) {
-    SortedSet<String> reasons = new TreeSet<>();
+  public Optional<Message> of(VmId vmid, Scope scope) {
+    SortedSet<Message> reasons = new TreeSet<>(Comparator.comparing(Message::text));
     try {
       for (Path file : records.files(vmid)) {
         Entry entry = records.read(file).orElse(null);
         if (entry != null) {
-          String why =
+          Message why =
               entry.writer().hasExited()
                   ? prove(vmid, file, entry.target())
-                  : "process " + entry.writer().pid() + " has not exited";
+                  : Message.of(
+                      "writes.process-alive", "process {pid} has not exited", entry.writer().pid());
           if (scope == Scope.ALL || entry.target().isShared()) {
             reasons.add(reason(entry.target(), why));
           }
         }
       }
     } catch (IOException unknown) {
-      reasons.add("writes may be pending (" + ErrorText.describe(unknown) + ")");
+      reasons.add(
+          Message.of(
+              "writes.unknown", "writes may be pending ({cause})", ErrorText.message(unknown)));
     }
-    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(Message.joined("; ", reasons));
   }
 
-  static String reason(Target target, String why) {
-    return "writes to " + target.label() + " may be pending (" + why + ")";
+  static Message reason(Target target, Message why) {
+    return Message.of(
+        "writes.pending", "writes to {target} may be pending ({why})", target.label(), why);
   }
 
   /** As {@link #of}, but waits up to the limit for the proof. */
-  public Optional<String> await(VmId vmid, Scope scope, Duration limit)
+  public Optional<Message> await(VmId vmid, Scope scope, Duration limit)
       throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     for (Duration pause = PAUSE_MIN; ; pause = longer(pause)) {
-      Optional<String> pending = of(vmid, scope);
+      Optional<Message> pending = of(vmid, scope);
       long leftNanos = end - System.nanoTime();
       if (pending.isEmpty() || leftNanos <= 0) {
         return pending;
@@ -158,9 +163,9 @@ public final class PendingWrites {
   }
 
   /** Returns the state of the proof. */
-  private static String prove(VmId vmid, Path file, Target target) {
-    String silent = "the storage has not responded";
-    String known = PROVING.putIfAbsent(file, silent);
+  private static Message prove(VmId vmid, Path file, Target target) {
+    Message silent = Message.of("writes.no-response", "the storage has not responded");
+    Message known = PROVING.putIfAbsent(file, silent);
     if (known != null) {
       return known;
     }
@@ -183,7 +188,7 @@ public final class PendingWrites {
           target.requireDrained();
           Files.deleteIfExists(file);
         } catch (IOException notYet) {
-          PROVING.put(file, ErrorText.describe(notYet));
+          PROVING.put(file, ErrorText.message(notYet));
           Thread.sleep(pause);
         }
       }

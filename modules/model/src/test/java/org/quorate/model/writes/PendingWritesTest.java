@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.model.Message;
 import org.quorate.model.VmId;
 import org.quorate.model.container.BlockDevice;
 import org.quorate.model.writes.PendingWrites.Scope;
@@ -37,7 +38,7 @@ class PendingWritesTest {
   }
 
   private Optional<String> pending(Scope scope, Duration limit) throws InterruptedException {
-    return new PendingWrites(run).await(VM, scope, limit);
+    return new PendingWrites(run).await(VM, scope, limit).map(Message::text);
   }
 
   @Test

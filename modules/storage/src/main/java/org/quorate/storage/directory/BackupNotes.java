@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import org.quorate.model.Message;
 import org.quorate.model.config.FileText;
 
 /** Reads the notes beside a backup, which people also edit by hand. */
@@ -43,15 +44,21 @@ final class BackupNotes {
   }
 
   /** Why {@link #read} does not return all of the notes. */
-  static Optional<String> problem(Path file) {
+  static Optional<Message> problem(Path file) {
     if (Files.notExists(file)) {
       return Optional.empty();
     } else if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-      return Optional.of("these notes are not shown: they are not a readable file");
+      return Optional.of(
+          Message.of(
+              "storage.notes-unreadable",
+              "these notes are not shown: they are not a readable file"));
     }
     return file.toFile().length() > MAX_BYTES
         ? Optional.of(
-            "only the first " + (MAX_BYTES >> 10) + " KiB of these notes are shown: shorten them")
+            Message.of(
+                "storage.notes-truncated",
+                "only the first {size} KiB of these notes are shown: shorten them",
+                MAX_BYTES >> 10))
         : Optional.empty();
   }
 }

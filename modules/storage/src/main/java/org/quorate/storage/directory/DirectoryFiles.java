@@ -162,7 +162,7 @@ public final class DirectoryFiles {
     return notices;
   }
 
-  private Optional<String> problem(Content content, Path directory, String name) {
+  private Optional<Message> problem(Content content, Path directory, String name) {
     boolean notes = content == Content.BACKUP && name.endsWith(NOTES);
     if (!notes && !content.takes(name)) {
       return Optional.empty();
@@ -171,8 +171,10 @@ public final class DirectoryFiles {
       var valid = new VolumeId(definition.id(), content.word() + "/" + name);
     } catch (InvalidInput noVolume) {
       return Optional.of(
-          "storage '%s' does not list this file: rename it, using only letters, digits and . _ + -"
-              .formatted(definition.id()));
+          Message.of(
+              "storage.unlisted-file",
+              "storage '{id}' does not list this file: rename it, using only letters, digits and . _ + -",
+              definition.id()));
     }
     return notes ? BackupNotes.problem(directory.resolve(name)) : Optional.empty();
   }

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorate.model.Message;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 import org.quorate.storage.VolumeSnapshots;
 import org.quorate.storage.block.ProgramRunner;
@@ -61,8 +63,11 @@ final class Subvolume implements VolumeSnapshots {
     try {
       String said = ProgramRunner.REAL.runToEnd(argv);
     } catch (Program.NotStarted failed) {
-      throw new IOException(
-          "'btrfs' is not installed on this node: install the package btrfs-progs", failed);
+      throw new ExplainedIOException(
+          Message.of(
+              "storage.btrfs-missing",
+              "'btrfs' is not installed on this node: install the package btrfs-progs"),
+          failed);
     }
   }
 

@@ -3,18 +3,15 @@ package org.quorate.storage.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.StorageId;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.io.ExplainedIOException;
-import org.quorate.model.json.CodedText;
 import org.quorate.storage.Storage;
 import org.quorate.storage.StorageDefinition;
 import org.quorate.storage.StorageUnavailable;
@@ -61,17 +58,26 @@ public final class StorageStatus {
     return target.equals(node) || (storage.shared() && storage.refusal(target).isEmpty());
   }
 
-  /** The rows of /cluster/resources for this node. */
-  public List<Map<String, Object>> resources() {
-    List<Map<String, Object>> out = new ArrayList<>();
+  /**
+   * What a node publishes about a storage.
+   *
+   * @param absence the time since it was last available, if it hangs or fails
+   * @param reason why it is absent
+   */
+  public record Reading(
+      NodeName node,
+      StorageDefinition storage,
+      Storage.Space space,
+      Optional<Duration> absence,
+      Optional<Message> reason) {}
+
+  /** This node's storages for /cluster/resources. */
+  public List<Reading> resources() {
     try {
-      for (StorageDefinition storage : usable()) {
-        out.add(resource(storage));
-      }
+      return usable().stream().map(this::reading).toList();
     } catch (IOException unreadable) {
       return List.of();
     }
-    return out;
   }
 
   /** The storages that are configured for this node, including disabled ones. */
@@ -81,21 +87,12 @@ public final class StorageStatus {
         .toList();
   }
 
-  private Map<String, Object> resource(StorageDefinition storage) {
+  private Reading reading(StorageDefinition storage) {
     Storage.Space space = space(storage);
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("id", "storage/" + node + "/" + storage.id());
-    out.put("type", "storage");
-    out.put("node", node.value());
-    out.put("storage", storage.id().value());
-    out.put("status", space.total() > 0 ? "available" : "unknown");
-    out.put("disk", space.used());
-    out.put("maxdisk", space.total());
-    out.put("shared", storage.shared() ? 1 : 0);
-    out.put("content", storage.contentList());
-    out.put("plugintype", storage.type());
-    tellAbsence(storage, space, out);
-    return out;
+    Optional<StorageId> absent =
+        space.total() == 0 && !storage.disabled() ? Optional.of(storage.id()) : Optional.empty();
+    return new Reading(
+        node, storage, space, absent.map(spaces::absence), absent.map(spaces::reason));
   }
 
   /**
@@ -159,22 +156,6 @@ public final class StorageStatus {
     return spaces.isUndecided(storage.id())
         ? Reachability.unknown(reason)
         : Reachability.ofAbsence(reason);
-  }
-
-  /**
-   * A storage that hangs or fails is reported with the reason, and the seconds since it was last
-   * available.
-   */
-  private void tellAbsence(
-      StorageDefinition storage, Storage.Space space, Map<String, Object> row) {
-    if (space.total() == 0 && !storage.disabled()) {
-      row.put("absent", spaces.absence(storage.id()).toSeconds());
-      Message reason = spaces.reason(storage.id());
-      row.put("reason", reason.text());
-      if (!reason.code().equals(Message.VERBATIM)) {
-        row.put("reason" + CodedText.SUFFIX, CodedText.write(reason));
-      }
-    }
   }
 
   private Storage.Space space(StorageDefinition storage) {

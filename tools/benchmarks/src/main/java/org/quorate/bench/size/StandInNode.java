@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import org.quorate.cluster.status.ReportedStorage;
 import org.quorate.cluster.status.StatusPublisher;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
@@ -32,6 +33,7 @@ import org.quorate.health.node.NodeReport;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
+import org.quorate.model.json.JsonData;
 import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.Scheduler;
 
@@ -84,7 +86,7 @@ final class StandInNode implements AutoCloseable {
     Map<String, Object> host = new HashMap<>(published.node(original));
     host.putAll(Map.of("maxcpu", 256, "maxmem", 1L << 40));
     Map<VmId, Map<String, Object>> states = guests();
-    List<Map<String, Object>> storages = storages();
+    List<ReportedStorage> storages = JsonData.readList(storages(), ReportedStorage.class);
     var unused =
         new StatusPublisher(
             scheduler,

@@ -2,6 +2,8 @@ package org.quorate.clusterfs.client.status;
 
 import java.util.Map;
 import java.util.Optional;
+import org.quorate.model.Message;
+import org.quorate.model.json.CodedText;
 
 /**
  * Whether a guest of any node executes, as its node has published it.
@@ -13,7 +15,7 @@ import java.util.Optional;
  * @param lockTask the type of the running task that has locked it; a node of 0.3.0 tells none
  */
 public record GuestState(
-    String status, String qmpStatus, Optional<String> reason, Optional<String> lockTask) {
+    String status, String qmpStatus, Optional<Message> reason, Optional<String> lockTask) {
   /** The key of {@link #qmpStatus} in rows and published states. */
   public static final String QMP_STATUS = "qmpstatus";
 
@@ -31,7 +33,10 @@ public record GuestState(
     return new GuestState(
         status.toString(),
         published.getOrDefault(QMP_STATUS, status).toString(),
-        Optional.ofNullable(published.get(REASON)).map(Object::toString),
+        Optional.ofNullable(published.get(REASON))
+            .map(
+                text ->
+                    CodedText.message(text.toString(), published.get(REASON + CodedText.SUFFIX))),
         Optional.ofNullable(published.get(LOCK_TASK)).map(Object::toString));
   }
 

@@ -134,7 +134,7 @@ public final class BackupJobList {
   }
 
   /** A notice at the place where one of {@link #all} is defined. */
-  public FileNotice notice(Section job, String reason) {
+  public FileNotice notice(Section job, Message reason) {
     return isCronLine(job)
         ? new FileNotice(CronJobs.FILE, CronJobs.line(job), reason)
         : job.notice(FILE, reason);

@@ -75,7 +75,7 @@ final class BackupQueue {
     while (leftNanos > 0 && places.stream().anyMatch(open::contains)) {
       leftNanos -= awaitChange(leftNanos);
     }
-    return places.stream().filter(open::contains).map(place -> place.name).toList();
+    return places.stream().filter(open::contains).map(place -> place.name.text()).toList();
   }
 
   /** Returns the nanoseconds that it has waited. */
@@ -96,7 +96,7 @@ final class BackupQueue {
     /** The run's thread and its name in messages; set by {@link #attach}. */
     private @Nullable Thread thread;
 
-    private String name = "another backup";
+    private Message name = Message.of("backup.another-run", "another backup");
 
     /** Set when another task stops it. */
     private boolean stopped;
@@ -134,7 +134,7 @@ final class BackupQueue {
           throw new InterruptedException();
         }
         thread = Thread.currentThread();
-        name = CurrentTask.upid().map(Upid::phrase).map(Message::text).orElse(name);
+        name = CurrentTask.upid().map(Upid::phrase).orElse(name);
         BackupQueue.this.notifyAll();
       }
     }
@@ -173,7 +173,7 @@ final class BackupQueue {
         }
         String logged = "";
         while (isWaiting()) {
-          String running = first().name;
+          String running = first().name.text();
           if (waitedNanos >= limit.toNanos()) {
             throw new Refused(
                 Message.of(
@@ -201,7 +201,7 @@ final class BackupQueue {
     /**
      * The other run that is backing up the guest, unless its script may be waiting for this one.
      */
-    Optional<String> reservedBy(VmId vmid) {
+    Optional<Message> reservedBy(VmId vmid) {
       synchronized (BackupQueue.this) {
         return open.stream()
             .filter(other -> vmid.equals(other.guest) && !callers.contains(other))

@@ -110,15 +110,17 @@ final class BackupRounds {
   }
 
   private GuestWaits.State state(VmId vmid) {
-    Optional<String> backup = place.reservedBy(vmid);
+    Optional<Message> backup = place.reservedBy(vmid);
     if (backup.isPresent()) {
       return waits.locked(label(vmid), vmid, backup.get());
     }
     GuestWaits.State state = waits.check(source(vmid).driver(), vmid);
     return state instanceof GuestWaits.Locked && place.isReservedByCaller(vmid)
         ? new GuestWaits.TimedOut(
-            label(vmid)
-                + " is locked by a backup that waits for its hook script: start this backup in the phase backup-end, or later")
+            Message.of(
+                "backup.locked-by-hook",
+                "{guest} is locked by a backup that waits for its hook script: start this backup in the phase backup-end, or later",
+                label(vmid)))
         : state;
   }
 
@@ -190,7 +192,7 @@ final class BackupRounds {
   private void settle(VmId vmid) throws InterruptedException {
     switch (state(vmid)) {
       case GuestWaits.Ready _, GuestWaits.Locked _ -> {}
-      case GuestWaits.TimedOut(String message) -> fail(vmid, Message.verbatim(message));
+      case GuestWaits.TimedOut(Message message) -> fail(vmid, message);
       case GuestWaits.Gone _ -> omit(vmid, "is skipped: it no longer exists");
       case GuestWaits.Moved(NodeName node) -> {
         if (!leaveTo(node, vmid) && claim(vmid)) {

@@ -16,6 +16,7 @@ import org.quorate.guest.StartObstacle;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -28,7 +29,8 @@ import org.quorate.model.io.ErrorText;
  */
 public final class BootRounds {
 
-  static final String QUEUED = "waiting for its turn in the start order";
+  static final Message QUEUED =
+      Message.of("boot.queued", "waiting for its turn in the start order");
 
   private static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -83,7 +85,7 @@ public final class BootRounds {
   void awaitQuorum() throws IOException, InterruptedException {
     if (!ownership.isPresent()) {
       for (VmId vmid : queue.waiting().keySet()) {
-        queue.put(vmid, "waiting for quorum");
+        queue.put(vmid, Message.of("boot.awaits-quorum", "waiting for quorum"));
       }
       ownership.await(log::line);
     }
@@ -173,8 +175,8 @@ public final class BootRounds {
       return false;
     }
     blocked.put(vmid, obstacles);
-    String why = StartObstacle.text(obstacles);
-    note(vmid, "waiting to start: " + why);
+    Message why = StartObstacle.joined(obstacles);
+    note(vmid, Message.of("boot.blocked", "waiting to start: {why}", why));
     if (queue.markReported(vmid)) {
       clusterLog.accept(guest(vmid).label() + " (onboot) is waiting to start: " + why);
     }
@@ -193,9 +195,10 @@ public final class BootRounds {
       if (awaited || guest(other.getKey()).driver().startObstacles(other.getKey()).isEmpty()) {
         note(
             vmid,
-            "waiting to start: "
-                + guest(other.getKey()).label()
-                + " precedes it in the start order");
+            Message.of(
+                "boot.preceded",
+                "waiting to start: {guest} precedes it in the start order",
+                guest(other.getKey()).label()));
         return true;
       }
     }
@@ -206,10 +209,10 @@ public final class BootRounds {
     return due.getOrDefault(vmid, Startup.UNSAID).place();
   }
 
-  private void note(VmId vmid, String reason) throws IOException {
+  private void note(VmId vmid, Message reason) throws IOException {
     queue.put(vmid, reason);
     // Numbers such as free memory change constantly, and would flood the log.
-    String kind = reason.replaceAll("[0-9]+ MiB", "");
+    String kind = reason.text().replaceAll("[0-9]+ MiB", "");
     if (!kind.equals(logged.put(vmid, kind))) {
       log.line(guest(vmid).label() + ": " + reason);
     }

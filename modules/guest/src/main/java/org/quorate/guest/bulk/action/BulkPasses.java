@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.quorate.guest.GuestWaits;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
@@ -85,8 +86,8 @@ final class BulkPasses {
       case GuestWaits.Ready _ -> {
         return attempt(guest, action);
       }
-      case GuestWaits.TimedOut(String message) -> {
-        log.line(message);
+      case GuestWaits.TimedOut(Message message) -> {
+        log.line(message.text());
         return attempt(guest, action); // a shutdown overrides the lock, and the others report it
       }
       case GuestWaits.Locked _ -> postponed.add(guest.vmid());

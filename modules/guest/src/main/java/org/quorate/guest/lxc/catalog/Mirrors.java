@@ -59,8 +59,11 @@ public final class Mirrors {
         notices.add(
             section.notice(
                 FILE,
-                "mirror '%s' is ignored: %s"
-                    .formatted(Quoted.of(section.id()), ErrorText.describe(invalid))));
+                Message.of(
+                    "mirror.ignored",
+                    "mirror '{id}' is ignored: {cause}",
+                    Quoted.of(section.id()),
+                    ErrorText.message(invalid))));
       }
     }
     return notices;

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.guest.config.RawLine;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Quoted;
 import org.quorate.model.config.PropertyString;
 
@@ -23,50 +24,67 @@ public final class IgnoredSettings {
 
   /** One sentence for each, with the remedy. Values are not quoted: they may be secrets. */
   public static List<String> in(ContainerConfig config) {
-    List<String> found = new ArrayList<>();
+    List<Message> found = new ArrayList<>();
     config.values().forEach((key, value) -> found.addAll(inOption(key, value)));
     found.addAll(inRawLines(config));
-    return found.stream().distinct().toList();
+    return found.stream().map(Message::text).distinct().toList();
   }
 
   /** As {@link #in}, for the lines {@code lxc.KEY}. */
-  public static List<String> inRawLines(ContainerConfig config) {
-    List<String> found = new ArrayList<>();
+  public static List<Message> inRawLines(ContainerConfig config) {
+    List<Message> found = new ArrayList<>();
     for (RawLine line : config.rawLines()) {
       if (line.key().equals(Environment.RAW_KEY) && !Environment.isVariable(line.value())) {
-        found.add("a line '" + Environment.RAW_KEY + "' has no effect: use NAME=value");
+        found.add(
+            Message.of(
+                "guest-file.bad-variable",
+                "a line '{key}' has no effect: use NAME=value",
+                Environment.RAW_KEY));
       }
     }
     for (RawLine line : config.pendingRawLines()) {
       if (!line.key().equals(Environment.RAW_KEY)) {
         found.add(
-            "'%s' has no effect in [pve:pending]: move it above the first section"
-                .formatted(Quoted.of(line.key())));
+            Message.of(
+                "guest-file.pending-raw-line",
+                "'{key}' has no effect in [pve:pending]: move it above the first section",
+                Quoted.of(line.key())));
       }
     }
     return found.stream().distinct().toList();
   }
 
   /** As {@link #in}, for one option. */
-  public static List<String> inOption(String key, String value) {
+  public static List<Message> inOption(String key, String value) {
     if (key.equals(Environment.KEY)) {
       return List.of(
-          "option 'env' has no effect in the file: set it with 'pct set', or write lines '%s: NAME=value'"
-              .formatted(Environment.RAW_KEY));
+          Message.of(
+              "guest-file.env-option",
+              "option 'env' has no effect in the file: set it with 'pct set', or write lines '{key}: NAME=value'",
+              Environment.RAW_KEY));
     }
     if (ContainerOption.of(key).isEmpty() && !OF_SNAPSHOTS.contains(key)) {
       return List.of(
-          "option '%s' has no effect: it is not a container option. Correct or delete it"
-              .formatted(Quoted.of(key)));
+          Message.of(
+              "guest-file.unknown-ct-option",
+              "option '{key}' has no effect: it is not a container option. Correct or delete it",
+              Quoted.of(key)));
     }
-    List<String> found = new ArrayList<>();
+    List<Message> found = new ArrayList<>();
     for (String property : unknownProperties(key, value)) {
       found.add(
-          "%s: unknown property '%s' has no effect: correct or remove it"
-              .formatted(key, Quoted.of(property)));
+          Message.of(
+              "guest-file.unknown-property",
+              "{key}: unknown property '{property}' has no effect: correct or remove it",
+              key,
+              Quoted.of(property)));
     }
     if (MountPoint.isKey(key) && COMMENT.matcher(value).find()) {
-      found.add(key + ": '#' is read as part of a path: put a comment on a line of its own");
+      found.add(
+          Message.of(
+              "guest-file.comment-in-path",
+              "{key}: '#' is read as part of a path: put a comment on a line of its own",
+              key));
     }
     return found;
   }

@@ -317,13 +317,19 @@ public record MountPoint(String key, PropertyString properties) {
   }
 
   /** One sentence for each property that has no effect on any node or storage. */
-  public List<String> unsupported() {
-    List<String> reasons = new ArrayList<>();
+  public List<Message> unsupported() {
+    List<Message> reasons = new ArrayList<>();
     if (quota()) {
-      reasons.add("'quota' has no effect: user quotas inside containers are not supported");
+      reasons.add(
+          Message.of(
+              "guest-file.quota-ignored",
+              "'quota' has no effect: user quotas inside containers are not supported"));
     }
     if (acl().equals(Optional.of(false))) {
-      reasons.add("'acl=0' has no effect: ACLs are available if the file system has them");
+      reasons.add(
+          Message.of(
+              "guest-file.acl-ignored",
+              "'acl=0' has no effect: ACLs are available if the file system has them"));
     }
     return reasons;
   }

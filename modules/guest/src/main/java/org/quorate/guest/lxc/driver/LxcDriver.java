@@ -113,7 +113,7 @@ public final class LxcDriver implements GuestDriver {
   }
 
   @Override
-  public Optional<String> lockedBy(VmId vmid) throws IOException {
+  public Optional<Message> lockedBy(VmId vmid) throws IOException {
     return UnfinishedOperations.live(wiring.node.journal(), wiring.run.locker, wiring.store, vmid);
   }
 

@@ -85,7 +85,7 @@ public final class ContainerStatusReader {
     Optional<ConfigVersions> versions =
         ConfigVersions.read(settings.nodes(), settings.node(), GuestType.CONTAINER);
     Set<VmId> running = processes.running();
-    Map<VmId, String> waiting = bootQueue.waiting();
+    Map<VmId, Message> waiting = bootQueue.waiting();
     Map<VmId, Stopped> now = new HashMap<>();
     List<ContainerStatus> all = new ArrayList<>();
     for (VmId vmid : versions.isPresent() ? versions.get().guests().keySet() : store.local()) {
@@ -161,15 +161,12 @@ public final class ContainerStatusReader {
     }
   }
 
-  private ContainerStatus status(Stopped stopped, boolean running, Optional<String> waiting)
+  private ContainerStatus status(Stopped stopped, boolean running, Optional<Message> waiting)
       throws IOException {
     GuestStatus guest = stopped.guest();
     if (!running) {
       return new ContainerStatus(
-          guest.with(Optional.empty(), waiting.map(Message::verbatim).or(guest::reason)),
-          0,
-          0,
-          stopped.maxSwapBytes());
+          guest.with(Optional.empty(), waiting.or(guest::reason)), 0, 0, stopped.maxSwapBytes());
     }
     VmId vmid = guest.vmid();
     ContainerCgroup cgroup = processes.cgroup(vmid);

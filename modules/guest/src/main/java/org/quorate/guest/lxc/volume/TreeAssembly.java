@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.lxc.config.IdMap;
 import org.quorate.guest.lxc.config.MountPoint;
+import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.container.MountNamespace;
 import org.quorate.model.container.VolumeRecord;
@@ -105,7 +106,8 @@ record TreeAssembly(MountUse use, IdMap ids, Access access, Progress progress) {
   }
 
   private List<String> withoutEffect(MountPoint mount, VolumeRecord volume) {
-    List<String> reasons = new ArrayList<>(mount.unsupported());
+    List<String> reasons =
+        new ArrayList<>(mount.unsupported().stream().map(Message::text).toList());
     if (mount.idMap().isPresent() && ids.isIdentity()) {
       reasons.add("'idmap' has no effect in a privileged container");
     }

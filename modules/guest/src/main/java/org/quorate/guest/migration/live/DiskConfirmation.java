@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.io.ErrorText;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Uninterruptible;
 
 /** The work on a paused guest's disks that must precede the commit but not the last memory. */
@@ -45,7 +47,9 @@ final class DiskConfirmation {
         () -> {
           while (!thread.join(POLL)) {
             if (!quorate.getAsBoolean()) {
-              throw new IOException("the cluster has no quorum (see 'pvecm status')");
+              throw new ExplainedIOException(
+                  Message.of(
+                      "migration.quorum-lost", "the cluster has no quorum (see 'pvecm status')"));
             }
             if (!alive.getAsBoolean()) {
               throw new IOException("the target node did not confirm the last disk writes");

@@ -26,6 +26,7 @@ import org.quorate.guest.vmfiles.VmConfigStore;
 import org.quorate.model.Message;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ExplainedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -181,8 +182,11 @@ public final class MigrationTarget {
         yield Resumption.NOTHING;
       }
       case LATER ->
-          throw new IOException(
-              "VM " + vmid + " does not belong to this node yet, or this node has no quorum");
+          throw new ExplainedIOException(
+              Message.of(
+                  "migration.not-owner-yet",
+                  "VM {vmid} does not belong to this node yet, or this node has no quorum",
+                  vmid));
     };
   }
 

@@ -19,6 +19,7 @@ import org.quorate.ha.guestcalls.RunningGuests;
 import org.quorate.ha.guestcalls.host.HostTasks.Work;
 import org.quorate.ha.locks.EditLock;
 import org.quorate.model.GuestType;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.io.ErrorText;
@@ -107,8 +108,8 @@ public final class HostGuests implements Guests {
 
   /** Proxmox VE's programs would start the VM regardless. */
   @Override
-  public Optional<String> obstacle(ServiceId sid) {
-    return processes.awaitWrites(sid, OBSTACLE_WAIT);
+  public Optional<Message> obstacle(ServiceId sid) {
+    return processes.awaitWrites(sid, OBSTACLE_WAIT).map(Message::verbatim);
   }
 
   /** Whether no writes of an exited QEMU are pending; reports the reason otherwise. */

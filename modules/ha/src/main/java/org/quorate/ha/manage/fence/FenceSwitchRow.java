@@ -38,7 +38,7 @@ public record FenceSwitchRow(
     }
   }
 
-  public record FenceDrillResult(long time, boolean passed, String detail) {}
+  public record FenceDrillResult(long time, boolean passed, Message detail) {}
 
   /** The settings as they are written; the delay is a number of seconds, or {@code auto}. */
   public record FenceSettings(String delay, boolean powerOn) {

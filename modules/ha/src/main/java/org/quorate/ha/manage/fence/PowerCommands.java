@@ -293,17 +293,18 @@ public final class PowerCommands {
       recordDrill(
           node,
           true,
-          answer.switches() != null
-              ? String.join(", ", answer.switches())
-              : String.valueOf(answer.watchdog()));
+          Message.verbatim(
+              answer.switches() != null
+                  ? String.join(", ", answer.switches())
+                  : String.valueOf(answer.watchdog())));
       return answer;
     } catch (IOException failed) {
-      recordDrill(node, false, ErrorText.describe(failed));
+      recordDrill(node, false, ErrorText.message(failed));
       throw failed;
     }
   }
 
-  private void recordDrill(NodeName node, boolean passed, String detail) {
+  private void recordDrill(NodeName node, boolean passed, Message detail) {
     try {
       new FenceDrills(control.files())
           .write(node, new FenceDrills.Drill(Instant.now().getEpochSecond(), passed, detail));

@@ -23,6 +23,7 @@ import org.quorate.ha.status.ServiceState;
 import org.quorate.ha.status.StartReport;
 import org.quorate.ha.watch.Heartbeat;
 import org.quorate.model.InvalidInput;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.hold.HoldText;
@@ -64,8 +65,8 @@ public final class Downtimes {
             ? new TieFiles(files).read(Map.of(sid, config), home -> true)
             : Map.of();
     Optional<GuestState> state = live.state(sid, node);
-    Optional<String> hold =
-        state.flatMap(GuestState::reason).filter(reason -> reason.startsWith(HoldText.HELD));
+    Optional<Message> hold =
+        state.flatMap(GuestState::reason).filter(reason -> reason.text().startsWith(HoldText.HELD));
     // A node knows its own guests even without Corosync.
     if (hold.isPresent()
         && (node.equals(cluster.info().node()) || live.online(node).orElse(false))) {
@@ -78,7 +79,15 @@ public final class Downtimes {
             state.map(guest -> guest.status().equals("running")),
             state
                 .filter(guest -> !guest.executes())
-                .map(guest -> guest.reason().orElse("QEMU reports '" + guest.qmpStatus() + "'")));
+                .map(
+                    guest ->
+                        guest
+                            .reason()
+                            .orElse(
+                                Message.of(
+                                    "downtime.qemu-state",
+                                    "QEMU reports '{state}'",
+                                    guest.qmpStatus()))));
     return Downtime.of(sid, record, config, new StartConstraints(ties, reports), observed)
         .or(() -> Downtime.ofMemory(sid, status, config));
   }

@@ -23,6 +23,7 @@ import org.quorate.ha.impairment.ImpairmentSettings;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.impairment.NodeFailures;
 import org.quorate.ha.impairment.SensorNote;
+import org.quorate.ha.impairment.StayReason;
 import org.quorate.ha.manage.live.LiveCluster;
 import org.quorate.ha.manage.live.LiveImpairments;
 import org.quorate.ha.manage.report.HaStatusRow.HaLine;
@@ -164,7 +165,7 @@ public final class HaImpairments {
               "the node runs Quorate 0.3.0 or older, which reports only unreachable storages"));
     }
     if (report.reloading()) {
-      notes.add(EvacuationVerdict.Reason.RELOADING.message());
+      notes.add(StayReason.RELOADING.message());
     }
     return notes;
   }

@@ -17,6 +17,7 @@ import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.StartReport;
+import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -119,6 +120,7 @@ public record ServiceObservation(
             .findFirst(),
         Optional.ofNullable(starts.obstacles().get(sid))
             .filter(_ -> starts.waiting().contains(sid))
+            .map(Message::text)
             .or(() -> Displacement.waiting(status, sid).map(_ -> "it " + Displacement.WAITS)));
   }
 }

@@ -54,7 +54,10 @@ final class StartLoop {
             && world.brokenRules.findsObstacle(self.hasObstacle(sid) || self.api.isPaused());
     var unused =
         watch.checked(
-            sid, blocked ? Optional.of("its disks or the API are not usable") : Optional.empty());
+            sid,
+            blocked
+                ? Optional.of(Message.verbatim("its disks or the API are not usable"))
+                : Optional.empty());
     return blocked;
   }
 
