@@ -2,6 +2,7 @@ package org.quorate.ha.forecast;
 
 import java.util.Map;
 import org.quorate.ha.status.Displacement;
+import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
@@ -41,11 +42,14 @@ final class Convergence {
   private static boolean isAtRest(
       ForecastCluster world, ServiceRecord record, ServiceConfig config) {
     boolean nodeLost = world.lost.contains(record.node());
+    // The CRM does not fence a node in maintenance for a stopped guest, which therefore stays
+    // there.
+    boolean inMaintenance = world.status.node(record.node()) == NodeState.MAINTENANCE;
     return switch (record.state()) {
       case STARTED -> record.running() && !nodeLost && config.requested() == RequestedState.STARTED;
       case STOPPED ->
           config.requested() == RequestedState.DISABLED
-              || config.requested() == RequestedState.STOPPED && !nodeLost;
+              || config.requested() == RequestedState.STOPPED && (!nodeLost || inMaintenance);
       case RECOVERY, ERROR, FREEZE -> true;
       case REQUEST_START, REQUEST_START_BALANCE, MIGRATE, RELOCATE, REQUEST_STOP, FENCE -> false;
     };
