@@ -110,7 +110,7 @@ public record HaChecks(
                     .notifiedAfter(Duration.ofMinutes(2)));
   }
 
-  private static Optional<Finding> finding(
+  private Optional<Finding> finding(
       HaStatusRow any, ManagerStatus manager, Set<String> members, ClusterInfo info) {
     return switch (any) {
       case HaArmingRow row -> arming(row.armedState());
@@ -126,17 +126,31 @@ public record HaChecks(
     };
   }
 
-  private static Optional<Finding> silent(String node, Set<String> members, ClusterInfo info) {
+  private Optional<Finding> silent(String node, Set<String> members, ClusterInfo info) {
     if (!members.contains(node)) {
       return Optional.empty();
     }
-    return Optional.of(
-        Finding.critical(
+    NodeName name = new NodeName(node);
+    Message remedy =
+        Message.of(
+            "remedy.ha.daemon",
+            "If it has just booted, wait a minute. Run 'systemctl status quorate-ha' on that node.");
+    Finding finding =
+        cluster.reporting().isStarting(name)
+            ? Finding.warning(
+                    "ha/daemon:" + node,
+                    Message.of(
+                        "finding.ha.daemon.starting",
+                        "quorate-ha has not started yet on node {node}",
+                        node),
+                    remedy)
+                .causedBy(QuorumChecks.silent(name))
+            : Finding.critical(
                 "ha/daemon:" + node,
                 Message.of("finding.ha.daemon", "quorate-ha does not respond on node {node}", node),
-                Message.of(
-                    "remedy.ha.daemon",
-                    "If it has just booted, wait a minute. Run 'systemctl status quorate-ha' on that node."))
+                remedy);
+    return Optional.of(
+        finding
             .about(Finding.NODE, node)
             .causedBy("clocks/*")
             .causedBy(QuorumChecks.sick(info, node))

@@ -3,6 +3,7 @@ package org.quorate.health.checks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.corosync.conf.Votes;
+import org.quorate.ha.files.FenceDrills;
 import org.quorate.health.AffectedGuests;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
@@ -36,6 +38,9 @@ public record QuorumChecks(ClusterFacts cluster) {
 
   /** Longer than the start of the daemons, also during a package upgrade. */
   private static final Duration DAEMON_START = Duration.ofMinutes(2);
+
+  /** A server's firmware and boot, until Corosync runs. */
+  private static final Duration BOOT = Duration.ofMinutes(10);
 
   /** Findings that an offline node explains name this cause. */
   static String offline(Object node) {
@@ -64,7 +69,7 @@ public record QuorumChecks(ClusterFacts cluster) {
     return "nodes/clusterfs:" + node;
   }
 
-  private static String silent(NodeName node) {
+  static String silent(NodeName node) {
     return "nodes/silent:" + node;
   }
 
@@ -258,6 +263,8 @@ public record QuorumChecks(ClusterFacts cluster) {
                     Message.of("remedy.nodes.disk-hangs", "Check its system disk and its load."))
                 .about(Finding.NODE, node.name())
                 .notifiedAfter(DAEMON_START));
+      } else if (!reporting.contains(node.name()) && cluster.reporting().isStarting(node.name())) {
+        findings.add(starting(silent(node.name()), node.name()).notifiedAfter(DAEMON_START));
       } else if (unresponsive.contains(node.name()) && !cluster.leftOnPurpose(node.name())) {
         findings.add(
             Finding.critical(
@@ -291,6 +298,31 @@ public record QuorumChecks(ClusterFacts cluster) {
         findings);
   }
 
+  /** It has the ID of the finding that it becomes if the start takes too long. */
+  private Finding starting(String id, NodeName node) throws IOException {
+    return Finding.warning(
+            id,
+            bootsAfterDrill(node)
+                ? Message.of(
+                    "finding.nodes.starting.drill",
+                    "node {node} is starting after a fencing drill",
+                    node)
+                : Message.of("finding.nodes.starting", "node {node} is starting", node),
+            Message.of("remedy.nodes.starting", "Wait until it has booted and its daemons run."))
+        .about(Finding.NODE, node);
+  }
+
+  /** A drill ends after its node has left, so it does not explain a later absence. */
+  private boolean bootsAfterDrill(NodeName node) throws IOException {
+    Optional<Instant> left = cluster.reporting().leftAt(node);
+    return left.isPresent()
+        && cluster.clock().instant().isBefore(left.get().plus(BOOT))
+        && new FenceDrills(cluster.ha())
+            .last(node)
+            .filter(drill -> drill.passed() && drill.timeSeconds() >= left.get().getEpochSecond())
+            .isPresent();
+  }
+
   private Finding offlineFinding(NodeName node) throws IOException {
     if (cluster.leftOnPurpose(node)) {
       return Finding.warning(
@@ -298,6 +330,9 @@ public record QuorumChecks(ClusterFacts cluster) {
               Message.of("finding.nodes.shut-down", "node {node} was shut down", node),
               Message.of("remedy.nodes.shut-down", "Power it on when the work is done."))
           .notifiedAfter(PLANNED_ABSENCE);
+    }
+    if (bootsAfterDrill(node)) {
+      return starting(offline(node), node).notNotified();
     }
     // A guest that has failed over belongs to its new node.
     Set<String> ran =

@@ -1,6 +1,7 @@
 package org.quorate.health.node;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,6 +40,8 @@ public final class ReportingNodes {
   /** The last value read for each node; replaced when it changes or the node leaves. */
   private final Map<NodeName, Seen> seen = new HashMap<>();
 
+  private final NodeStarts starts = new NodeStarts();
+
   public ReportingNodes(ClusterView cluster, InstantSource clock, LongSupplier nanos) {
     this.cluster = cluster;
     this.clock = clock;
@@ -61,7 +64,20 @@ public final class ReportingNodes {
           .flatMap(Seen::report)
           .ifPresent(report -> reports.put(node.name(), report));
     }
+    starts.observe(info, reports.keySet(), clock.instant(), nanos.getAsLong());
     return reports;
+  }
+
+  /** Whether a member has rejoined so recently that its daemons may still be starting. */
+  public synchronized boolean isStarting(NodeName node) {
+    var unused = reports();
+    return starts.isStarting(node);
+  }
+
+  /** When an absent or starting node was last seen before it left; empty if unknown. */
+  public synchronized Optional<Instant> leftAt(NodeName node) {
+    var unused = reports();
+    return starts.leftAt(node);
   }
 
   private Seen see(NodeName node, byte[] value, boolean online) {

@@ -45,6 +45,7 @@ import org.quorate.ha.explain.PastDecision;
 import org.quorate.ha.files.DecisionLogJson;
 import org.quorate.ha.files.DefaultsFile;
 import org.quorate.ha.files.FenceCheckFiles;
+import org.quorate.ha.files.FenceDrills;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.StartReportJson;
 import org.quorate.ha.loss.NodeInterfaces;
@@ -1000,6 +1001,92 @@ class ChecksTest {
           },
           () -> cluster.host(3).haRuns = true);
     }
+  }
+
+  @Test
+  void aStoppedGuestOnANodeInMaintenanceCostsNoFailoverCapacity() throws Exception {
+    cluster.write("ha/resources.cfg", "vm: 100\n\tstate stopped\n");
+    cluster.publish(2, PublishedStatus.GUESTS, "{}");
+    cluster.manager("stopped", "\"node_request\":{\"node2\":{\"maintenance\":1}},");
+    is("failover", OK);
+  }
+
+  private void node3GoesDown() throws Exception {
+    cluster.pass(Duration.ofSeconds(1));
+    cluster.host(3).member = false;
+    cluster.host(3).fileSystemRuns = false;
+    cluster.host(3).haRuns = false;
+    cluster.host(3).reports = false;
+    cluster.pass(Duration.ofMinutes(1));
+  }
+
+  private void drillOfNode3(boolean passed) throws IOException {
+    new FenceDrills(cluster.files)
+        .write(
+            name(3),
+            new FenceDrills.Drill(cluster.now.getEpochSecond(), passed, Message.verbatim("bmc3")));
+  }
+
+  private void warnsOnly(String title) throws Exception {
+    HealthReport report = cluster.check();
+    assertThat(report.findings()).extracting(found -> found.title().text()).containsExactly(title);
+    assertThat(report.status()).isEqualTo(WARNING);
+  }
+
+  @Test
+  void aNodeThatRejoinsIsStartingForTwoMinutes() throws Exception {
+    node3GoesDown();
+    cluster.host(3).member = true;
+    warnsOnly("node node3 is starting");
+    cluster.host(3).fileSystemRuns = true;
+    cluster.pass(Duration.ofSeconds(110));
+    warnsOnly("node node3 is starting");
+    assertThat(only("ha").id()).as("a rolling update waits for it").isEqualTo("ha/daemon:node3");
+    cluster.pass(Duration.ofSeconds(10));
+    is("ha", CRITICAL);
+  }
+
+  @Test
+  void aNodeThatReportsAgainSoonCountsAsStarted() throws Exception {
+    node3GoesDown();
+    cluster.host(3).member = true;
+    cluster.host(3).fileSystemRuns = true;
+    cluster.host(3).reports = true;
+    warnsOnly("quorate-ha has not started yet on node node3");
+    cluster.pass(Duration.ofSeconds(30));
+    is("ha", CRITICAL);
+  }
+
+  @Test
+  void aNodeIsNotStartingBecauseThisOneWasCutOff() throws Exception {
+    cluster.quorate = false;
+    node3GoesDown();
+    cluster.quorate = true;
+    cluster.host(3).member = true;
+    is("nodes", CRITICAL);
+  }
+
+  @Test
+  void aDrillExplainsOneBoot() throws Exception {
+    node3GoesDown();
+    drillOfNode3(true);
+    cluster.host(3).member = true;
+    cluster.host(3).fileSystemRuns = true;
+    warnsOnly("node node3 is starting after a fencing drill");
+    node3GoesDown();
+    is("nodes", CRITICAL);
+  }
+
+  @Test
+  void aNodeGetsTenMinutesToRejoinAfterAPassedDrill() throws Exception {
+    node3GoesDown();
+    drillOfNode3(false);
+    is("nodes", CRITICAL);
+    drillOfNode3(true);
+    cluster.pass(Duration.ofMinutes(8));
+    warnsOnly("node node3 is starting after a fencing drill");
+    cluster.pass(Duration.ofMinutes(1));
+    is("nodes", CRITICAL);
   }
 
   @Test
