@@ -31,6 +31,8 @@
   const incidents = live<Incident[]>(() => (inCluster ? '/cluster/quorate/incidents' : ''), 30);
   const degraded = $derived(cluster().quorate && status.data?.some(row => row.type === 'node' && !row.online));
   const failovers = live<Incident[]>(() => (degraded ? '/cluster/quorate/incidents' : ''), 3);
+  /** The report may tell a lost quorum before the cluster's status does. */
+  const halted = $derived(checked.findings().some(finding => finding.id === 'quorum/lost'));
   const parts = $derived(partsOf(resources.data));
   const last = $derived(incidents.data?.at(0));
 
@@ -58,7 +60,7 @@
         '{n}\u00a0running guests are not managed by HA and would not fail over.',
       )
     : ''}
-  >{#each failovers.stale ? [] : failovers.data as incident (incident.number)}<Failover {incident} />{/each}</Verdict
+  >{#each failovers.stale || halted ? [] : failovers.data as incident (incident.number)}<Failover {incident} />{/each}</Verdict
 >
 <div class="stack">
   <Hidden count={checked.report?.hidden} />
