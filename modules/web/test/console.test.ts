@@ -1,7 +1,7 @@
 // How consoles speak to the API.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keysym, message, socketOf } from '../src/console/protocol';
+import { keystrokes, keysym, message, socketOf } from '../src/console/protocol';
 
 const proxy = { port: 5900, ticket: 'PVEVNC:1+/=', user: 'ops@pve' };
 
@@ -19,4 +19,9 @@ test('a terminal counts bytes, not characters', () => {
 
 test('keys of characters', () => {
   assert.deepEqual(['a', 'é', '€', '\n'].map(keysym), [0x61, 0xe9, 0x010020ac, 0xff0d]);
+});
+
+test('pasted capitals and symbols are typed with Shift', () => {
+  assert.deepEqual(keystrokes('_'), [[0xffe1, true], [95, true], [95, false], [0xffe1, false]]);
+  assert.equal([...'Paste_A!@:|1-;'].filter(each => keystrokes(each).length === 4).join(''), 'P_A!@:|');
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Guest, StorageRow } from '../src/guests/guests';
-import { certainFailures, headline, membership } from '../src/overview/headline';
+import { certainFailures, headline, membership, shortages } from '../src/overview/headline';
 import { linksOf } from '../src/overview/links';
 import { named, select, signOf, type Finding, type Report } from '../src/overview/report';
 import { storageUse } from '../src/overview/usage';
@@ -53,6 +53,7 @@ test('a guest is named where it is the subject, but not in a command', () => {
   const guests = [{ vmid: 100, name: 'web' }] as Guest[];
   assert.equal(named("without a, vm:100 cannot run (run 'ha-manager set vm:100')", guests), "without a, web (100) cannot run (run 'ha-manager set vm:100')");
   assert.equal(named('The last backup of VM 100 failed', guests), 'The last backup of web (100) failed');
+  assert.equal(named('la VM 100 est arrêtée', guests), 'la VM web (100) est arrêtée');
   assert.equal(named('ct:1000 is down', guests), 'ct:1000 is down');
 });
 
@@ -64,4 +65,11 @@ test('a local storage is shown by its fullest node, and a disabled one is not in
 
 test('an estimated failover capacity is not promised', () => {
   assert.deepEqual([undefined, { absorbs: 2, exact: 0, text: '' }, { absorbs: 2, exact: 1, text: '' }].map(certainFailures), [0, 0, 2]);
+});
+
+test('a shortage is named, and replaces only a healthy heading', () => {
+  const found = shortages([{ node: 'a', cpu: 1, mem: 1, maxmem: 4 }, { node: 'b', cpu: 0, mem: 4, maxmem: 4 }, { node: 'c' }]);
+  assert.deepEqual(found, ['Memory is low on b.', 'CPU usage is high on a.']);
+  assert.equal(headline(report([]), 1, [], found[0]), found[0]);
+  assert.match(headline(report([warning('quorum/lost')]), 1, [], found[0]), /^No quorum/);
 });

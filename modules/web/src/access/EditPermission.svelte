@@ -15,10 +15,15 @@
   import { mayPermit } from './rights';
   import { needed } from '../ui/choices.svelte';
 
-  const { path: object, acl, close }: { path?: string; acl?: AclRow; close: () => void } = $props();
+  const {
+    path: object,
+    acl,
+    holder,
+    close,
+  }: { holder?: Pick<AclRow, 'type' | 'ugid'>; path?: string; acl?: AclRow; close: () => void } = $props();
 
   // svelte-ignore state_referenced_locally
-  const form = $state<AclRow>({ path: object ?? '/', type: 'user', ugid: '', roleid: 'PVEAuditor', propagate: 1, ...acl });
+  const form = $state<AclRow>({ path: object ?? '/', type: 'user', ugid: '', roleid: 'PVEAuditor', propagate: 1, ...holder, ...acl });
   const asksPath = $derived(!acl && !object);
 
   const roles = needed(live<RoleRow[]>(() => '/access/roles', REFRESH_SECONDS));

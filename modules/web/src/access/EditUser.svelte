@@ -45,6 +45,8 @@
 
   const offered = $derived((realms.data ?? []).filter(each => mayAllocateIn(each.realm)));
   const realm = $derived((offered.find(each => each.realm === chosenRealm) ?? offered[0])?.realm ?? chosenRealm);
+  const typedRealm = $derived(realms.data?.find(each => name.trim().endsWith(`@${each.realm}`))?.realm);
+  const bareName = $derived(typedRealm === realm ? name.slice(0, name.lastIndexOf('@')) : name);
   const assignable = $derived((groups.data ?? []).map(group => group.groupid).filter(mayAssign));
 
   const values = () => ({ ...details, expire: endOf(day), enable: flag(enabled), groups: memberships.toSorted().join(',') });
@@ -52,7 +54,7 @@
 
   async function add() {
     if (!created) {
-      const userid = `${required('userid', name)}@${realm}`;
+      const userid = `${required('userid', bareName)}@${realm}`;
       if (realm === 'pve') {
         requireSame(password, repeated);
       }
@@ -76,7 +78,14 @@
   {:else}
     {#if !user}
       <div class="pair even">
-        <Field name="userid" label={t('User name')} bind:value={name} />
+        <Field
+          name="userid"
+          label={t('User name')}
+          bind:value={name}
+          warning={typedRealm && typedRealm !== realm
+            ? t('This creates {user}. Did you mean the realm {realm}?', { user: `${name.trim()}@${realm}`, realm: typedRealm })
+            : undefined}
+        />
         <Field
           name="realm"
           label={t('Realm')}

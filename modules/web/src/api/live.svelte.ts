@@ -26,6 +26,8 @@ export interface Answer<T> {
   readonly at: number;
   /** Whether the refresh of the data failed or is overdue. */
   readonly stale?: boolean;
+  /** Whether the data is from before a pause in polling, and the node still has time to answer. */
+  readonly refreshing?: boolean;
   /** When the pending request was sent, in ms since 1970; 0 = none is pending. */
   readonly waitingSince?: number;
   /** Refreshes the data now. */
@@ -34,6 +36,9 @@ export interface Answer<T> {
 
 /** The sources whose pending request is overdue. */
 let overdue = $state.raw<Source[]>([]);
+
+/** The sources that are {@link Answer.refreshing}. */
+let resumed = $state.raw<Source[]>([]);
 
 /** The beginnings of the paths that are not refreshed at present. */
 const held: string[] = [];
@@ -72,6 +77,10 @@ class Source implements Answer<unknown> {
     return this.error !== undefined || overdue.includes(this);
   }
 
+  get refreshing(): boolean {
+    return resumed.includes(this);
+  }
+
   get idle() {
     return !this.shown && !this.busy;
   }
@@ -81,10 +90,11 @@ class Source implements Answer<unknown> {
    * unsubscribes
    */
   show(everyMs: number) {
+    const paused = !this.shown || Date.now() - this.at > everyMs + OVERDUE_MS;
     this.intervals.push(everyMs);
     if (!this.busy) {
       if (Date.now() - this.at > FRESH_MS) {
-        this.ask();
+        void (paused ? this.resume() : this.ask());
       } else {
         this.plan();
       }
@@ -100,6 +110,19 @@ class Source implements Answer<unknown> {
 
   abandon() {
     this.request?.abort();
+  }
+
+  /** Refreshes data that was not polled while its page was closed or hidden. */
+  async resume() {
+    if (this.busy || !this.at || this.error) {
+      return this.ask();
+    }
+    const end = () => (resumed = resumed.filter(each => each !== this));
+    const patience = setTimeout(end, OVERDUE_MS);
+    resumed = [...resumed, this];
+    await this.ask();
+    clearTimeout(patience);
+    end();
   }
 
   async ask() {
@@ -205,6 +228,9 @@ export function live<T>(path: () => string, everySeconds: number): Answer<T> {
     get stale() {
       return shown.stale;
     },
+    get refreshing() {
+      return shown.refreshing;
+    },
     get waitingSince() {
       return shown.waitingSince;
     },
@@ -232,6 +258,8 @@ export function liveEach<T>(paths: () => string[], everySeconds: number): { read
 /** The shown data whose refresh is overdue. */
 export const overdueData = (): (Answer<unknown> & { path: string })[] => overdue.filter(each => each.shown && each.data !== undefined);
 
+export const refreshingData = (): Answer<unknown>[] => resumed.filter(each => each.shown);
+
 /** Immediately refreshes the shown data that may have changed. */
 export function lookAgain(paths = /resources|tasks|why|config|snapshot/) {
   sources.forEach(each => each.shown && paths.test(each.path) && each.ask());
@@ -249,6 +277,6 @@ export function forgetAll() {
 
 document.addEventListener('visibilitychange', () => {
   if (!document.hidden) {
-    sources.forEach(each => each.shown && each.ask());
+    sources.forEach(each => each.shown && each.resume());
   }
 });

@@ -1,6 +1,7 @@
 // A REST API call and its error message.
 import { type Coded, translated } from '../ui/messages';
 import { t } from '../ui/words';
+import { advice } from './advice';
 import { queuedRead } from './readQueue';
 
 const PATIENCE_MS = 30_000;
@@ -66,9 +67,11 @@ interface Refusal {
   'errors-coded'?: Record<string, Coded>;
 }
 
+const explained = (why: Coded) => advice(why) ?? translated(why);
+
 const fieldErrors = (body: Refusal | null): Record<string, string> => ({
   ...body?.errors,
-  ...Object.fromEntries(Object.entries(body?.['errors-coded'] ?? {}).map(([name, why]) => [name, translated(why)])),
+  ...Object.fromEntries(Object.entries(body?.['errors-coded'] ?? {}).map(([name, why]) => [name, explained(why)])),
 });
 
 /** Nodes of 0.3.0 name the privilege only in the text. */
@@ -88,7 +91,7 @@ export const responseError = (status: number, body: Refusal | null) =>
 export function refusal(status: number, body: Refusal | null): string {
   const fields = Object.entries(fieldErrors(body)).map(([name, why]) => `${name}: ${why}`);
   const coded = body?.['message-coded'];
-  const message = (coded ? translated(coded) : (body?.message ?? '')).trim();
+  const message = (coded ? explained(coded) : (body?.message ?? '')).trim();
   const missing = missingPrivilege(body);
   if (missing) {
     return t('Permission denied: you need the privilege {names} on {path}.', {

@@ -12,6 +12,7 @@
   import { compressions, formats, modeHint, modes } from './jobs';
   import { startOn } from './runs';
   import { beforeSubmit } from '../ui/choices.svelte';
+  import EnableContent from '../storage/EnableContent.svelte';
 
   const { guests, close }: { guests: Guest[]; close: () => void } = $props();
 
@@ -32,7 +33,7 @@
     chosen.length === 1 ? t('Back up {guest}', { guest: label(chosen[0]) }) : n(chosen.length, 'Back up {n} guest', 'Back up {n} guests');
 
   // The storages available on all of the guests' nodes.
-  beforeSubmit(
+  const load = () =>
     Promise.all([...places.keys()].map(node => targetsOn(node, 'backup'))).then(
       ([first = [], ...others]) => {
         storages = first.filter(each => others.every(other => other.some(one => one.storage === each.storage)));
@@ -44,8 +45,8 @@
             );
       },
       (error: Error) => (trouble = error.message),
-    ),
-  );
+    );
+  beforeSubmit(load());
 
   async function save() {
     if (!storage) {
@@ -86,6 +87,7 @@
     hint={t('No older backup is pruned.')}
     warning={trouble}
   />
+  {#if trouble && chosen.length}<EnableContent node={chosen[0].node} content="backup" enabled={load} />{/if}
   <Field name="mode" label={t('Mode')} bind:value={mode} options={modes()} hint={modeHint(mode)} />
   <div class="pair even">
     <Field name="compress" label={t('Compression')} bind:value={compress} options={compressions()} />

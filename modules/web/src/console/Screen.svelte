@@ -3,10 +3,14 @@
   import RFB from '@novnc/novnc';
   import { onMount } from 'svelte';
   import type { Connection } from './connection';
-  import { keysym, socketOf, type Proxy } from './protocol';
+  import { keystrokes, socketOf, type Proxy } from './protocol';
 
   const { path, proxy, connected, ended }: { path: string; proxy: Proxy } & Connection = $props();
 
+  /** QEMU passes on one key event in this time, and drops what overflows its queue. */
+  const KEY_EVENT_MS = 10;
+
+  let typing = Promise.resolve();
   let box: HTMLElement;
   let rfb: RFB;
 
@@ -14,9 +18,13 @@
 
   /** Pastes text by typing it, because a guest has no clipboard before its OS runs. */
   export function type(text: string) {
-    for (const character of text) {
-      rfb.sendKey(keysym(character), null);
-    }
+    typing = typing.then(async () => {
+      for (const character of text.replaceAll('\r\n', '\n')) {
+        const events = keystrokes(character);
+        events.forEach(([key, down]) => rfb.sendKey(key, null, down));
+        await new Promise(done => setTimeout(done, events.length * KEY_EVENT_MS));
+      }
+    });
     rfb.focus();
   }
 

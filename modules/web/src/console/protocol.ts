@@ -31,3 +31,11 @@ export const keysym = (character: string): number => {
   }
   return code < 0x100 ? code : 0x01000000 | code;
 };
+
+const SHIFT = 0xffe1;
+
+/** The key events that type a character. QEMU finds the key for a keysym, but adds no modifier; Shift is as on a US keyboard. */
+export function keystrokes(character: string): [keysym: number, down: boolean][] {
+  const keys = [...(/[\p{Lu}~!@#$%^&*()_+{}|:"<>?]/u.test(character) ? [SHIFT] : []), keysym(character)];
+  return [...keys, ...[...keys].reverse()].map((key, at) => [key, at < keys.length]);
+}

@@ -73,7 +73,7 @@
       {#each checks.findings().filter(finding => finding.id === 'quorum/lost') as finding (finding.id)}<Affected {finding} />{/each}
     </div>
   </div>
-{:else if resources.stale && !expired()}
+{:else if resources.stale && !resources.refreshing && !expired()}
   <div class="banner" role="alert">
     <Icon shape="warn" tone="warn" />
     <p>

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The frame around every page, and the choice of the page.
   import { onMount, untrack } from 'svelte';
-  import { live, overdueData } from '../api/live.svelte';
+  import { live, overdueData, refreshingData } from '../api/live.svelte';
   import { observeWrites, refreshPermissions, type Session } from '../api/session.svelte';
   import type { Measured } from '../charts/samples';
   import { see } from '../charts/seen.svelte';
@@ -56,10 +56,11 @@
   const oldest = $derived(
     Math.min(
       ...overdueData()
-        .filter(({ path }) => !OWN.test(path))
+        .filter(({ path, refreshing }) => !OWN.test(path) && !refreshing)
         .map(({ at }) => at),
     ),
   );
+  const cached = $derived(refreshingData());
   let browsing = $state(false);
 </script>
 
@@ -73,7 +74,7 @@
   {#if !page || page.label || page.under}<Navigation current={tab} />{/if}
   <Failures failures={messages()} />
   {#key `${route.page}/${route.id}`}
-    <main class="page" class:is-stale={resources.stale}>
+    <main class="page" class:is-stale={resources.stale || cached.some(each => each.stale)}>
       {#if Number.isFinite(oldest)}
         <p class="stale-note is-general">
           <Icon shape="warn" tone="warn" />
@@ -92,9 +93,34 @@
       {/if}
     </main>
   {/key}
+  {#if cached.length}<p class="refreshing" role="status">
+      <Icon shape="busy" />
+      {t('Refreshing values that are {age} old…', {
+        age: duration(Math.max(1, (ticking() - Math.min(...cached.map(({ at }) => at))) / 1000)),
+      })}
+    </p>{/if}
   <Drawer {resources} />
   {#if dialog()}
     {@const { component: Shown, properties } = dialog()!}
     <Shown {...properties} {close} />
   {/if}
 </div>
+
+<style>
+  /* above the page, so that nothing moves; a quick answer arrives before it appears */
+  .refreshing {
+    grid-area: page;
+    place-self: start center;
+    z-index: 2;
+    padding: 0 var(--s-3);
+    border: 1px solid var(--warn-line);
+    background: var(--warn-ground);
+    pointer-events: none;
+    animation: appear 0.2s step-end;
+  }
+  @keyframes appear {
+    from {
+      opacity: 0;
+    }
+  }
+</style>

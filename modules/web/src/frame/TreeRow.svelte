@@ -36,7 +36,7 @@
   {:else if storage}
     <Icon shape="storage" tone="off" />
   {/if}
-  <span class="cut label" title={row.name}>{row.name}</span>
+  <span class="cut label" title={guest?.tags ? `${row.name} (${tagsOf(guest).join(', ')})` : row.name}>{row.name}</span>
   {#if guest}
     {@const ha = haWord(guest)}
     {@const tags = tagsOf(guest).slice(0, TAGS_SHOWN)}

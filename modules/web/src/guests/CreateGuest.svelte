@@ -21,6 +21,7 @@
   import { hasFormats } from './hardware/formats';
   import { freeId, idFlaw, nameFlaw } from './names';
   import PoolField from './PoolField.svelte';
+  import EnableContent from '../storage/EnableContent.svelte';
 
   const { resources, close }: { resources: Answer<Resource[]>; close: () => void } = $props();
 
@@ -155,6 +156,11 @@
     </div>
     <div class="stack" bind:this={details}>
       {#if expanded}<AllOptions {plan} />{:else}<Defaults {plan} {reveal} />{/if}
+      {#if plan.node && plan.offer && !plan.storage}{@const { node } = plan.node}<EnableContent
+          {node}
+          content="images"
+          enabled={() => plan.inventory.updateContent(node)}
+        />{/if}
       {#if !plan.template && plan.hardware.tpm && hasFormats(plan.storage)}<p class="dim">
           {t('With its TPM state on a file storage, the guest cannot have snapshots.')}
         </p>{/if}

@@ -11,6 +11,7 @@
   import CheckFields from './CheckFields.svelte';
   import GuestPicker from './GuestPicker.svelte';
   import { changed, split, textOf, type OrderRule } from './ha';
+  import NoResources from './NoResources.svelte';
 
   const { rule, guests, close }: { rule?: OrderRule; guests: Guest[]; close: () => void } = $props();
 
@@ -62,6 +63,7 @@
   run={save}
   {close}
 >
+  {#if !guests.length}<NoResources />{/if}
   {#if !rule}<Field name="rule" label={t('Name')} bind:value={form.name} placeholder="app-after-db" />{/if}
   <GuestPicker name="after" label={t('Start first')} {guests} bind:chosen={form.after} />
   <CheckFields

@@ -12,6 +12,7 @@
   import GuestPicker from './GuestPicker.svelte';
   import { changed, split, type HaRule } from './ha';
   import { nodesText, parseNodes } from './rules';
+  import NoResources from './NoResources.svelte';
 
   const { rule, guests, nodes, close }: { rule?: HaRule; guests: Guest[]; nodes: string[]; close: () => void } = $props();
 
@@ -70,6 +71,7 @@
   run={save}
   {close}
 >
+  {#if !guests.length}<NoResources />{/if}
   {#if !rule}<Field name="rule" label={t('Name')} bind:value={form.name} placeholder="db-apart" />{/if}
   <Field
     name="type"

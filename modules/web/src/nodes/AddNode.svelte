@@ -5,13 +5,13 @@
   import Dialog from '../ui/Dialog.svelte';
   import { duration } from '../ui/units';
   import { t } from '../ui/words';
+  import Copy from '../ui/Copy.svelte';
 
   const { close }: { close: () => void } = $props();
 
   let information = $state('');
   let seconds = $state(0);
   let trouble = $state('');
-  let copied = $state(false);
 
   call<IssuedJoinToken>('POST', '/cluster/quorate/join-token').then(
     made => ({ information, seconds } = made),
@@ -19,15 +19,6 @@
   );
 
   let area: HTMLTextAreaElement;
-
-  /** Where the browser denies the clipboard, a selection can still be copied. */
-  async function copy() {
-    area.select();
-    copied = await navigator.clipboard.writeText(information).then(
-      () => true,
-      () => document.execCommand('copy'),
-    );
-  }
 </script>
 
 <Dialog title={t('Add a node to the cluster')} {close}>
@@ -37,7 +28,7 @@
       {t('Copy this join information. It allows one node to join without a password.')}
       {#if trouble}<p class="bad" role="alert">{trouble}</p>{/if}
       <textarea class="input is-mono" rows="4" bind:this={area} readonly aria-label={t('Join information')} value={information}></textarea>
-      <button class="button" type="button" disabled={!information} onclick={copy}>{copied ? t('Copied') : t('Copy')}</button>
+      <Copy from={() => area} disabled={!information} />
       {#if seconds}<span class="dim">{t('valid for {time}', { time: duration(seconds) })}</span>{/if}
     </li>
     <li>{t('Open the new host’s console on port 8006, select "Join a cluster" and paste the information, or pass it to "pvecm add".')}</li>

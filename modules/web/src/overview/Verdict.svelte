@@ -5,11 +5,11 @@
   import { onlineIn, storagesIn, type Resource } from '../guests/guests';
   import { ticking } from '../ui/clock';
   import Icon from '../ui/Icon.svelte';
-  import { CRITICAL_SHARE, WARNING_SHARE } from '../ui/levels';
+  import { WARNING_SHARE } from '../ui/levels';
   import { duration } from '../ui/units';
-  import { list, t } from '../ui/words';
+  import { t } from '../ui/words';
   import Findings from './Findings.svelte';
-  import { certainFailures, headline, membership, statedFinding } from './headline';
+  import { certainFailures, headline, membership, shortages, statedFinding } from './headline';
   import { health, membershipChanged } from './health.svelte';
   import Ring from './Ring.svelte';
   import type { CapacityReport, ClusterStatusRow } from '../api/answers';
@@ -28,11 +28,8 @@
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
   const filled = $derived(storagesIn(resources.data).filter(row => row.status === 'available' && row.disk / row.maxdisk >= WARNING_SHARE));
   const full = $derived([...new Set(filled.map(row => row.storage))]);
-  const strained = $derived(
-    onlineIn(resources.data)
-      .filter(({ cpu = NaN, mem = NaN, maxmem = NaN }) => Math.max(cpu, mem / maxmem) >= CRITICAL_SHARE)
-      .map(row => row.node),
-  );
+  const strained = $derived(shortages(onlineIn(resources.data)));
+  const heading = $derived(headline(checked.report, tolerated, full, strained.at(0)));
   const outdated = $derived(checked.report?.status === 'ok' && full.length > 0);
   $effect(() => void (outdated && untrack(() => checked.answer.retry?.())));
   const oldest = $derived(Math.max(1, ...(checked.report?.checks ?? []).map(check => check.age)));
@@ -44,15 +41,15 @@
   ]);
 </script>
 
-<div class="panel status" data-status={outdated ? 'warning' : checked.report?.status}>
+<div class="panel status" data-status={outdated || strained.includes(heading) ? 'warning' : checked.report?.status}>
   <div class="verdict">
     {#if rows}<Ring online={votes} />{:else if status.error || status.stale}<Icon shape="unknown" tone="warn" />{:else}<span
         class="ring-room"
       ></span>{/if}
     <div>
-      <h1 aria-live="polite">{checked.pending ? t('Checking the cluster…') : headline(checked.report, tolerated, full)}</h1>
+      <h1 aria-live="polite">{checked.pending ? t('Checking the cluster…') : heading}</h1>
       <p>{rows ? `${membership(rows)} ${more}` : '\u00a0'}</p>
-      {#if strained.length}<p class="warn">{t('CPU or memory is exhausted on {nodes}.', { nodes: list(strained) })}</p>{/if}
+      {#each strained.filter(each => each !== heading) as shortage (shortage)}<p class="warn">{shortage}</p>{/each}
     </div>
     {#if checked.report}
       <p class="age">{t('oldest check: {time} ago', { time: duration(oldest + (ticking() - checked.answer.at) / 1000) })}</p>

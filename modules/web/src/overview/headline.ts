@@ -1,4 +1,6 @@
 // The report in one sentence. Only the server's status `ok` is presented as healthy.
+import type { NodeRow } from '../guests/guests';
+import { CRITICAL_SHARE } from '../ui/levels';
 import { list, n, t } from '../ui/words';
 import { sign, type Report } from './report';
 import type { CapacityReport, ClusterStatusRow } from '../api/answers';
@@ -12,16 +14,30 @@ export function statedFinding(report?: Report): string | undefined {
   return stated?.length === 1 && stated[0] === report?.findings[0] ? stated[0].id : undefined;
 }
 
+/** A sentence for each resource that is nearly used up on some of the nodes. */
+export function shortages(nodes: Pick<NodeRow, 'node' | 'cpu' | 'mem' | 'maxmem'>[]): string[] {
+  const memory = nodes.filter(({ mem = NaN, maxmem = NaN }) => mem / maxmem >= CRITICAL_SHARE).map(row => row.node);
+  const busy = nodes.filter(({ cpu = NaN }) => cpu >= CRITICAL_SHARE).map(row => row.node);
+  return [
+    ...(memory.length ? [t('Memory is low on {nodes}.', { nodes: list(memory) })] : []),
+    ...(busy.length ? [t('CPU usage is high on {nodes}.', { nodes: list(busy) })] : []),
+  ];
+}
+
 /**
  * @param tolerated node failures, by the server's failover capacity
  * @param full the storages that are almost full by the latest figures, which may be newer than the report
+ * @param shortage the first of the {@link shortages}
  */
-export function headline(report: Report | undefined, tolerated = 0, full: string[] = []): string {
+export function headline(report: Report | undefined, tolerated = 0, full: string[] = [], shortage = ''): string {
   if (!report) {
     return t('The cluster’s health is unknown.');
   }
   if (report.status === 'ok' && full.length) {
     return t('Storage space is low: {names}.', { names: list(full) });
+  }
+  if (report.status === 'ok' && shortage) {
+    return shortage;
   }
   if (report.status === 'ok') {
     return tolerated

@@ -46,6 +46,17 @@ const PAGES: [id: RegExp, link: (finding: Finding) => Link][] = [
     () => ({ label: t('What if'), href: '#/what-if', hint: t('What if shows which guests would not fail over, and why.') }),
   ],
   [/^failover\//, () => ({ label: t('What if'), href: '#/what-if', hint: t('It stays down if its node fails.') })],
+  [
+    /^certificates\/.+:/,
+    finding => ({
+      label: t('Certificates'),
+      href: `#/node/${finding.id.split(/[/:]/)[1]}/certificates`,
+      hint:
+        coded(finding, 'remedy')?.code === 'remedy.certificates.node.custom'
+          ? t('Upload a renewed certificate on the node’s Certificates tab.')
+          : undefined,
+    }),
+  ],
   [/^ceph\//, () => ({ label: 'Ceph', href: '#/ceph' })],
   [/^backups\//, () => ({ label: t('Backup'), href: '#/backup' })],
   [

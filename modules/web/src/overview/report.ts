@@ -41,12 +41,15 @@ export const select = (report: Report, selection: Selection): Finding[] =>
 /** A title or summary of the server as a sentence. One that begins with an identifier, such as vm:100, keeps its case. */
 export const sentence = (text: string) => text.replace(/^[\p{Ll}’]+\s/u, capital);
 
-/** Replaces "VM 100" by the guest's name, and an HA resource's ID where it is the subject; commands keep it. */
+/** Replaces "VM 100" by the guest's name, and an HA resource's ID where it is the subject; commands keep it. After a French article, the noun stays. */
 export const named = (text: string, guests: Guest[]) =>
-  text.replace(/(?:(?<=^|, )(?:vm|ct):|\b(?:VM|CT) )(\d+)/g, (sid, vmid: string) => {
-    const guest = guests.find(one => String(one.vmid) === vmid);
-    return guest ? label(guest) : sid;
-  });
+  text.replace(
+    /(?:(?<=^|, )(?:vm|ct):|(?<=\b(?:[Ll][ae]|du|au) (?:VM|CT) )|(?<!\b(?:[Ll][ae]|du|au) )\b(?:VM|CT) )(\d+)/g,
+    (sid, vmid: string) => {
+      const guest = guests.find(one => String(one.vmid) === vmid);
+      return guest ? label(guest) : sid;
+    },
+  );
 
 export function sign(status: Status): { shape: Shape; tone: string; word: string } {
   switch (status) {

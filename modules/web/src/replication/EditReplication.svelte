@@ -2,15 +2,15 @@
   // Adds a replication job, or edits one.
   import ScheduleField from '../backup/ScheduleField.svelte';
   import { edits, filled } from '../api/edit';
-  import { lookAgain } from '../api/live.svelte';
+  import { live, lookAgain } from '../api/live.svelte';
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
-  import { label, type Guest, type NodeRow } from '../guests/guests';
+  import { label, pathOf, storagesIn, type Guest, type NodeRow, type Resource } from '../guests/guests';
   import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
   import { t } from '../ui/words';
-  import { freeNumber, USUAL_SCHEDULE, type Job } from './jobs';
+  import { freeNumber, hasReplicableDisk, USUAL_SCHEDULE, type Job } from './jobs';
 
   /** A `job` and its `name` to edit it; otherwise what a new one can have, and the existing `jobs`. */
   const given: { job?: Job & { digest: string }; name?: string; guests?: Guest[]; nodes?: NodeRow[]; jobs?: Job[]; close: () => void } =
@@ -27,7 +27,11 @@
   let comment = $state(job?.comment ?? '');
   let enabled = $state(!job?.disable);
 
-  const home = $derived(guests.find(each => String(each.vmid) === guest)?.node);
+  const source = $derived(guests.find(each => String(each.vmid) === guest));
+  const home = $derived(source?.node);
+  const config = live<Record<string, unknown>>(() => (source ? `${pathOf(source)}/config` : ''), 30);
+  const resources = live<Resource[]>(() => '/cluster/resources', 3);
+  const shared = $derived(storagesIn(resources.data).flatMap(row => (row.shared ? [row.storage] : [])));
   const free = $derived(
     nodes.filter(({ node }) => node !== home && !jobs.some(each => String(each.guest) === guest && each.target === node)),
   );
@@ -71,6 +75,9 @@
       name="id"
       label={t('Guest')}
       bind:value={guest}
+      warning={config.data && !hasReplicableDisk(config.data, shared)
+        ? t('This guest has no local disk to replicate, so the job would fail. Disks on shared storage need no replication.')
+        : undefined}
       options={guests.map(each => ({ value: String(each.vmid), label: `${label(each)}, ${each.node}` }))}
     />
     <Field

@@ -3,6 +3,9 @@ import type { ReplicationJobRow, ReplicationStatusRow } from '../api/answers';
 import type { Sign } from '../guests/guests';
 import { say } from '../ui/messages';
 import { t } from '../ui/words';
+import { isOn } from '../api/edit';
+import { isCd, storageOf } from '../guests/hardware';
+import { partsOf } from '../guests/property';
 
 export const USUAL_SCHEDULE = '*/15';
 
@@ -57,7 +60,11 @@ export function statusOf(job: Job, state: State | undefined, unknown: string, ta
     case 'bad':
       return { shape: 'warn', tone: 'bad', word: state.error ? t('failed: {why}', { why: say(state, 'error') }) : t('failed') };
     case 'warn':
-      return { shape: 'warn', tone: 'warn', word: state.warning ? say(state, 'warning') : t('no replica yet') };
+      return {
+        shape: 'warn',
+        tone: 'warn',
+        word: because(state.last_sync ? t('synced, with a warning') : t('no replica yet'), say(state, 'warning')),
+      };
     default:
       return targetOnline
         ? working(say(state, 'freeze-warning'))
@@ -74,3 +81,13 @@ export function freeNumber(jobs: Job[], guest: string): string {
   }
   return `${guest}-${number}`;
 }
+
+const VOLUME = /^(?:rootfs|(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp|unused)\d+)$/;
+
+/** Whether a job would have something to send. @param shared the names of the shared storages */
+export const hasReplicableDisk = (config: Record<string, unknown>, shared: string[]) =>
+  Object.entries(config).some(([key, value]) => {
+    const parts = partsOf(String(value), 'file');
+    const storage = storageOf(parts.get('file') ?? parts.get('volume') ?? '');
+    return VOLUME.test(key) && storage && !shared.includes(storage) && !isCd(String(value)) && isOn(parts.get('replicate'), true);
+  });

@@ -18,7 +18,7 @@
 {#snippet retry()}{#if mayRetry}<button type="button" class="link" onclick={() => of.retry?.()}>{t('Try again')}</button>{/if}{/snippet}
 
 {#if of.data !== undefined}
-  {#if of.error || of.stale}
+  {#if of.error || (of.stale && !of.refreshing)}
     <p class="stale-note">
       <Icon shape="warn" tone="warn" />
       {t('These values are {age} old.', { age: duration((ticking() - of.at) / 1000) })}

@@ -38,7 +38,6 @@
 
   let element: HTMLDialogElement;
   let busy = $state(false);
-  let trouble = $state('');
 
   onMount(() => {
     element.showModal();
@@ -56,7 +55,7 @@
       return;
     }
     busy = true;
-    trouble = '';
+    form.trouble = '';
     form.errors = {};
     const [report, failed] = [reporter(), t('{task} failed', { task: title })];
     try {
@@ -70,7 +69,7 @@
         return;
       }
       form.errors = error instanceof ApiError ? { ...error.fields } : {};
-      trouble = Object.keys(form.errors).length ? form.others.join('; ') : (error as Error).message;
+      form.trouble = Object.keys(form.errors).length ? form.others.join('; ') : (error as Error).message;
       requestAnimationFrame(() => isOpen() && element.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus());
     }
     busy = false;
@@ -86,7 +85,7 @@
     <div class="body">{@render children()}</div>
     {#if action && !local}<Obstacle />{/if}
     <div class="refused" role="alert">
-      {#if trouble}<p><Icon shape="warn" tone="bad" /> {trouble}</p>{/if}
+      {#if form.trouble}<p><Icon shape="warn" tone="bad" /> {form.trouble}</p>{/if}
     </div>
     <footer>
       {@render aside?.()}

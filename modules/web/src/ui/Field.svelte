@@ -68,11 +68,13 @@
   const flaw = $derived<Flaw | undefined>(
     refused ? { text: refused, instead: check?.(value)?.instead } : left ? check?.(value) : undefined,
   );
+  /** Whether there is a warning that the form's error does not repeat. */
+  const news = $derived(warning && !form.trouble.toLowerCase().includes(warning.toLowerCase()));
   const common = $derived({
     id,
     name,
     'aria-invalid': flaw ? ('true' as const) : undefined,
-    'aria-describedby': flaw || warning || hint ? `${id}-note` : undefined,
+    'aria-describedby': flaw || news || hint ? `${id}-note` : undefined,
     onblur: () => (left = true),
     oninput: () => [name, ...also].forEach(each => form.forget(each)),
   });
@@ -127,7 +129,7 @@
           >{/if}</span
       >
     </p>
-  {:else if warning}
+  {:else if news}
     <p class="hint" id="{id}-note"><Icon shape="warn" tone="warn" /> {warning}</p>
   {:else if hint}
     <p class="hint" id="{id}-note">{hint}</p>

@@ -4,6 +4,8 @@ import { createContext } from 'svelte';
 export class Form {
   /** The API's errors, by parameter. */
   errors = $state.raw<Record<string, string>>({});
+  /** The error that is shown below all fields. */
+  trouble = $state('');
   private readonly names = new Set<string>();
 
   /** Registers a field as showing the errors of these parameters. */

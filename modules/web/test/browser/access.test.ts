@@ -16,7 +16,7 @@ scenario('users and groups are added, edited, disabled and removed', '#/access',
   await press('Add');
   await dialog.getByText('must have 8 characters or more').waitFor();
   sent();
-  await fill({ Password: 'long enough', 'Confirm password': 'long enough', Email: 'anna@example.org', Expires: '2020-01-31', admins: true, 'Role on / (all paths)': 'PVEAuditor' });
+  await fill({ 'User name': 'anna@pve', Password: 'long enough', 'Confirm password': 'long enough', Email: 'anna@example.org', Expires: '2020-01-31', admins: true, 'Role on / (all paths)': 'PVEAuditor' });
   await submit(
     'Add',
     ['POST /access/users', { userid: 'anna@pve', password: 'long enough', email: 'anna@example.org', expire: '1580515199', enable: '1', groups: 'admins' }],
@@ -55,7 +55,10 @@ scenario('secrets of tokens and recovery keys are shown once, and replaced only 
   await fill({ Name: 'ci', Comment: 'builds' });
   await press('Add');
   assert.match(await field('HTTP header').inputValue(), /PVEAPIToken=ops@pve!ci=5d1c/);
-  await submit('Close', [`POST ${token}`, { privsep: '1', expire: '0', comment: 'builds' }]);
+  await press('Add a permission');
+  await press('Add');
+  await field('Path').waitFor({ state: 'detached' });
+  await submit('Close', [`POST ${token}`, { privsep: '1', expire: '0', comment: 'builds' }], ['PUT /access/acl', { path: '/', roles: 'PVEAuditor', tokens: 'ops@pve!ci', propagate: '1' }]);
   await choose('Actions: ops@pve!ci', 'Edit…');
   await fill({ Comment: '', 'Privilege separation': false });
   await submit('Save', [`PUT ${token}`, { privsep: '0', delete: 'comment' }]);

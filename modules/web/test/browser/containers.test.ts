@@ -170,3 +170,12 @@ scenario('a guest that the HA manager has not seen yet is not called unmanaged',
   await go('#/guest/151');
   await main.getByText('not managed: the guest does not fail over').waitFor();
 }, { cluster: withContainers() });
+
+scenario('Create CT enables container volumes on a storage if none has them', '#/guests', async ({ page, cluster, field, press, sent }) => {
+  cluster.storages.forEach(each => (each.content = 'images,vztmpl'));
+  await page.getByRole('button', { name: 'Create CT' }).click();
+  await press('Enable CT volumes on local');
+  await field('Storage').locator('option').waitFor({ state: 'attached' });
+  assert.equal(await field('Storage').inputValue(), 'local');
+  assert.deepEqual(sent().map(([call, { content }]) => [call, content]), [['PUT /storage/local', 'images,vztmpl,rootdir']]);
+}, { cluster: withContainers() });

@@ -99,6 +99,25 @@ story('one failed or slow answer dims only its own values, and tells their age',
   assert.equal(await page.locator('.banner').count(), 0);
 });
 
+story('cached values are marked on return, and the node is blamed only when it is late', '#/tasks/log', async page => {
+  const row = page.getByRole('cell', { name: /failed to start/ });
+  const [mark, blame] = [page.getByText(/Refreshing values that are .* old/), page.locator('main .stale-note:visible')];
+  await row.waitFor();
+  await go(page, '#/guests');
+  await gone(row);
+  await page.route('**/cluster/log*', () => {});
+  await page.clock.install();
+  await page.clock.pauseAt(Date.now() + 360_000);
+  await go(page, '#/tasks/log');
+  await mark.waitFor();
+  await page.clock.runFor(2000);
+  await page.locator('main.is-stale').waitFor();
+  assert.equal(await page.locator('main').getByText(/These values/).count(), 0);
+  await page.clock.runFor(6000);
+  await blame.getByText('The node is slow to respond.').waitFor();
+  await gone(mark);
+});
+
 story('maintenance and a lost quorum are told on every page', '#/tasks', async (page, { cluster }) => {
   const banner = page.locator('.banner');
   const stuck = { id: 'ha/maintenance-stuck:vm:104', check: 'ha', status: 'warning' as const, title: "vm:104 blocks the maintenance of node node2: ide2: 'local:iso/a.iso' is on local storage: eject it first", 'title-coded': { code: 'finding.ha.maintenance-stuck', text: "vm:104 blocks the maintenance of node node2: ide2: 'local:iso/a.iso' is on local storage: eject it first", args: { sid: 'vm:104', node: 'node2', reason: { code: 'migration.drive-obstacle', text: "ide2: 'local:iso/a.iso' is on local storage: eject it first", args: { key: 'ide2', reason: { code: 'migration.local-image', text: '', args: { volume: 'local:iso/a.iso' } } } } } }, remedy: 'Remove the obstacle.', effects: [], node: 'node2', vmid: '104' };

@@ -87,7 +87,7 @@ export const access: Answers = {
     }
   },
 
-  [`POST ${USER}/token/(.+)`]: (cluster, [userid, tokenid], wanted) => tokensOf(cluster, userid).push(set({ tokenid }, wanted)) && secret(userid, tokenid),
+  [`POST ${USER}/token/(.+)`]: (cluster, [userid, tokenid], wanted) => tokensOf(cluster, userid).push(set({ tokenid }, wanted)) && { ...secret(userid, tokenid), info: { privsep: Number(wanted.privsep ?? 1), expire: Number(wanted.expire ?? 0) } },
   [`PUT ${USER}/token/(.+)`]: (cluster, [userid, tokenid], wanted) => ({ ...set(one(tokensOf(cluster, userid), 'tokenid', tokenid), wanted), ...(wanted.regenerate ? secret(userid, tokenid) : {}) }),
   [`DELETE ${USER}/token/(.+)`]: (cluster, [userid, tokenid]) => drop(tokensOf(cluster, userid), 'tokenid', tokenid),
 

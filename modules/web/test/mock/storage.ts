@@ -30,6 +30,7 @@ const ONE = '/nodes/\\w+/storage/([\\w-]+)';
 
 export const storageAnswers: Answers = {
   'GET /storage': cluster => cluster.storages.map(({ storage, type, content, shared }) => ({ ...optionsOf(cluster)[storage], storage, type, content, ...(shared ? { shared } : {}), digest: 'd1' })),
+  'GET /storage/([\\w-]+)': (cluster, [storage]) => ({ ...optionsOf(cluster)[storage], storage, type: storageOf(cluster, storage).type, content: storageOf(cluster, storage).content, digest: 'd1' }),
   'POST /storage': (cluster, _, { storage, type, content, ...options }) => {
     if (cluster.storages.some(each => each.storage === storage)) {
       throw new Refusal(`storage ID '${storage}' already defined`);

@@ -11,6 +11,7 @@
   import { t } from '../../ui/words';
   import AddressFields from '../AddressFields.svelte';
   import type { Plan } from './plan.svelte';
+  import EnableContent from '../../storage/EnableContent.svelte';
 
   const { plan }: { plan: Plan } = $props();
 
@@ -61,6 +62,11 @@
       bind:value={form.disk}
     />{/if}
 </div>
+{#if plan.node && plan.offer && !plan.storage}{@const { node } = plan.node}<EnableContent
+    {node}
+    content="rootdir"
+    enabled={() => plan.inventory.updateContent(node)}
+  />{/if}
 {#if may('VM.Config.Network')}
   <div class="pair even">
     <Field

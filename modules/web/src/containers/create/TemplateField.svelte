@@ -7,6 +7,7 @@
   import { usable, withRoom } from '../../guests/storages';
   import Templates from '../../storage/Templates.svelte';
   import type { Plan } from './plan.svelte';
+  import EnableContent from '../../storage/EnableContent.svelte';
 
   const { plan }: { plan: Plan } = $props();
 
@@ -60,6 +61,11 @@
       <Icon shape="warn" tone="warn" />
       {t('Could not read {what}', { what: failure })}
     </p>{/each}
+  {#if plan.offer && !options.length && !storages.length}<EnableContent
+      {node}
+      content="vztmpl"
+      enabled={() => (plan.inventory = plan.look()).all}
+    />{/if}
   {#if may('Datastore.AllocateTemplate')}<p>
       <button type="button" class="link" onclick={() => (downloading = true)}>{t('Download a template…')}</button>
     </p>{/if}

@@ -48,6 +48,15 @@ export class Inventory {
     return this.offers[node]?.storages.some(each => each.storage === storage && each.enabled && each.active) ?? false;
   }
 
+  /** Reads a node's storages again, after a change of their content types, which are the same on all nodes. */
+  async updateContent(node: string) {
+    const fresh = await call<Storage[]>('GET', `/nodes/${node}/storage`);
+    const updated = (old: Storage) => ({ ...old, content: (fresh.find(each => each.storage === old.storage) ?? old).content });
+    this.offers = Object.fromEntries(
+      Object.entries(this.offers).map(([name, offer]) => [name, offer && { ...offer, storages: offer.storages.map(updated) }]),
+    );
+  }
+
   private failed(what: string) {
     return (error: Error) => (this.failures = [...this.failures, `${what}: ${error.message}`]);
   }

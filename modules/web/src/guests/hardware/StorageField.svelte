@@ -17,6 +17,7 @@
   import Field from '../../ui/Field.svelte';
   import { targetsOn, withRoom } from '../storages';
   import { beforeSubmit } from '../../ui/choices.svelte';
+  import EnableContent from '../../storage/EnableContent.svelte';
 
   interface Properties {
     node: string;
@@ -34,8 +35,7 @@
   let storages = $state.raw<Storage[]>([]);
   let warning = $state('');
 
-  // svelte-ignore state_referenced_locally
-  beforeSubmit(
+  const load = () =>
     targetsOn(node, content).then(
       all => {
         const found = all.filter(each => each.storage !== except);
@@ -44,8 +44,8 @@
         warning = found.length ? '' : t('{node} has no active storage for disks that you may use.', { node });
       },
       error => (warning = error.message),
-    ),
-  );
+    );
+  beforeSubmit(load());
 </script>
 
 <Field
@@ -55,3 +55,4 @@
   {warning}
   bind:value={() => storage?.storage ?? '', name => (storage = storages.find(each => each.storage === name))}
 />
+{#if warning}<EnableContent {node} {content} enabled={load} />{/if}

@@ -112,7 +112,10 @@ final class ParameterValidator {
     }
     Optional<Message> refusal = type.refusal(value);
     if (refusal.isPresent()) {
-      errors.put(name, refusal.get());
+      Message why = refusal.get();
+// The description has the example that a regular expression lacks.
+boolean described = declared.isPresent() && why.arguments().containsKey("pattern");
+errors.put(name, described ? why.with("description", declared.get().description()) : why);
       return;
     }
     if (noEffect != null && !type.normal(value).equals(noEffect.defaultValue())) {
