@@ -76,7 +76,7 @@
 {#if kind.danger}
   <Confirm {title} text={kind.tells()} {action} lasting {run} {close}>{@render body()}</Confirm>
 {:else}
-  <Dialog {title} {action} lasting {run} {close}
+  <Dialog {title} {action} lasting ownProgress {run} {close}
     ><p>{kind.tells()}</p>
     {@render body()}</Dialog
   >

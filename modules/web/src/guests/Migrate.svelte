@@ -230,5 +230,5 @@
     {close}>{@render body()}</Confirm
   >
 {:else}
-  <Dialog {title} {action} wide lasting {run} {close}>{@render body()}</Dialog>
+  <Dialog {title} {action} wide lasting ownProgress {run} {close}>{@render body()}</Dialog>
 {/if}

@@ -10,7 +10,6 @@
   import Icon from '../ui/Icon.svelte';
   import { capital, t } from '../ui/words';
   import { needed } from '../ui/choices.svelte';
-  import { lastLine } from '../tasks/lastLine.svelte';
   import AddMirror from './AddMirror.svelte';
 
   interface Properties {
@@ -39,13 +38,11 @@
 
   let chosenStorage = $state('');
   let adding = $state(false);
-  let task = $state('');
   let wanted = $state('');
   let chosen = $state('');
   let updating = $state(false);
   let trouble = $state('');
 
-  const progress = lastLine(() => task);
   const storage = $derived(chosenStorage || (storages.at(0)?.value ?? ''));
   const volid = (name: string) => `${storage}:vztmpl/${name}`;
   /** Plain systems come before appliances. */
@@ -90,8 +87,7 @@
       return;
     }
     const deliver = arrived;
-    task = upid;
-    await wait(upid).finally(() => (task = ''));
+    await wait(upid);
     await deliver(made);
   }
 </script>
@@ -148,7 +144,6 @@
         )}{/if}
     </p>
   {/if}
-  {#if task}<p class="dim" role="status">{progress.text}</p>{/if}
 </Dialog>
 {#if adding}<AddMirror added={update} close={() => (adding = false)} />{/if}
 

@@ -8,6 +8,8 @@
   import Icon from './Icon.svelte';
   import { t } from './words';
   import { choicesLoaded } from './choices.svelte';
+  import { observeWrites } from '../api/session.svelte';
+  import { lastLine } from '../tasks/lastLine.svelte';
 
   interface Properties {
     title: string;
@@ -17,6 +19,8 @@
     wide?: boolean;
     /** The action continues when the dialog is closed. */
     lasting?: boolean;
+    /** The content shows the progress of the action's tasks. */
+    ownProgress?: boolean;
     /** The action changes nothing in the cluster, so it needs neither a connection nor quorum. */
     local?: boolean;
     /**
@@ -30,7 +34,7 @@
     aside?: Snippet;
   }
 
-  const { title, action, danger, wide, lasting, local, run, close, children, aside }: Properties = $props();
+  const { title, action, danger, wide, lasting, ownProgress, local, run, close, children, aside }: Properties = $props();
 
   const id = $props.id();
   const form = new Form();
@@ -38,6 +42,9 @@
 
   let element: HTMLDialogElement;
   let busy = $state(false);
+  /** The latest task that the action has started. */
+  let task = $state('');
+  const progress = lastLine(() => (busy && !ownProgress ? task : ''));
 
   onMount(() => {
     element.showModal();
@@ -58,6 +65,9 @@
     form.trouble = '';
     form.errors = {};
     const [report, failed] = [reporter(), t('{task} failed', { task: title })];
+    const unobserve = observeWrites(() => outcome => {
+      task = typeof outcome === 'string' && outcome.startsWith('UPID:') ? outcome : task;
+    });
     try {
       await choicesLoaded();
       if (isOpen() && element.open && (await run()) !== false && isOpen()) {
@@ -71,6 +81,9 @@
       form.errors = error instanceof ApiError ? { ...error.fields } : {};
       form.trouble = Object.keys(form.errors).length ? form.others.join('; ') : (error as Error).message;
       requestAnimationFrame(() => isOpen() && element.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus());
+    } finally {
+      unobserve();
+      task = '';
     }
     busy = false;
   }
@@ -83,6 +96,7 @@
       <button class="button is-bare" type="button" aria-label={t('Close')} onclick={() => element.close()}><Icon shape="close" /></button>
     </header>
     <div class="body">{@render children()}</div>
+    {#if progress.text}<p class="last-line dim cut" title={progress.text}>{progress.text}</p>{/if}
     {#if action && !local}<Obstacle />{/if}
     <div class="refused" role="alert">
       {#if form.trouble}<p><Icon shape="warn" tone="bad" /> {form.trouble}</p>{/if}
@@ -98,3 +112,11 @@
     </footer>
   </form>
 </dialog>
+
+<style>
+  .last-line {
+    flex: none;
+    contain: inline-size;
+    padding: var(--s-2) var(--s-5);
+  }
+</style>

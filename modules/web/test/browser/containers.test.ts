@@ -171,11 +171,17 @@ scenario('a guest that the HA manager has not seen yet is not called unmanaged',
   await main.getByText('not managed: the guest does not fail over').waitFor();
 }, { cluster: withContainers() });
 
-scenario('Create CT enables container volumes on a storage if none has them', '#/guests', async ({ page, cluster, field, press, sent }) => {
+scenario('Create CT enables container volumes on a storage if none has them, and shows the progress of its task', '#/guests', async ({ page, cluster, field, press, sent }) => {
   cluster.storages.forEach(each => (each.content = 'images,vztmpl'));
   await page.getByRole('button', { name: 'Create CT' }).click();
   await press('Enable CT volumes on local');
   await field('Storage').locator('option').waitFor({ state: 'attached' });
   assert.equal(await field('Storage').inputValue(), 'local');
   assert.deepEqual(sent().map(([call, { content }]) => [call, content]), [['PUT /storage/local', 'images,vztmpl,rootdir']]);
+
+  await page.route('**/tasks/*/status', route => route.fulfill({ json: { data: { status: 'running' } } }));
+  await page.route('**/tasks/*/log*', route => route.fulfill({ json: { total: 1, data: [{ n: 1, t: 'extracting the template' }] } }));
+  await field('Hostname').fill('first');
+  await press('Create and start');
+  await page.getByRole('dialog').getByText('extracting the template').waitFor();
 }, { cluster: withContainers() });

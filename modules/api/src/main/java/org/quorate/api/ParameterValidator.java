@@ -113,9 +113,9 @@ final class ParameterValidator {
     Optional<Message> refusal = type.refusal(value);
     if (refusal.isPresent()) {
       Message why = refusal.get();
-// The description has the example that a regular expression lacks.
-boolean described = declared.isPresent() && why.arguments().containsKey("pattern");
-errors.put(name, described ? why.with("description", declared.get().description()) : why);
+      // The description has the example that a regular expression lacks.
+      boolean described = declared.isPresent() && why.arguments().containsKey("pattern");
+      errors.put(name, described ? why.with("description", declared.get().description()) : why);
       return;
     }
     if (noEffect != null && !type.normal(value).equals(noEffect.defaultValue())) {

@@ -96,7 +96,9 @@ public sealed interface Type {
       }
       return pattern == null || pattern.matcher(value).matches()
           ? Optional.empty()
-          : Optional.of(Message.of("parameter.pattern", "value does not match the regex pattern").with("pattern", pattern.pattern()));
+          : Optional.of(
+              Message.of("parameter.pattern", "value does not match the regex pattern")
+                  .with("pattern", pattern.pattern()));
     }
 
     @Override

@@ -75,6 +75,19 @@ class MethodTableTest {
   }
 
   @Test
+  void aRefusedPatternComesWithItsDescription() {
+    assertThatThrownBy(
+            () -> table.answer(Verb.GET, "/vm/100", Map.of("name", "abc", "word", "A"), NO_TASKS))
+        .isInstanceOfSatisfying(
+            ApiException.class,
+            error ->
+                assertThat(error.parameterMessages().values())
+                    .singleElement()
+                    .extracting(Message::arguments)
+                    .isEqualTo(Map.of("pattern", "[a-z]+", "description", "Word")));
+  }
+
+  @Test
   void everyRefusalHasItsWords() {
     Map<String, String> wrong = new LinkedHashMap<>();
     wrong.put("n", "11");

@@ -114,13 +114,13 @@ public record Message(String code, Map<String, Object> arguments, @JsonValue Str
   }
 
   /** With an argument for programs, which the text does not show. */
-public Message with(String name, Object value) {
-Map<String, Object> more = new LinkedHashMap<>(arguments);
-more.put(name, argument(value));
-return new Message(code, Collections.unmodifiableMap(more), text);
-}
+  public Message with(String name, Object value) {
+    Map<String, Object> more = new LinkedHashMap<>(arguments);
+    more.put(name, argument(value));
+    return new Message(code, Collections.unmodifiableMap(more), text);
+  }
 
-public boolean isEmpty() {
+  public boolean isEmpty() {
     return text.isEmpty();
   }
 
