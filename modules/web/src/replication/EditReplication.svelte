@@ -6,6 +6,7 @@
   import { ApiError } from '../api/request';
   import { call } from '../api/session.svelte';
   import { label, pathOf, storagesIn, type Guest, type NodeRow, type Resource } from '../guests/guests';
+  import type { Config } from '../guests/hardware';
   import Check from '../ui/Check.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Field from '../ui/Field.svelte';
@@ -29,7 +30,7 @@
 
   const source = $derived(guests.find(each => String(each.vmid) === guest));
   const home = $derived(source?.node);
-  const config = live<Record<string, unknown>>(() => (source ? `${pathOf(source)}/config` : ''), 30);
+  const config = live<Config>(() => (source ? `${pathOf(source)}/config` : ''), 30);
   const resources = live<Resource[]>(() => '/cluster/resources', 3);
   const shared = $derived(storagesIn(resources.data).flatMap(row => (row.shared ? [row.storage] : [])));
   const free = $derived(
