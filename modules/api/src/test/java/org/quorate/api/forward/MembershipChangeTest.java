@@ -103,7 +103,9 @@ class MembershipChangeTest {
     var pending =
         CompletableFuture.supplyAsync(
             () -> String.valueOf(post("slow")), Thread::startVirtualThread);
+    var unused = pending.whenComplete((_, _) -> received.countDown());
     received.await();
+    assertThat(pending).isNotDone();
     return pending;
   }
 

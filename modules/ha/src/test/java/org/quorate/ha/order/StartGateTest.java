@@ -47,7 +47,7 @@ class StartGateTest {
         .singleElement()
         .satisfies(
             wait ->
-                assertThat(wait.sentence(12_000))
+                assertThat(wait.sentence(12_000).text())
                     .isEqualTo(
                         "vm:100 to be ready (guest agent ping, waiting for 12 s), at most 48 s more, by"
                             + " start order 'web'"));

@@ -13,6 +13,7 @@ import org.quorate.model.Message;
 import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.StorageId;
+import org.quorate.model.io.ExplainedIOException;
 import org.quorate.model.process.Program;
 import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tls.HttpProxy;
@@ -94,11 +95,11 @@ public final class DebianTemplate {
         .ifPresent(url -> build.environment("http_proxy", url.reveal()));
     int code = build.mergeErrors().lines(log::line).endWithDaemon().run(LIMIT).exitCode();
     if (code != 0) {
-      throw new IOException(
-          "cannot build the template: mmdebstrap failed with exit code "
-              + code
-              + "; see the task log. The node needs access to deb.debian.org, and the packages"
-              + " from 'apt install mmdebstrap debian-archive-keyring zstd'");
+      throw new ExplainedIOException(
+          Message.of(
+              "template.build-failed",
+              "cannot build the template: mmdebstrap failed with exit code {code}; see the task log. The node needs access to deb.debian.org, and the packages from 'apt install mmdebstrap debian-archive-keyring zstd'",
+              code));
     }
     return archive;
   }
