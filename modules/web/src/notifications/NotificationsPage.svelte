@@ -1,7 +1,7 @@
 <script lang="ts">
   // Where notifications go, and which of them go there.
   import { live } from '../api/live.svelte';
-  import { call } from '../api/session.svelte';
+  import { call, observeWrites } from '../api/session.svelte';
   import { open } from '../frame/dialogs.svelte';
   import { attempt } from '../frame/messages.svelte';
   import type { Column } from '../ui/columns';
@@ -33,6 +33,14 @@
 
   /** The results of the tests, by target. */
   let tests = $state.raw(new Map<string, 'sending' | 'accepted' | Error>());
+
+  // A result says nothing about a target that has changed since.
+  $effect(() =>
+    observeWrites(path => () => {
+      const changed = /\/endpoints\/\w+\/(.+)/.exec(path)?.[1];
+      tests = new Map([...tests].filter(([target]) => target !== changed));
+    }),
+  );
 
   async function test({ name }: Target) {
     tests = new Map(tests).set(name, 'sending');
