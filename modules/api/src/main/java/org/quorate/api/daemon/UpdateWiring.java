@@ -40,6 +40,7 @@ final class UpdateWiring {
                 node.name(),
                 HostReadings.ofThisHost(),
                 apt.host(),
+                () -> node.https().port().isPresent(),
                 () ->
                     guests.driver().runningHere().isEmpty()
                         && guests.containers().driver().runningHere().isEmpty()

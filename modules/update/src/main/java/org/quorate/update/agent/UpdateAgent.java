@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.status.CompressedJson;
@@ -35,11 +36,17 @@ public final class UpdateAgent {
   private static final Logger LOG = LoggerFactory.getLogger(UpdateAgent.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** What the agent needs of its node. */
+  /**
+   * What the agent needs of its node.
+   *
+   * @param listening whether other nodes can reach its API. The agent is silent until then, because
+   *     the leader sends the guests back as soon as it reports.
+   */
   public record Host(
       NodeName name,
       HostReadings readings,
       CommandRunner commands,
+      BooleanSupplier listening,
       Callable<Boolean> idle,
       NodeReporter.Publisher publisher) {}
 
@@ -106,7 +113,7 @@ public final class UpdateAgent {
         cluster.reporting().quorate().isEmpty()
             ? Optional.empty()
             : file.read().filter(run -> !run.isSettled());
-    if (stored.isEmpty()) {
+    if (stored.isEmpty() || !host.listening().getAsBoolean()) {
       return;
     }
     UpdateRun run = stored.get();

@@ -33,6 +33,7 @@ class UpdateAgentTest {
   private Journal journal;
   private PackageInstaller installer;
   private UpdateAgent agent;
+  private boolean listening = true;
   private boolean idle = true;
   private final List<String> commands = new ArrayList<>();
 
@@ -56,6 +57,7 @@ class UpdateAgentTest {
                 NODE,
                 new HostReadings(directory, directory),
                 this::execute,
+                () -> listening,
                 () -> idle,
                 (key, value) -> cluster.publish(NODE.value(), key, value)),
             cluster.facts,
@@ -187,5 +189,15 @@ class UpdateAgentTest {
     cluster.quorate = true;
     Files.createDirectory(file);
     assertThat(agent.isEmptied()).isEmpty();
+  }
+
+  @Test
+  void aNodeReportsOnlyOnceItsPortIsOpen() throws Exception {
+    listening = false;
+    agent.run();
+    assertThat(cluster.published(NODE, AgentStatus.KEY)).isEmpty();
+    listening = true;
+    agent.run();
+    assertThat(cluster.published(NODE, AgentStatus.KEY)).isPresent();
   }
 }
