@@ -352,6 +352,8 @@ story('who has signed in again stays, whatever is refused late', '#/ha', async p
     await late;
     await route.fulfill({ status: 401, json: { data: null, message: 'permission denied - invalid PVE ticket' } });
   }, { times: 1 });
+  // Otherwise the request is abandoned if signing in takes long.
+  await page.addInitScript(() => void (AbortController.prototype.abort = () => {}));
   const asked = page.waitForRequest('**/cluster/tasks');
   await page.reload();
   await asked;

@@ -1,7 +1,9 @@
 // Fields of an answer, each with its coded form.
 import type { Coded } from '../../src/ui/messages';
 
-export const codedText = (code: string, text: string, args: Coded['args'] = {}) => ({ text, 'text-coded': { code, args, text } });
+export const codedField = (key: string, code: string, text: string, args: Coded['args'] = {}) => ({ [key]: text, [`${key}-coded`]: { code, args, text } });
+
+export const codedText = (code: string, text: string, args: Coded['args'] = {}) => codedField('text', code, text, args);
 
 /** A list of one message. */
 export const codedList = <K extends string>(key: K, code: string, text: string, args: Coded['args'] = {}) =>

@@ -4,19 +4,20 @@ import type { AffectedGuest, Incident } from '../../src/incidents/incident';
 import type { Cause, Forecast } from '../../src/whatif/forecast';
 import { stateOf, type Answers } from './api';
 import { LOST_AGO, now, type Cluster } from './cluster';
-import { codedList } from './codedFields';
+import { codedField, codedList } from './codedFields';
 
 const DETECTION = 2.475;
 
 function powerCut(lost: number): Incident {
   const entry = (kind: string, after: number, detail: string, by = 'node2') => ({ kind, time: lost + after, by, detail });
+  const readBack = (after: number, seen: number) => ({ ...entry('read-back-off', after, ''), ...codedField('detail', 'incident.evidence.read-back', `bmc1: ${seen} of 2`, { device: 'bmc1', seen, needed: 2 }) });
   const restarted = (vmid: number, name: string, to: string, after: number): AffectedGuest => ({ vmid, name, type: 'qemu', ha: 1, from: 'node1', outcome: 'restarted', to, running: lost + after, downtime: DETECTION + after });
   const evidence = [
     entry('membership-lost', 0, "left Corosync's quorum membership"),
     entry('membership-lost', 0, "left Corosync's quorum membership", 'node3'),
     entry('fence-agent-off', 1.1, 'bmc1'),
-    entry('read-back-off', 1.35, 'bmc1: 1 of 2'),
-    entry('read-back-off', 1.56, 'bmc1: 2 of 2'),
+    readBack(1.35, 1),
+    readBack(1.56, 2),
   ];
   return {
     number: 1,

@@ -5,7 +5,7 @@ import type { Guest } from '../../src/guests/guests';
 import type { HaDefault, HaResource, HaRule, OrderRule, Probe, Site } from '../../src/ha/ha';
 import { Refusal, stateOf, type Answers } from './api';
 import { LOST_AGO, now, type Cluster } from './cluster';
-import { codedList, codedText } from './codedFields';
+import { codedField, codedList, codedText } from './codedFields';
 
 const message = (code: string, text: string, args: object) => ({ code, text, args });
 
@@ -27,7 +27,7 @@ export const haState = stateOf(() => ({
   settings: new Map<string, Partial<HaResource>>([['vm:102', { max_restart: 3, comment: 'the database' }]]),
   rules: [
     { rule: 'db-apart', type: 'resource-affinity', affinity: 'negative', resources: 'vm:102,vm:103' },
-    { rule: 'site-a', type: 'node-affinity', strict: 1, nodes: 'node1:2,node2', resources: 'vm:999', problem: "rule 'site-a' has no effect: a resource is in more than one node affinity rule; keep it in only one (vm:999)" },
+    { rule: 'site-a', type: 'node-affinity', strict: 1, nodes: 'node1:2,node2', resources: 'vm:999', ...codedField('problem', 'ha-rule.no-effect', "rule 'site-a' has no effect: a resource is in more than one node affinity rule; keep it in only one (vm:999)", { rule: 'site-a', why: { code: 'ha-rule.several-node-rules', args: {}, text: '' } }) },
   ] as HaRule[],
   order: [{ rule: 'app-after-db', resources: 'vm:104', after: 'vm:102', ready: 'agent', timeout: 300 }] as OrderRule[],
   probes: [{ sid: 'vm:102', check: 'tcp:10.0.0.7:5432' }] as Probe[],
@@ -174,7 +174,7 @@ export const ha: Answers = {
     'waits-for': [],
     next: [],
     past: [
-      { time: now() - LOST_AGO, text: 'changed state from started to fence' },
+      { time: now() - LOST_AGO, ...codedText('decision.state-changed', 'changed state from started to fence', { from: 'started', to: 'fence' }) },
       { time: now() - LOST_AGO + 2, ...codedText('why.recovered', `recovered from node1 to ${cluster.guest(id).node}`, { from: 'node1', to: cluster.guest(id).node }) },
     ],
   }),

@@ -3,6 +3,7 @@ import type { Guest } from '../../src/guests/guests';
 import type { Check, Finding, Report } from '../../src/overview/report';
 import { coded, type Coded } from '../../src/ui/messages';
 import { stateOf, type Answers } from './api';
+import { codedField } from './codedFields';
 import { GIB, type Cluster } from './cluster';
 
 const message = (code: string, text: string, args: Coded['args'] = {}): Coded => ({ code, args, text });
@@ -85,7 +86,7 @@ const usual = ({ nodes, armedAgain }: Cluster) =>
     finding(
       'storages/backup',
       'critical',
-      message('finding.storages.unavailable', "storage 'backup' is unavailable on node1, node2, node3: it is not responding", { storage: 'backup', nodes: 'node1, node2, node3', reason: verbatim('it is not responding') }),
+      message('finding.storages.unavailable', "storage 'backup' is unavailable on node1, node2, node3: it is not responding", { storage: 'backup', nodes: 'node1, node2, node3', reason: message('storage.silent', 'it is not responding') }),
       message('remedy.storages.unavailable', "Run 'pvesm status' there, and check the storage's directory, or its server and network. If a node should not use it, set 'nodes' in its definition."),
       { storage: 'backup' },
     ),
@@ -165,7 +166,7 @@ export function play(cluster: Cluster, day: keyof typeof DAYS) {
 
 export const health: Answers = {
   'GET /cluster/quorate/health': cluster => today(cluster).report ?? usual(cluster),
-  'GET /cluster/quorate/notices': cluster => (today(cluster).report ? [] : [{ file: 'ha/rules.cfg', line: 12, reason: 'the guest of vm:200 does not exist' }]),
+  'GET /cluster/quorate/notices': cluster => (today(cluster).report ? [] : [{ file: 'ha/rules.cfg', line: 12, ...codedField('reason', 'ha.guest-missing', 'the guest of vm:200 does not exist', { sid: 'vm:200' }) }]),
   'GET /cluster/status': ({ nodes }) => [
     { type: 'cluster', name: 'lyon', quorate: Number(nodes.filter(node => node.status === 'online').length > nodes.length / 2), nodes: nodes.length },
     ...nodes.map(({ node, status }, index) => ({ type: 'node', name: node, nodeid: index + 1, ip: `192.0.2.${index + 1}`, online: Number(status === 'online'), local: Number(index === 0) })),

@@ -1,8 +1,9 @@
 // Impaired nodes, and the settings for them.
 import type { Impairment, Setting } from '../../src/impairments/impairments';
 import { stateOf, type Answers } from './api';
+import { codedField } from './codedFields';
 
-const setting = (key: string, value: string, recommended: string, description: string, choices: string[] = []): Setting => ({ key, value, fallback: value, recommended, description, choices });
+const setting = (key: string, value: string, recommended: string, description: string, choices: string[] = []): Setting => ({ key, value, fallback: value, recommended, ...codedField('description', `impairment.option.${key}`, description), choices });
 
 export const impairmentState = stateOf(() => ({
   /** By node. */

@@ -14,6 +14,7 @@ import org.quorate.ha.files.FenceCheckFiles;
 import org.quorate.ha.forecast.ForecastData;
 import org.quorate.ha.manage.report.PlacementReport;
 import org.quorate.model.Message;
+import org.quorate.model.json.CodedText;
 import org.quorate.model.json.JsonData;
 
 /** Tests 'why' and 'forecast' through the API. */
@@ -63,7 +64,7 @@ class HaInsightMethodsTest extends HaStory {
     assertThat((List<?>) why.get("because")).asString().contains("it stays on node1");
     assertThat((List<?>) why.get("nodes")).hasSize(2);
     assertThat((List<?>) why.get("waits-for")).isEmpty();
-    assertThat((List<?>) why.get("past"))
+    assertThat((List<?>) CodedText.omit(why.get("past")))
         .singleElement()
         .isEqualTo(Map.of("time", 7L, "text", "start failed"));
   }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.explain.DecisionFormats;
@@ -27,6 +29,8 @@ import org.quorate.model.Message;
 
 /** An incident as people and the API read it. */
 public record IncidentText(Incident incident, ZoneId zone) {
+  private static final Pattern READ_BACK = Pattern.compile("(\\S+): (\\d+) of (\\d+)");
+
   private static Message seconds(long ms) {
     return Message.of("incident.seconds", "{n} s", Message.decimal(ms / 1000.0, 1));
   }
@@ -367,15 +371,25 @@ public record IncidentText(Incident incident, ZoneId zone) {
   }
 
   private static IncidentEvidence row(Incident.LedgerEntry entry) {
-    return new IncidentEvidence(
-        entry.timeMs() / 1000.0,
-        entry.kind(),
-        entry.by(),
-        entry.kind().equals("guests-held")
-            ? Message.of(
-                "incident.evidence.guests-held",
-                "it confirmed over another network that its lease has ended and its HA guests are held")
-            : Message.verbatim(entry.detail()));
+    return new IncidentEvidence(entry.timeMs() / 1000.0, entry.kind(), entry.by(), detail(entry));
+  }
+
+  /** The ledger stores plain text. */
+  private static Message detail(Incident.LedgerEntry entry) {
+    Matcher readBack = READ_BACK.matcher(entry.detail());
+    if (readBack.matches()) {
+      return Message.of(
+          "incident.evidence.read-back",
+          "{device}: {seen} of {needed}",
+          readBack.group(1),
+          readBack.group(2),
+          readBack.group(3));
+    }
+    return entry.kind().equals("guests-held")
+        ? Message.of(
+            "incident.evidence.guests-held",
+            "it confirmed over another network that its lease has ended and its HA guests are held")
+        : Message.verbatim(entry.detail());
   }
 
   private static IncidentHold row(Incident.Hold hold) {

@@ -193,11 +193,12 @@ class UpdateAgentTest {
 
   @Test
   void aNodeReportsOnlyOnceItsPortIsOpen() throws Exception {
+    Files.writeString(directory.resolve("proc/sys/kernel/random/boot_id"), "rebooted\n");
     listening = false;
     agent.run();
-    assertThat(cluster.published(NODE, AgentStatus.KEY)).isEmpty();
+    assertThat(status().bootId()).doesNotStartWith("rebooted");
     listening = true;
     agent.run();
-    assertThat(cluster.published(NODE, AgentStatus.KEY)).isPresent();
+    assertThat(status().bootId()).startsWith("rebooted");
   }
 }
