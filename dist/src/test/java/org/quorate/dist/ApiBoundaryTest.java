@@ -67,6 +67,7 @@ class ApiBoundaryTest {
           "cluster.QDeviceSetupAnswer",
           "overview.ClusterStatusRow",
           "overview.FileNoticeRow",
+          "storage.ImportMetadata",
           "storage.PruneMark",
           "storage.StorageVolume",
           "tasks.NodeOperations",
