@@ -45,12 +45,12 @@ test('a refusal is translated and keeps its code', () => {
 
 test('a refused format says what to type', () => {
   const told = (code: string, args: Coded['args']) => responseError(400, { 'errors-coded': { id: message(code, args) } }).fields.id;
-  const pattern = (pattern: string) => told('parameter.pattern', { pattern, description: 'Size, such as 16k' });
-  assert.equal(pattern('[A-Za-z][A-Za-z0-9_-]{1,127}'), 'Use only these characters: “A-Z a-z 0-9 _ -”. Begin with one of “A-Z a-z”. Length: 2–128.');
-  assert.equal(pattern('[0-9a-f]{64}'), 'Use only these characters: “0-9 a-f”. Length: 64.');
-  assert.equal(pattern('/[^\\p{Cntrl}]{1,1000}\\.deb'), 'Enter an absolute path of the form /….deb');
-  assert.equal(pattern('[^\\s\\p{Cntrl}]{1,255}'), 'Enter at most 255 characters, without spaces.');
-  assert.match(pattern('[0-9]+[kKmM]?'), /^Size, such as 16k\. /);
+  const patternError = (pattern: string) => told('parameter.pattern', { pattern, description: 'Size, such as 16k' });
+  assert.equal(patternError('[A-Za-z][A-Za-z0-9_-]{1,127}'), 'Use only these characters: “A-Z a-z 0-9 _ -”. Begin with one of “A-Z a-z”. Length: 2–128.');
+  assert.equal(patternError('[0-9a-f]{64}'), 'Use only these characters: “0-9 a-f”. Length: 64.');
+  assert.equal(patternError('/[^\\p{Cntrl}]{1,1000}\\.deb'), 'Enter an absolute path of the form /….deb');
+  assert.equal(patternError('[^\\s\\p{Cntrl}]{1,255}'), 'Enter at most 255 characters, without spaces.');
+  assert.match(patternError('[0-9]+[kKmM]?'), /^Size, such as 16k\. /);
   assert.match(told('parameter.format', { format: message('parameter.format.ipv4-network') }), /192\.0\.2\.10\/24/);
   assert.equal(told('parameter.pattern', {}), 'English');
 });

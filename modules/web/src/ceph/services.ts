@@ -24,7 +24,7 @@ export function serviceActions(service: string, node: string, runs: boolean): Ch
       run: () =>
         confirm({
           title: t('Restart {name} on {node}', values),
-          text,
+          text: service.startsWith('mds.') ? t('Access to its CephFS pauses until it is back, or a standby has taken over.') : text,
           action: t('Restart'),
           run: () => finished(call('POST', `/nodes/${node}/ceph/restart`, { service })),
         }),

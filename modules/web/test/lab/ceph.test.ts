@@ -13,7 +13,7 @@ const prints = (command: string, pattern: RegExp) => eventually(async () => asse
 
 test('Ceph is set up, and gets a pool and a CephFS', async () => {
   const visited = await visit('node1');
-  const { dialog, row, go, click, choose, fill, submit } = visited;
+  const { row, go, click, choose, fill, submit } = visited;
   await explained([visited], async () => {
     await go('#/ceph');
     await click('Set up Ceph…');
@@ -46,8 +46,9 @@ test('Ceph is set up, and gets a pool and a CephFS', async () => {
     await fill({ 'Placement groups': '8', 'Add a storage with the same name': false });
     await submit('Create');
     await says(row('Metadata servers', 'node1'), /active/);
-    await choose('Actions: node1', 'Stop service…');
-    await dialog.getByRole('button', { name: 'Stop service' }).click();
-    await says(dialog, /cannot be stopped now/);
+    await assert.rejects(on('node1', 'pveceph stop --service mds.node1 >&2'), /cannot be stopped now/);
+    await choose('Actions: node1', 'Restart…');
+    await submit('Restart');
+    await prints('ceph mds stat', /up:active/);
   });
 });
