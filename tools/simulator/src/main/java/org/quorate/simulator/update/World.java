@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorate.model.json.StoredJson;
 import org.quorate.update.UpdateCommand;
 import org.quorate.update.UpdateRun;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A simulated cluster: nodes, guests, HA, Ceph and the stored run. */
 final class World {
@@ -81,9 +81,9 @@ final class World {
 
   void store(UpdateRun next) {
     if (!next.equals(stored)) {
-      String json = JsonMapper.shared().writeValueAsString(next);
+      String json = StoredJson.text(next);
       log(json);
-      stored = JsonMapper.shared().readValue(json, UpdateRun.class);
+      stored = StoredJson.read(json, UpdateRun.class);
       invariants.require("SurvivesJson", next.equals(stored), () -> json);
     }
   }
