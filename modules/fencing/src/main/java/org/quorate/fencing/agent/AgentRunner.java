@@ -66,6 +66,7 @@ public final class AgentRunner {
   private final AgentOptions options;
   private final PrestartedAgents readyAgents;
   private final IpmiSessions sessions;
+  private final SilentBmcs silence = new SilentBmcs();
 
   /** Whether an agent's "off" is proof, by program path; re-evaluated when the file changes. */
   private final Map<Path, Judged> judged = new ConcurrentHashMap<>();
@@ -117,11 +118,23 @@ public final class AgentRunner {
    * agents. Sessions and agents of other devices are closed.
    */
   public void expect(Set<FenceSwitch> devices) {
+    if (agents.equals(PROGRAMS)) {
+      silence.expect(devices);
+    }
     devices.stream().filter(this::hasSession).forEach(sessions::begin);
     readyAgents.expect(
         devices.stream()
             .filter(device -> !hasSession(device) && startsSlowly(device))
             .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  /**
+   * Calls {@code silent} if the device is a BMC that answers nothing, now or in the next seconds.
+   */
+  public void whenSilent(FenceSwitch device, Runnable silent) {
+    if (agents.equals(PROGRAMS)) {
+      silence.watch(device, silent);
+    }
   }
 
   /** Only the behavior of the packaged agents is known. */

@@ -52,10 +52,10 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
         .keySet()
         .removeIf(key -> FenceEntry.isSecret(key) || CONNECTION_OPTIONS.matcher(key).matches());
     boolean bmc = one.isIpmi() || one.agent().equals(REDFISH);
-    boolean plugIsAddress = Flag.isOn(options.getOrDefault(PORT_AS_IP, "0"));
+    boolean plugIsAddress = plugIsAddress(options);
     options.remove(PORT_AS_IP);
     // An agent that has outlets ignores the option, and requires an address.
-    if (plugIsAddress && options.containsKey(PLUG) && (bmc || address == null)) {
+    if (plugIsAddress && (bmc || address == null)) {
       address = options.remove(PLUG);
     } else if (bmc) {
       options.remove(PLUG);
@@ -109,7 +109,11 @@ record SwitchTarget(String controller, Map<String, String> selectors) {
     return Optional.empty();
   }
 
-  private static Map<String, String> canonical(Map<String, String> written) {
+  static boolean plugIsAddress(Map<String, String> canonical) {
+    return Flag.isOn(canonical.getOrDefault(PORT_AS_IP, "0")) && canonical.containsKey(PLUG);
+  }
+
+  static Map<String, String> canonical(Map<String, String> written) {
     Map<String, String> options = new TreeMap<>();
     new TreeMap<>(written).forEach((key, value) -> options.put(canonicalName(key), value));
     return options;

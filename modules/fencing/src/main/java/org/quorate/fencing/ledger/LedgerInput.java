@@ -53,6 +53,9 @@ public sealed interface LedgerInput {
   /** A queued run has begun: its time limit counts from now. */
   record AgentStarted(long run) implements LedgerInput {}
 
+  /** The device of this run answers nothing on the network. The run continues. */
+  record DeviceSilent(long run) implements LedgerInput {}
+
   /**
    * An agent has exited. Results of cancelled or abandoned runs are ignored.
    *

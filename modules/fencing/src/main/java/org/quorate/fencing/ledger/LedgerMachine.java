@@ -49,9 +49,10 @@ import org.quorate.model.NodeName;
  * read-backs in a row as the policy requires said "off". Any other result, or a timeout, sets the
  * device back to "off" after a pause; after the policy's attempts, or one that failed slowly, the
  * next priority's devices have their turn, after the last priority the first again, without end. A
- * silent device is not waited for that long: when none has said "off" for the policy's patience,
- * the next priority starts in parallel, and the first complete priority is the proof. The last
- * read-back of each power switch begins after all of its priority were switched off.
+ * slow device is not waited for that long: when none has said "off" for the policy's patience, or
+ * at once if one answers nothing at all, the next priority starts in parallel, and the first
+ * complete priority is the proof. The last read-back of each power switch begins after all of its
+ * priority were switched off.
  *
  * <p>Holds no state of its own: one instance serves all ledgers of a daemon.
  */
@@ -81,6 +82,7 @@ public final class LedgerMachine {
       case LedgerInput.Devices devices -> turn.devices(devices.devices());
       case LedgerInput.AgentQueued(long run) -> turn.queued(run);
       case LedgerInput.AgentStarted(long run) -> turn.started(run);
+      case LedgerInput.DeviceSilent(long run) -> turn.unreachable(run);
       case LedgerInput.AgentAnswered answer -> turn.answered(answer);
       case LedgerInput.LeaseExpired lease -> turn.lockTaken(lease);
       case LedgerInput.Promise promise -> turn.promised(promise);

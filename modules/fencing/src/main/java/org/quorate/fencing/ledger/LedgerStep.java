@@ -102,6 +102,19 @@ final class LedgerStep {
     change(id, run -> run.until(now.monotonicMs() + timeoutMs(run)));
   }
 
+  /** A priority with a dead device cannot succeed, so the next one starts beside it. */
+  void unreachable(long id) {
+    if (phase instanceof Phase.Fencing fencing
+        && fencing.runs().stream()
+            .anyMatch(
+                run ->
+                    run.running() == id
+                        && run.device().priority() == fencing.priority()
+                        && hasFallback(run.device()))) {
+      phase = level(fencing.level() + 1, fencing.cycles(), now.monotonicMs(), fencing.runs());
+    }
+  }
+
   /** Applies to the device whose agent has that number, if it still runs. */
   private void change(long id, UnaryOperator<DeviceRun> change) {
     if (phase instanceof Phase.Fencing fencing) {

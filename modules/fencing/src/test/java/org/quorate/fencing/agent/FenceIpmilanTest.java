@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +97,19 @@ class FenceIpmilanTest {
   @AfterEach
   void stopBmc() {
     bmc.destroyForcibly();
+  }
+
+  @Test
+  void theBmcAnswersAProbeUntilItLosesPower() throws Exception {
+    BmcProbe probe = new BmcProbe("127.0.0.1", port, true);
+    assertThat(probe.answers(Duration.ofSeconds(20))).isTrue();
+    bmc.destroyForcibly().waitFor();
+    try (DatagramSocket silent = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+      AtomicBoolean told = new AtomicBoolean();
+      Map<String, String> options = Map.of("ip", "127.0.0.1", "ipport", "" + silent.getLocalPort());
+      runner.whenSilent(new FenceSwitch("bmc", "fence_ipmilan", options, 1), () -> told.set(true));
+      await().untilTrue(told);
+    }
   }
 
   @Test

@@ -92,7 +92,8 @@ class LedgerTransitionsTest {
             ? new LedgerInput.AgentQueued(latest)
             : new LedgerInput.AgentStarted(latest);
       }
-      case 7, 8, 9 -> new LedgerInput.Tick();
+      case 7 -> new LedgerInput.DeviceSilent(Math.max(0, world.ledger.nextRun() - 1));
+      case 8, 9 -> new LedgerInput.Tick();
       default -> {
         List<LedgerCommand.RunAgent> runs = world.runs();
         if (runs.isEmpty()) {

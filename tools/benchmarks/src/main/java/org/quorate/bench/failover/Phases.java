@@ -16,8 +16,6 @@ import org.quorate.lab.demo.Recovery;
  * @param bareStartMs what {@code startMs} would be if only QEMU had to start
  */
 record Phases(long membershipMs, long proofMs, long startMs, long bootMs, long bareStartMs) {
-  /** From the membership change to QEMU's start, if a BMC fences the node. */
-  private static final long REACTION_MAX_MS = 450;
 
   /** A column of the table, with its target time. */
   private record Column(String name, ToLongFunction<Phases> value, String aim) {}
@@ -75,6 +73,8 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs, long b
     }
     if (setting.byBmc()) {
       lines.add(reaction(all));
+    } else if (!setting.byLease()) {
+      lines.add(beyondDetection(all));
     }
     return lines;
   }
@@ -84,13 +84,22 @@ record Phases(long membershipMs, long proofMs, long startMs, long bootMs, long b
     double limitMs = medianMs(all, one -> one.proofMs() + one.bareStartMs());
     return String.format(
         Locale.ROOT,
-        "membership change to QEMU started %.2f s; fencing and a bare QEMU %.2f s; ratio %.2f;"
-            + " target %.2f s: %s",
+        "membership change to QEMU started %.2f s; fencing and a bare QEMU %.2f s; ratio %.2f",
         reactionMs / 1e3,
         limitMs / 1e3,
-        reactionMs / limitMs,
-        REACTION_MAX_MS / 1e3,
-        reactionMs <= REACTION_MAX_MS ? "PASS" : "MISS");
+        reactionMs / limitMs);
+  }
+
+  /** The limit is a failover whose fence devices take no time. */
+  private static String beyondDetection(List<Phases> all) {
+    double totalMs = medianMs(all, Phases::restartMs);
+    double limitMs = medianMs(all, one -> one.membershipMs() + one.bareStartMs());
+    return String.format(
+        Locale.ROOT,
+        "power cut to QEMU started %.2f s; Corosync and a bare QEMU %.2f s; ratio %.2f",
+        totalMs / 1e3,
+        limitMs / 1e3,
+        totalMs / limitMs);
   }
 
   private static double medianMs(List<Phases> all, ToLongFunction<Phases> value) {

@@ -8,7 +8,7 @@ package org.quorate.bench.failover;
  * @param containers whether the guest is a container
  */
 public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario, boolean containers) {
-  private boolean byLease() {
+  boolean byLease() {
     return !fenceDevices || scenario == Scenario.POWER_BMC_ONLY;
   }
 
@@ -28,8 +28,8 @@ public record Setting(int tokenMs, boolean fenceDevices, Scenario scenario, bool
     if (byLease()) {
       return "25 s";
     }
-    if (scenario != Scenario.CRASH) {
-      return "";
+    if (scenario == Scenario.POWER) {
+      return tokenMs == 0 ? "5.0 s" : "";
     }
     return switch (tokenMs) {
       case 0 -> "3.0 s, at most 4.0 s";

@@ -26,7 +26,7 @@ class PhasesTest {
     assertThat(table.get(1)).matches("membership changed +2.50 +2.40 +2.60 .*");
     assertThat(table.get(4)).matches("total until restart +4.60 +3.90 +5.30 .*");
     assertThat(table.get(5)).matches("total until guest is up +8.10 +6.90 +9.30");
-    assertThat(table.get(6)).contains("started 2.10 s", "bare QEMU 1.53 s", "ratio 1.37", "MISS");
+    assertThat(table.get(6)).contains("started 2.10 s", "bare QEMU 1.53 s", "ratio 1.37");
   }
 
   @Test

@@ -43,6 +43,9 @@ public interface Agents {
   /** See {@link AgentRunner#expect}. */
   default void expect(Set<FenceSwitch> devices) {}
 
+  /** See {@link AgentRunner#whenSilent}. */
+  default void whenSilent(FenceSwitch device, Runnable silent) {}
+
   /** The implementation that runs the host's programs. */
   static Agents of(AgentRunner runner, StorageAgent storage) {
     return new Agents() {
@@ -82,6 +85,11 @@ public interface Agents {
       @Override
       public void expect(Set<FenceSwitch> devices) {
         runner.expect(devices);
+      }
+
+      @Override
+      public void whenSilent(FenceSwitch device, Runnable silent) {
+        runner.whenSilent(device, silent);
       }
     };
   }

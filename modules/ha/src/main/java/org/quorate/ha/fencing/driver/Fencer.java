@@ -468,6 +468,8 @@ public final class Fencer implements AutoCloseable {
                       result.took().toMillis());
                   answered(key, result.said(), result.detail());
                 }));
+        agents.whenSilent(
+            device.get(), () -> tell(key.node(), new LedgerInput.DeviceSilent(key.run())));
       }
     }
     toStart.clear();
