@@ -76,6 +76,8 @@ public final class CephSetup {
             .withGlobal("fsid", UUID.randomUUID().toString())
             .withGlobal("mon_allow_pool_delete", "true")
             .withGlobal("osd_pool_default_min_size", Integer.toString(wish.minSize()))
+            // A read lease of 10 s instead of 16 s: writes wait for it after a host is lost.
+            .withGlobal("osd_pool_default_read_lease_ratio", "0.5")
             .withGlobal("osd_pool_default_size", Integer.toString(wish.size()));
     if (wish.network().isPresent()) {
       config = config.withGlobal("public_network", wish.network().get());

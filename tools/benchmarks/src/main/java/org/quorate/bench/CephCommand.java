@@ -38,7 +38,7 @@ final class CephCommand extends BenchCommand {
 
   @Option(
       names = "--other-node",
-      description = "Also fail a node without HA guests, and measure how long writes stall.")
+      description = "Also fail each node without HA guests, and measure how long writes stall.")
   boolean otherNode;
 
   @Option(names = "--without-peer", description = "Omit the failure without quorate-ha.")

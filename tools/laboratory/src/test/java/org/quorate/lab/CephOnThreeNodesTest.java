@@ -186,11 +186,15 @@ class CephOnThreeNodesTest {
     awaitHealthyCeph();
   }
 
-  private static long electionsCalled() {
-    return Stream.of(NODE1, NODE3)
+  private static long logged(String ending, LabNode... nodes) {
+    return Stream.of(nodes)
         .flatMap(node -> LAB.run(node, "cat", "/var/log/quorate/quorate-ha.log").lines())
-        .filter(line -> line.endsWith("called an election"))
+        .filter(line -> line.endsWith(ending))
         .count();
+  }
+
+  private static long electionsCalled() {
+    return logged("called an election", NODE1, NODE3);
   }
 
   /** Whether Ceph was told that the node's OSD is dead, since that OSD last started. */
@@ -202,7 +206,8 @@ class CephOnThreeNodesTest {
   }
 
   @Test
-  void aLostNodeWithoutHaGuestsIsLeftToCephButNoClientWaitsForItsMonitor() throws IOException {
+  void aLostNodeWithoutHaGuestsHasItsOsdMarkedDownAndNoClientWaitsForItsMonitor()
+      throws IOException {
     placeGuestOn(NODE1);
     // Ceph's clients close their connections after 30 s. This one would stay open for ever.
     String idle = "exec 3<>/dev/tcp/%s/3300; cat <&3".formatted(NODE3.address(Network.STORAGE));
@@ -214,11 +219,13 @@ class CephOnThreeNodesTest {
         "a connection to the monitor",
         NODE2,
         () -> LAB.run(NODE2, "ss", "--tcp", "--processes").contains("\"cat\""));
+    long marks = logged("ceph osd down 2", NODE1, NODE2);
     FAULTS.cutPower(NODE3);
     assertThat(client.join().err()).contains("connection abort");
     LAB.waitFor("the lost OSD", NODE1, () -> ceph(NODE1, "osd", "stat").contains("2 up"));
     long before = record().counter();
     LAB.waitFor("the guest's next records", NODE1, () -> RECORD.later(NODE1, before));
+    assertThat(logged("ceph osd down 2", NODE1, NODE2)).isEqualTo(marks + 1);
     assertThat(isDeclaredDead(NODE3)).isFalse();
     assertThat(ceph(NODE1, "osd", "blocklist", "ls")).doesNotContain(":0/0");
     FAULTS.rejoin(NODE3);

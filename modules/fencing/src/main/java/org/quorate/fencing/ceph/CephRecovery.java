@@ -40,7 +40,9 @@ public final class CephRecovery {
 
   private final CephCommands ceph;
   private final LostMonitors monitors;
+  private final LostDaemons daemons;
   private final DeadHosts hosts;
+  private final SilentHosts silent;
   private final LongSupplier monotonicMs;
 
   /** The lost nodes of the last round. */
@@ -58,7 +60,9 @@ public final class CephRecovery {
   CephRecovery(CephCommands ceph, Monitors monitors, HostProbe probe, LongSupplier monotonicMs) {
     this.ceph = ceph;
     this.monitors = new LostMonitors(monitors, probe, ceph.programs());
-    this.hosts = new DeadHosts(ceph, monitors, probe);
+    this.daemons = new LostDaemons(ceph, monitors);
+    this.hosts = new DeadHosts(ceph, daemons, probe);
+    this.silent = new SilentHosts(ceph, monitors, daemons, probe);
     this.monotonicMs = monotonicMs;
   }
 
@@ -80,7 +84,8 @@ public final class CephRecovery {
     lost = Set.copyOf(losses.lost());
     declared.retainAll(lost);
     seenOff.retainAll(lost);
-    hosts.retain(lost);
+    daemons.setLost(lost);
+    silent.setLost(lost, nowMs);
     if (!before.containsAll(lost)) {
       newsMs = nowMs;
       monitors.forget();
@@ -92,7 +97,7 @@ public final class CephRecovery {
       newsMs = nowMs;
     }
     if (nowMs - newsMs >= WATCH.toMillis()) {
-      hosts.retain(Set.of()); // by the time of a later proof, its disks may be in another host
+      daemons.forget(); // by the time of a later proof, its disks may be in another host
       return IDLE;
     }
     if (monitors.look()) { // commands would wait for the election too, and then back off
@@ -103,9 +108,10 @@ public final class CephRecovery {
         hosts.declare(node, () -> losses.isPoweredOff(node));
         declared.add(node);
       } else if (losses.isFencing(node)) {
-        var unused = hosts.lookUp(node);
+        var unused = daemons.of(node);
       }
     }
+    silent.look(declared, node -> losses.lost().contains(node), nowMs);
     return WATCHING;
   }
 }

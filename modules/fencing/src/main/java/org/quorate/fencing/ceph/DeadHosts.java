@@ -2,20 +2,13 @@ package org.quorate.fencing.ceph;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.quorate.fencing.storage.CephCommands;
 import org.quorate.model.NodeName;
-import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Tells Ceph that a host has lost its power. Ceph then stops waiting for the read leases of the
@@ -31,34 +24,13 @@ final class DeadHosts {
   private static final String BLOCKLIST_WITH_CEPHFS_S = "30";
 
   private final CephCommands ceph;
-  private final Monitors monitors;
+  private final LostDaemons lost;
   private final HostProbe probe;
 
-  /** What was looked up about lost nodes; an entry is removed when its node returns. */
-  private final Map<NodeName, HostDaemons> known = new HashMap<>();
-
-  DeadHosts(CephCommands ceph, Monitors monitors, HostProbe probe) {
+  DeadHosts(CephCommands ceph, LostDaemons lost, HostProbe probe) {
     this.ceph = ceph;
-    this.monitors = monitors;
+    this.lost = lost;
     this.probe = probe;
-  }
-
-  void retain(Set<NodeName> lost) {
-    known.keySet().retainAll(lost);
-  }
-
-  /** Looks the node's daemons up, once for each loss; this changes nothing. */
-  HostDaemons lookUp(NodeName node) throws IOException {
-    HostDaemons daemons = known.get(node);
-    if (daemons == null) {
-      List<JsonNode> answers =
-          together(
-              List.of(List.of("node", "ls"), List.of("osd", "dump")),
-              words -> ceph.json("ceph", words));
-      daemons = HostDaemons.of(node, answers.getFirst(), answers.getLast(), monitors.quorum());
-      known.put(node, daemons);
-    }
-    return daemons;
   }
 
   /**
@@ -67,7 +39,7 @@ final class DeadHosts {
    * @param off whether the proof of the power-off still holds; asked before each step
    */
   void declare(NodeName node, BooleanSupplier off) throws IOException {
-    HostDaemons daemons = lookUp(node);
+    HostDaemons daemons = lost.of(node);
     if (daemons.endpoints().isEmpty()) {
       return; // nothing shows that a host of this name in Ceph is the one that is off
     }
@@ -80,7 +52,7 @@ final class DeadHosts {
     // second map, which peering needs anyway.
     for (List<List<String>> step : List.of(osdCommands(daemons), otherCommands(daemons))) {
       if (off.getAsBoolean()) {
-        var unused = together(step, words -> tell(node, words));
+        var unused = ParallelCommands.run(step, words -> tell(node, words));
       }
     }
   }
@@ -107,28 +79,5 @@ final class DeadHosts {
     daemons.metadataServers().forEach(id -> commands.add(List.of("mds", "fail", id)));
     daemons.managers().forEach(id -> commands.add(List.of("mgr", "fail", id)));
     return commands;
-  }
-
-  private interface Call<T> {
-    T run(String[] words) throws IOException;
-  }
-
-  /** Runs the commands in parallel; a failure is thrown when all have ended. */
-  private static <T> List<T> together(List<List<String>> commands, Call<T> call)
-      throws IOException {
-    List<Future<T>> calls = new ArrayList<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (List<String> words : commands) {
-        calls.add(threads.submit(() -> call.run(words.toArray(String[]::new))));
-      }
-    }
-    List<T> answers = new ArrayList<>();
-    for (Future<T> one : calls) {
-      if (one.state() != Future.State.SUCCESS) {
-        throw new IOException(ErrorText.describe(one.exceptionNow()), one.exceptionNow());
-      }
-      answers.add(one.resultNow());
-    }
-    return answers;
   }
 }

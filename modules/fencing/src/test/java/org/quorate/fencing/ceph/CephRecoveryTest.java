@@ -13,10 +13,13 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.NodeName;
 
 class CephRecoveryTest implements CephRecovery.Losses {
   private static final NodeName NODE2 = new NodeName("node2");
+  private static final NodeName OSDS_ONLY = new NodeName("node20");
   private static final String DISCONNECT =
       "ss --kill --tcp --numeric dst 10.0.0.2:3300 or dst 10.0.0.2:6789";
   private static final List<String> DECLARATION =
@@ -245,5 +248,90 @@ class CephRecoveryTest implements CephRecovery.Losses {
     assertThat(rounds()).isEqualTo(CephRecovery.IDLE);
     assertThat(ceph.done).isEmpty();
     assertThat(ceph.asked).isEmpty();
+  }
+
+  private void theLeaderWatches() throws IOException {
+    ceph.leads = true;
+    rounds();
+    nowMs += SilentHosts.SILENCE.toMillis();
+    rounds();
+  }
+
+  private void theHostOfOsd2FallsSilent() {
+    lost.add(OSDS_ONLY);
+    ceph.silentHosts.add("10.0.0.20");
+  }
+
+  @Test
+  void theLeadersHostMarksTheOsdsOfSilentNodesDownTogetherButNotDead() throws IOException {
+    theHostOfOsd2FallsSilent();
+    theMonitorsHaveExcludedNode2();
+    nowMs += SilentHosts.SILENCE.toMillis();
+    rounds();
+    assertThat(ceph.done).as("on another host").isEmpty();
+    theLeaderWatches();
+    assertThat(ceph.done).containsExactly("osd down 1 2");
+    assertThat(ceph.asked).hasSize(2);
+  }
+
+  @Test
+  void osdsStayUpWhileTheirHostAnswersAndThroughABriefSilence() throws IOException {
+    lost.add(OSDS_ONLY);
+    theLeaderWatches();
+    theHostOfOsd2FallsSilent();
+    rounds();
+    assertThat(ceph.done).isEmpty();
+    rounds();
+    assertThat(ceph.done).containsExactly("osd down 2");
+  }
+
+  @Test
+  void osdsStayUpIfTheirHostsMonitorVotes() throws IOException {
+    node2FallsSilent();
+    rounds();
+    ceph.ranks = "0,1,2";
+    theLeaderWatches();
+    assertThat(ceph.done).containsExactly("election");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"flags_set\":[\"nodown\"],",
+        "\"crush_node_flags\":{\"node2\":[\"nodown\"]},",
+        "\"device_class_flags\":{\"ssd\":[\"nodown\"]},",
+        ""
+      })
+  void nodownIsRespectedWhereverItIsSet(String flags) throws IOException {
+    ceph.flags = flags;
+    ceph.stateOfOsd1 = flags.isEmpty() ? "nodown" : "up";
+    theMonitorsHaveExcludedNode2();
+    theLeaderWatches();
+    assertThat(ceph.done).isEmpty();
+  }
+
+  @Test
+  void aFlappingLinkDoesNotMakeOsdsExit() throws IOException {
+    for (int loss = 0; loss < 8; loss++) {
+      theHostOfOsd2FallsSilent();
+      theLeaderWatches();
+      lost.clear();
+      rounds();
+    }
+    assertThat(ceph.done).hasSize(2);
+    nowMs += SilentHosts.MARK_PERIOD.toMillis();
+    theHostOfOsd2FallsSilent();
+    theLeaderWatches();
+    assertThat(ceph.done).hasSize(3);
+  }
+
+  @Test
+  void aProofAfterTheMarkStillDeclaresTheHostDead() throws IOException {
+    theMonitorsHaveExcludedNode2();
+    theLeaderWatches();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done).startsWith("osd down 1");
+    assertDeclared(ceph.done.subList(1, ceph.done.size()));
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -29,6 +30,13 @@ final class FakeCeph implements Monitors, HostProbe {
   String metadataServers = "";
   boolean localMonitor = true;
   boolean responds = true;
+  boolean leads;
+
+  /** Further members of the OSD map, each with a comma after it. */
+  String flags = "";
+
+  String stateOfOsd1 = "up";
+
   Consumer<String> afterCommand = command -> {};
 
   final CephCommands commands;
@@ -59,6 +67,11 @@ final class FakeCeph implements Monitors, HostProbe {
     return MonitorQuorum.of(
         CephCommands.parse(
             "test", "{\"quorum\":[%s],\"monmap\":{\"mons\":[%s]}}".formatted(ranks, monitors)));
+  }
+
+  @Override
+  public Optional<MonitorQuorum> ifLeader() throws IOException {
+    return leads ? Optional.of(quorum()) : Optional.empty();
   }
 
   @Override
@@ -100,9 +113,12 @@ final class FakeCeph implements Monitors, HostProbe {
            "mgr":{"node2.example.org":["node2"]}%s}"""
             .formatted(metadataServers)
         : """
-          {"osds":[{"osd":0,"up":1,%s},{"osd":1,"up":1,%s},{"osd":2,"up":1,%s},{"osd":4,"up":0,%s}]}"""
+          {%s"osds":[{"osd":0,"up":1,%s},{"osd":1,"up":1,"state":["exists","%s"],%s},
+           {"osd":2,"up":1,%s},{"osd":4,"up":0,%s}]}"""
             .formatted(
+                flags,
                 listens("10.0.0.1", 6800),
+                stateOfOsd1,
                 listens("10.0.0.2", 6800),
                 listens("10.0.0.20", 6800),
                 listens("10.0.0.99", 6800));

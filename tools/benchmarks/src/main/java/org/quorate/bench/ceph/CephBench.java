@@ -26,7 +26,7 @@ public final class CephBench {
    *
    * @param runs the number of failovers
    * @param files whether the guest's disk is a file on CephFS, and not an RBD image
-   * @param otherNode whether a node without HA guests fails too
+   * @param otherNode whether each node without HA guests fails too
    * @param peer whether the fault is repeated without quorate-ha
    * @param reuse whether the nodes' disks of the last run are used, with their Ceph cluster
    */
@@ -74,8 +74,10 @@ public final class CephBench {
       runs.add(lab.failover(setting.fault()));
       out.println(Report.row(runs.getLast()));
     }
-    if (setting.otherNode()) {
-      out.println(Report.row(lab.otherNode(setting.fault())));
+    List<Outage> stalls = new ArrayList<>();
+    for (int run = 0; setting.otherNode() && run < NODES - 1; run++) {
+      stalls.add(lab.otherNode(setting.fault(), run));
+      out.println(Report.row(stalls.getLast()));
     }
     List<Outage> peers = new ArrayList<>();
     if (setting.peer()) {
@@ -83,5 +85,8 @@ public final class CephBench {
       out.println(Report.row(peers.getLast()));
     }
     out.printf("%n%s%n", Report.summary(runs, peers));
+    if (!stalls.isEmpty()) {
+      out.println(Report.stall(stalls, peers));
+    }
   }
 }

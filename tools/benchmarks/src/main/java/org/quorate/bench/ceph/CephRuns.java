@@ -142,10 +142,13 @@ final class CephRuns {
   /**
    * Fails a node without HA guests, which nobody fences. The writes are those of a client on the
    * guest's node. The failed node is back afterwards.
+   *
+   * @param index among the nodes without the guest
    */
-  Outage otherNode(HostFault fault) throws IOException {
+  Outage otherNode(HostFault fault, int index) throws IOException {
     LabNode survivor = host();
-    LabNode victim = otherThan(survivor);
+    LabNode victim =
+        plan.nodes().stream().filter(node -> !node.equals(survivor)).toList().get(index);
     String title = "no HA guest, " + victim.name() + " (" + role(victim) + ")";
     Outage outage;
     try (Bystander bystander = new Bystander(shell, survivor, true)) {

@@ -3,12 +3,14 @@ package org.quorate.bench.ceph;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The table of {@code ./bench ceph}. */
 final class Report {
-  private static final long TARGET_MS = 15_000;
+  private static final long FAILOVER_TARGET_MS = 15_000;
+  private static final long STALL_TARGET_MS = 13_000;
   private static final String ROW = "%-34s %10s %7s %9s %8s %7s %7s %11s %12s";
 
   private Report() {}
@@ -41,11 +43,32 @@ final class Report {
 
   /** The median of the runs, compared with the peer's time and the target. */
   static String summary(List<Outage> runs, List<Outage> peers) {
-    long[] sorted = runs.stream().mapToLong(Outage::withoutBoot).sorted().toArray();
+    return summary(
+        "fault to first write, boot not counted",
+        Outage::withoutBoot,
+        FAILOVER_TARGET_MS,
+        runs,
+        peers);
+  }
+
+  /** The same for the guests of the other nodes, after the loss of a node that is not fenced. */
+  static String stall(List<Outage> runs, List<Outage> peers) {
+    return summary(
+        "no HA guest, until the others write again", Outage::peered, STALL_TARGET_MS, runs, peers);
+  }
+
+  private static String summary(
+      String title,
+      ToLongFunction<Outage> time,
+      long targetMs,
+      List<Outage> runs,
+      List<Outage> peers) {
+    long[] sorted = runs.stream().mapToLong(time).sorted().toArray();
     long median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     String own =
-        "fault to first write, boot not counted: %s s (%s to %s)"
-            .formatted(seconds(median), seconds(sorted[0]), seconds(sorted[sorted.length - 1]));
+        "%s: %s s (%s to %s)"
+            .formatted(
+                title, seconds(median), seconds(sorted[0]), seconds(sorted[sorted.length - 1]));
     Stream<String> compared =
         peers.stream()
             .map(
@@ -53,10 +76,10 @@ final class Report {
                     String.format(
                         Locale.ROOT,
                         "Ceph alone: %s s; ratio %.2f",
-                        seconds(peer.withoutBoot()),
-                        (double) median / peer.withoutBoot()));
+                        seconds(time.applyAsLong(peer)),
+                        (double) median / time.applyAsLong(peer)));
     String target =
-        "target %d s: %s".formatted(TARGET_MS / 1000, median <= TARGET_MS ? "met" : "missed");
+        "target %d s: %s".formatted(targetMs / 1000, median <= targetMs ? "met" : "missed");
     return Stream.of(Stream.of(own), compared, Stream.of(target))
         .flatMap(part -> part)
         .collect(Collectors.joining("; "));
