@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.quorate.guest.qmp.QmpClient;
@@ -42,6 +43,15 @@ public final class TlsDirectory implements AutoCloseable {
       ssbzSibBsu/6iGtCOGEoXJf//////////wIBAg==
       -----END DH PARAMETERS-----
       """;
+
+  /**
+   * The GnuTLS priority of a migration's memory stream; either side enforces TLS 1.2. With TLS 1.3,
+   * GnuTLS replaces its keys every 2^24 records while QEMU's return path still uses them, and the
+   * source crashes after 64 GiB (QEMU's issue 1937). AES-128-GCM is the fastest cipher, and RSA key
+   * exchange has no forward secrecy.
+   */
+  public static final String STREAM_PRIORITY =
+      "NORMAL:-VERS-ALL:+VERS-TLS1.2:-RSA:-CIPHER-ALL:+AES-128-GCM:+AES-256-GCM:+CHACHA20-POLY1305";
 
   private final Path directory;
 
@@ -112,25 +122,29 @@ public final class TlsDirectory implements AutoCloseable {
    */
   public void offer(QmpClient qmp, String id, String endpoint)
       throws IOException, InterruptedException {
+    offer(qmp, id, endpoint, Map.of());
+  }
+
+  /** As {@link #offer}, for the memory stream of a migration. */
+  public void offerForStream(QmpClient qmp, String id, String endpoint)
+      throws IOException, InterruptedException {
+    offer(qmp, id, endpoint, Map.of("priority", STREAM_PRIORITY));
+  }
+
+  private void offer(QmpClient qmp, String id, String endpoint, Map<String, Object> more)
+      throws IOException, InterruptedException {
     try {
       qmp.execute("object-del", Map.of("id", id), LIMIT);
     } catch (QmpException none) {
       // The object exists only if an earlier migration of this QEMU was aborted.
     }
-    qmp.execute(
-        "object-add",
-        Map.of(
-            "qom-type",
-            "tls-creds-x509",
-            "id",
-            id,
-            "dir",
-            directory.toString(),
-            "endpoint",
-            endpoint,
-            "verify-peer",
-            true),
-        LIMIT);
+    Map<String, Object> object = new HashMap<>(more);
+    object.put("qom-type", "tls-creds-x509");
+    object.put("id", id);
+    object.put("dir", directory.toString());
+    object.put("endpoint", endpoint);
+    object.put("verify-peer", true);
+    qmp.execute("object-add", object, LIMIT);
   }
 
   /** The same credentials as an option of QEMU's programs. */
