@@ -1,5 +1,6 @@
 package org.quorate.bench;
 
+import java.util.List;
 import org.quorate.bench.migrate.MigrateBench;
 import org.quorate.bench.migrate.ReplicatedBench;
 import org.quorate.lab.plan.LabPaths;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  ./bench migrate --rounds 10",
+      "  ./bench migrate --targets --skip 4 --rounds 3   only the guest with 3 GiB in use",
       "  ./bench migrate --rounds 1 --guests 1   a quick smoke test"
     })
 final class MigrateCommand extends BenchCommand {
@@ -43,6 +45,15 @@ final class MigrateCommand extends BenchCommand {
   boolean each;
 
   @Option(
+      names = "--connections",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1,2,4",
+      description =
+          "Numbers of TLS connections for libvirt; the fastest is the peer (default: ${DEFAULT-VALUE}).")
+  List<Integer> connections = List.of();
+
+  @Option(
       names = "--replicated",
       description =
           "Instead, measure the downtime with a replicated disk and with a local one, compared"
@@ -58,7 +69,7 @@ final class MigrateCommand extends BenchCommand {
     new MigrateBench(
             LabPaths.fromProperties().home(),
             Math.max(1, rounds),
-            new MigrateBench.Selection(guests, skipped, targetsOnly, each),
+            new MigrateBench.Selection(guests, skipped, targetsOnly, each, connections),
             out)
         .run();
     return 0;

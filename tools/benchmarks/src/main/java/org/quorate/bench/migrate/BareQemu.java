@@ -127,6 +127,8 @@ final class BareQemu implements Mover {
               endpoint,
               "verify-peer",
               true,
+              "priority",
+              TlsDirectory.STREAM_PRIORITY,
               "dir",
               directory),
           LIMIT);

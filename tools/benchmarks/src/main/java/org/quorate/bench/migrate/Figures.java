@@ -1,8 +1,11 @@
 package org.quorate.bench.migrate;
 
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The median results of one tool's migrations of one guest.
@@ -13,6 +16,9 @@ import java.util.Optional;
 record Figures(String mover, double totalMs, double silenceMs) {
   /** The target: what checks, the handover and the command's start may add to QEMU's own time. */
   private static final double MORE_MAX_MS = 400;
+
+  /** The target: what the handover may add to the peer's silence. */
+  private static final double SILENCE_MORE_MAX_MS = 30;
 
   static Figures of(String mover, double[] totalsMs, double[] silencesMs) {
     return new Figures(mover, median(totalsMs), median(silencesMs));
@@ -25,30 +31,38 @@ record Figures(String mover, double totalMs, double silenceMs) {
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
   }
 
-  /** The line that compares this silence with its target, which is the peer's. */
-  String silenceAgainst(Figures peer) {
-    return String.format(
-        Locale.ROOT,
-        "  silence: %.0f ms, %s %.0f ms, ratio %.2f; target at most 1.00: %s",
-        silenceMs,
-        peer.mover,
-        peer.silenceMs,
-        silenceMs / peer.silenceMs,
-        verdict(silenceMs <= peer.silenceMs));
+  /** The lines that compare these figures with their targets, which the fastest peer sets. */
+  List<String> againstFastest(List<Figures> peers) {
+    return peers.stream()
+        .min(Comparator.comparingDouble(Figures::totalMs))
+        .map(
+            peer ->
+                List.of(
+                    compared("total", Figures::totalMs, peer, 0),
+                    compared("silence", Figures::silenceMs, peer, SILENCE_MORE_MAX_MS)))
+        .orElse(List.of());
   }
 
   /** The line that compares this total time with its target, which is a little above the limit. */
   String totalAgainst(Figures limit) {
+    return compared("total", Figures::totalMs, limit, MORE_MAX_MS);
+  }
+
+  private String compared(
+      String what, ToDoubleFunction<Figures> figure, Figures other, double moreMaxMs) {
+    double ownMs = figure.applyAsDouble(this);
+    double otherMs = figure.applyAsDouble(other);
     return String.format(
         Locale.ROOT,
-        "  total: %.0f ms, %s %.0f ms, ratio %.2f, %+.0f ms; target at most %+.0f ms: %s",
-        totalMs,
-        limit.mover,
-        limit.totalMs,
-        totalMs / limit.totalMs,
-        totalMs - limit.totalMs,
-        MORE_MAX_MS,
-        verdict(totalMs - limit.totalMs <= MORE_MAX_MS));
+        "  %s: %.0f ms, %s %.0f ms, ratio %.2f, %+.0f ms; target at most %+.0f ms: %s",
+        what,
+        ownMs,
+        other.mover,
+        otherMs,
+        ownMs / otherMs,
+        ownMs - otherMs,
+        moreMaxMs,
+        verdict(ownMs - otherMs <= moreMaxMs));
   }
 
   private static String verdict(boolean met) {

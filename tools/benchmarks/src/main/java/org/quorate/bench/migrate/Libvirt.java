@@ -5,12 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import org.quorate.guest.migration.tls.TlsDirectory;
 import org.quorate.lab.cluster.NodeShell;
 import org.quorate.lab.heartbeat.GuestImages;
 import org.quorate.lab.plan.LabNode;
 import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.plan.Network;
+import org.quorate.lab.process.ProcessId;
+import org.quorate.model.NodeName;
 
 /** libvirt on both nodes, with minimal security and overhead. */
 final class Libvirt implements Mover {
@@ -24,11 +28,31 @@ final class Libvirt implements Mover {
       "libvirt-qemu:x:64055:64055::/var/lib/libvirt:/usr/sbin/nologin\n";
   private static final String GROUPS = "libvirt-qemu:x:64055:\n";
 
+  private static final String PRIORITY_FILE = "etc/libvirt/gnutls.config";
+
+  /**
+   * Selects the protocol and the cipher of Quorate's stream, which are faster than the defaults.
+   * Debian's releases of libvirt have no setting for them.
+   */
+  private static final String PRIORITY =
+      """
+      [overrides]
+      disabled-version = tls1.3
+      tls-disabled-cipher = AES-256-GCM
+      tls-disabled-cipher = AES-256-CCM
+      tls-disabled-cipher = AES-256-CBC
+      tls-disabled-cipher = CHACHA20-POLY1305
+      """;
+
   private final LabPaths paths;
   private final Quorate quorate;
   private final NodeShell shell;
 
-  private Libvirt(LabPaths paths, Quorate quorate) {
+  /** The number of TLS connections for the memory; 0 for no encryption. */
+  private final int tlsConnections;
+
+  private Libvirt(LabPaths paths, Quorate quorate, int tlsConnections) {
+    this.tlsConnections = tlsConnections;
     this.paths = paths;
     this.quorate = quorate;
     shell = new NodeShell(paths);
@@ -44,7 +68,7 @@ final class Libvirt implements Mover {
    * @param quorate whose guests have the same processor
    */
   static Libvirt on(LabPaths paths, List<LabNode> nodes, Quorate quorate) throws IOException {
-    Libvirt libvirt = new Libvirt(paths, quorate);
+    Libvirt libvirt = new Libvirt(paths, quorate, 0);
     for (LabNode node : nodes) {
       Path disk = paths.disk(node);
       for (String directory : DIRECTORIES) {
@@ -75,10 +99,28 @@ final class Libvirt implements Mover {
           cgroup_controllers = []
           namespaces = []
           stdio_handler = "file"
-          """);
+          migrate_tls_x509_cert_dir = "%s"
+          migrate_tls_x509_verify = 1
+          """
+              .formatted(certificates(paths, node)));
+      Files.writeString(disk.resolve(PRIORITY_FILE), PRIORITY);
       libvirt.run(node, "libvirtd", "--daemon", "--listen");
     }
     return libvirt;
+  }
+
+  /** A directory on the node with its own certificate, which is removed with the node. */
+  private static String certificates(LabPaths paths, LabNode node) throws IOException {
+    String root = "/proc/" + ProcessId.read(paths.pid1(node)).orElseThrow().pid() + "/root";
+    return TlsDirectory.of(
+            Path.of(root, "run"), Path.of(root, "etc/pve/nodes"), new NodeName(node.name()))
+        .object("tls", "server")
+        .replaceFirst(".*,dir=" + root, "");
+  }
+
+  /** The same daemons with {@code --tls}, and with {@code --parallel} for several connections. */
+  Libvirt encrypted(int connections) {
+    return new Libvirt(paths, quorate, connections);
   }
 
   private void run(LabNode node, String... argv) {
@@ -87,7 +129,7 @@ final class Libvirt implements Mover {
 
   @Override
   public String name() {
-    return "virsh migrate";
+    return tlsConnections == 0 ? "virsh migrate" : "virsh --tls x" + tlsConnections;
   }
 
   @Override
@@ -96,7 +138,7 @@ final class Libvirt implements Mover {
     Files.writeString(
         paths.disk(on).resolve("root/" + NAME + ".xml"),
         """
-        <domain type='%s'>
+        <domain type='%s' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
           <name>%s</name>
           <memory unit='MiB'>%d</memory>
           <vcpu>1</vcpu>
@@ -121,6 +163,9 @@ final class Libvirt implements Mover {
             </interface>
             <serial type='pty'/>
           </devices>
+          <qemu:commandline>
+            <qemu:env name='GNUTLS_SYSTEM_PRIORITY_FILE' value='/%s'/>
+          </qemu:commandline>
         </domain>
         """
             .formatted(
@@ -130,28 +175,38 @@ final class Libvirt implements Mover {
                 GuestImages.KERNEL,
                 GuestImages.INITRAMFS,
                 guest.kernelLine(),
-                DISK));
+                DISK,
+                PRIORITY_FILE));
     run(on, "virsh", "create", "/root/" + NAME + ".xml");
   }
 
   @Override
   public void move(LabNode from, LabNode to) {
     String address = to.address(Network.MANAGEMENT);
-    run(
-        from,
-        "virsh",
-        "migrate",
-        "--live",
-        "--unsafe",
-        // A guest that dirties memory faster than it is sent would never converge.
-        "--auto-converge",
-        "--timeout",
-        "60",
-        "--timeout-suspend",
-        NAME,
-        "qemu+tcp://" + address + "/system",
-        "--migrateuri",
-        "tcp://" + address);
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "virsh",
+                "migrate",
+                "--live",
+                "--unsafe",
+                // A guest that dirties memory faster than it is sent would never converge.
+                "--auto-converge",
+                "--timeout",
+                "60",
+                "--timeout-suspend",
+                NAME,
+                "qemu+tcp://" + address + "/system",
+                "--migrateuri",
+                "tcp://" + address));
+    if (tlsConnections > 0) {
+      command.addAll(List.of("--tls", "--tls-destination", to.name()));
+    }
+    if (tlsConnections > 1) {
+      command.addAll(
+          List.of("--parallel", "--parallel-connections", Integer.toString(tlsConnections)));
+    }
+    run(from, command.toArray(String[]::new));
   }
 
   @Override

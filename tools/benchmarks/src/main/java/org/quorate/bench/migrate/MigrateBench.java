@@ -63,8 +63,10 @@ public final class MigrateBench {
    * @param skipped how many of those are left out, from the smallest
    * @param targetsOnly whether only the methods that the targets compare are measured
    * @param each whether each migration is printed
+   * @param connections the numbers of TLS connections with which libvirt is measured
    */
-  public record Selection(int guests, int skipped, boolean targetsOnly, boolean each) {}
+  public record Selection(
+      int guests, int skipped, boolean targetsOnly, boolean each, List<Integer> connections) {}
 
   /**
    * @param home the repository's root
@@ -123,10 +125,17 @@ public final class MigrateBench {
             selection.targetsOnly()
                 ? List.of(quorate, encrypted)
                 : List.of(quorate, new Quorate(shell, false), encrypted, bare));
-    Optional<Mover> libvirt =
-        Libvirt.isInstalled() ? Optional.of(Libvirt.on(paths, nodes, quorate)) : Optional.empty();
-    libvirt.ifPresentOrElse(
-        movers::add, () -> say("skipping libvirt: install libvirt-daemon and libvirt-clients"));
+    List<Mover> peers = new ArrayList<>();
+    if (Libvirt.isInstalled()) {
+      Libvirt libvirt = Libvirt.on(paths, nodes, quorate);
+      selection.connections().forEach(count -> peers.add(libvirt.encrypted(Math.max(1, count))));
+      movers.addAll(peers);
+      if (!selection.targetsOnly()) {
+        movers.add(libvirt);
+      }
+    } else {
+      say("skipping libvirt: install libvirt-daemon and libvirt-clients");
+    }
     say("");
     say("medians of %d migrations, each with its difference from bare QMP", rounds);
     say("  %-16s %10s  %10s  %-6s %10s  %9s", "", "total", "more", "times", "silence", "more");
@@ -145,7 +154,8 @@ public final class MigrateBench {
       figures.values().forEach(each -> say("%s", each.row(limit)));
       Figures own = figures.get(quorate);
       if (own != null) {
-        libvirt.map(figures::get).ifPresent(peer -> say("%s", own.silenceAgainst(peer)));
+        own.againstFastest(peers.stream().filter(figures::containsKey).map(figures::get).toList())
+            .forEach(out::println);
         Optional.ofNullable(figures.get(encrypted))
             .ifPresent(tls -> say("%s", own.totalAgainst(tls)));
       }
