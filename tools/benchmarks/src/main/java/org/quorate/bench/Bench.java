@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
       ApiCommand.class,
       MicroCommand.class,
       MigrateCommand.class,
+      EvacuateCommand.class,
       SizeCommand.class,
       StorageCommand.class
     },
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
       "  ./bench ceph                           the same on Ceph, about 6 minutes",
       "  ./bench migrate                        live migration compared with libvirt,"
           + " about 5 minutes",
+      "  ./bench evacuate                       emptying a node of 20 guests, about 4 minutes",
       "  ./bench api                            REST API requests, about 2 minutes",
       "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
       "  ./bench size                           16 nodes with 5,000 guests, about 10 minutes",

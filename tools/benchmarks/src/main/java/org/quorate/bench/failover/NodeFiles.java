@@ -9,8 +9,8 @@ import org.quorate.lab.plan.LabPaths;
 import org.quorate.lab.process.ProcessId;
 
 /** A running node's files, read from outside: a command in the node would take its CPU time. */
-record NodeFiles(Path root) {
-  static NodeFiles of(LabPaths paths, LabNode node) {
+public record NodeFiles(Path root) {
+  public static NodeFiles of(LabPaths paths, LabNode node) {
     return new NodeFiles(
         Path.of("/proc/" + ProcessId.read(paths.pid1(node)).orElseThrow().pid() + "/root"));
   }
@@ -20,13 +20,19 @@ record NodeFiles(Path root) {
     return root.resolve("run/qemu-server/" + vmid + ".pid");
   }
 
+  /** Whether the VM has a QEMU here that does not wait for its migration. */
+  public boolean runs(int vmid) {
+    return Files.exists(pidFile(vmid))
+        && Files.notExists(pidFile(vmid).resolveSibling(vmid + ".incoming"));
+  }
+
   /** It gets a line when a task ends. */
   Path taskIndex() {
     return root.resolve("var/log/pve/tasks/index");
   }
 
   /** The command line of a VM that runs on this node. */
-  List<String> commandLine(int vmid) throws IOException {
+  public List<String> commandLine(int vmid) throws IOException {
     String pid = Files.readString(pidFile(vmid)).strip();
     return List.of(Files.readString(root.resolve("proc/" + pid + "/cmdline")).split("\0"));
   }
