@@ -63,6 +63,7 @@ public abstract class TwoNodes {
   public Guests destination;
   private Guests third;
   public final Set<NodeName> offline = new HashSet<>();
+  protected final StartingApi targetApi = new StartingApi();
 
   /** The nodes that a test has removed from the cluster. */
   public final Set<NodeName> removed = new HashSet<>();
@@ -127,6 +128,11 @@ public abstract class TwoNodes {
         new Storages(dir.resolve("pve/" + node + ".cfg"), node),
         new Cluster() {
           @Override
+          public boolean isApiClosed(NodeName node) {
+            return targetApi.probe();
+          }
+
+          @Override
           public boolean quorate() {
             return quorate;
           }
@@ -161,11 +167,13 @@ public abstract class TwoNodes {
 
           @Override
           public TargetNode target(NodeName of) {
+            targetApi.connect();
             return way.get();
           }
 
           @Override
           public ReplicaHost replicas(NodeName of) {
+            targetApi.connect();
             return replicaWay.apply(guests(of));
           }
         });

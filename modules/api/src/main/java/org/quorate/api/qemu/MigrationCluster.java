@@ -115,6 +115,11 @@ public final class MigrationCluster implements Cluster {
   }
 
   @Override
+  public boolean isApiClosed(NodeName node) throws InterruptedException {
+    return routes.isApiClosed(node);
+  }
+
+  @Override
   public TargetNode target(NodeName node) {
     return new RemoteTargetNode(node, others);
   }

@@ -1,6 +1,7 @@
 package org.quorate.api.qemu;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,12 +49,24 @@ final class MigrationTargetMethods {
   /** The source's offer of several connections, and the target's answer. */
   static final String MULTIFD = "multifd";
 
+  /** Together as long as the source pauses after {@link #NOT_YET}. */
+  private static final int PROTECTION_POLLS = 40;
+
+  private static final Duration PROTECTION_POLL = Duration.ofMillis(25);
+
   private final LiveMigration migrations;
   private final Protection protection;
 
   /** Whether a guest may come up here as far as the HA manager is concerned. */
   interface Protection {
     boolean covers(VmId vmid) throws IOException;
+
+    /** Waits briefly: this node's LRM gets HA's order at the same time as the source's. */
+    default void await(VmId vmid) throws IOException, InterruptedException {
+      for (int poll = 0; poll < PROTECTION_POLLS && !covers(vmid); poll++) {
+        Thread.sleep(PROTECTION_POLL);
+      }
+    }
   }
 
   MigrationTargetMethods(Guests guests, Protection protection) {
@@ -188,6 +201,7 @@ final class MigrationTargetMethods {
   /** Checks twice: HA's protection of the guest may end while its QEMU starts. */
   private Object prepare(Call call) throws IOException, InterruptedException {
     Migration migration = migration(call);
+    protection.await(migration.vmid());
     requireProtection(migration.vmid());
     StreamAddress streamAddress =
         migrations.prepare(

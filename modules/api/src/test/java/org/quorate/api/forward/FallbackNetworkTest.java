@@ -235,4 +235,15 @@ class FallbackNetworkTest implements Progress {
     }
     assertThat(post(PEER)).isEqualTo(1);
   }
+
+  @Test
+  void onlyARefusedConnectionShowsAClosedApi() throws Exception {
+    assertThat(routes.isApiClosed(PEER)).isFalse();
+    usual.pull();
+    assertThat(routes.isApiClosed(PEER)).isFalse();
+    usual.close();
+    await().until(() -> routes.isApiClosed(PEER));
+    topology.members.clear();
+    assertThat(routes.isApiClosed(PEER)).isFalse();
+  }
 }

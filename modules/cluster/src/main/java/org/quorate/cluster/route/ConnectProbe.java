@@ -17,6 +17,9 @@ final class ConnectProbe {
   /** Set once, by the probe's thread. */
   private volatile boolean answered;
 
+  /** Set once, before {@link #answered}. */
+  private volatile boolean refused;
+
   /** Replaced if the attempt fails before its time limit. */
   private volatile String failure = "Connection timed out";
 
@@ -41,7 +44,8 @@ final class ConnectProbe {
       answered = false;
     } catch (IOException failed) {
       failure = ErrorText.describe(failed);
-      answered = refusalCounts && failed instanceof ConnectException;
+      refused = failed instanceof ConnectException;
+      answered = refusalCounts && refused;
     } finally {
       ended.countDown();
     }
@@ -59,6 +63,10 @@ final class ConnectProbe {
 
   boolean hasAnswered() {
     return answered;
+  }
+
+  boolean wasRefused() {
+    return refused;
   }
 
   String failure() {

@@ -123,6 +123,18 @@ public final class NodeRoutes {
     return choice.fallback();
   }
 
+  /** Whether the node refused the connection of the test that {@link #forCall} relies on. */
+  public boolean isApiClosed(NodeName node) throws InterruptedException {
+    try {
+      return topology.usualAddress(node).isPresent()
+          && forCall(node).isEmpty()
+          && choices.get(node) instanceof Choice choice
+          && choice.usual().wasRefused();
+    } catch (ConnectException unreachable) {
+      return false;
+    }
+  }
+
   /** The network for a guest's data; empty if the usual address answers, or none does. */
   Optional<SharedNetwork> forTransfer(
       NodeName node, String usual, Optional<InterfaceAddress> wanted) throws InterruptedException {

@@ -33,6 +33,11 @@ public final class VmEvacuation implements EvacuationDriver {
   }
 
   @Override
+  public void awaitTarget(NodeName target, Progress progress) throws InterruptedException {
+    guests.migrationConditions().startup().await(target, progress);
+  }
+
+  @Override
   public Candidate candidate(VmId vmid, boolean withLocalDisks) throws IOException {
     VmConfig config = guests.config(vmid);
     boolean running = guests.driver().running(vmid);

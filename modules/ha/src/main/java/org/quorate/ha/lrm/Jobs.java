@@ -260,7 +260,7 @@ final class Jobs {
           Comparator.comparing(job -> importance(job, configs, seen), Importance.HIGHEST_FIRST));
     }
     for (Job job : waiting) {
-      if (!withinTheRound() && running.size() >= workers(job)) {
+      if (!withinTheRound() && busyWorkers(job, seen) >= workers(job)) {
         passedOver.merge(job.service(), 1, Integer::sum);
         continue;
       }
@@ -296,6 +296,19 @@ final class Jobs {
 
   private boolean lacksResources() {
     return reading.armsFirst() && reading.services() == null;
+  }
+
+  /**
+   * A migration may take hours, so neither a start nor a stop that makes room for one counts it.
+   */
+  private long busyWorkers(Job job, ManagerStatus seen) {
+    boolean urgent =
+        job.command() == ServiceState.STARTED
+            || job.command() == ServiceState.REQUEST_STOP
+                && Displacement.waiting(seen, job.service()).isPresent();
+    return urgent
+        ? running.values().stream().filter(other -> !MOVES.contains(other.command())).count()
+        : running.size();
   }
 
   private int workers(Job job) {

@@ -40,7 +40,8 @@ public final class UpdateAgent {
    * What the agent needs of its node.
    *
    * @param listening whether other nodes can reach its API. The agent is silent until then, because
-   *     the leader sends the guests back as soon as it reports.
+   *     the leader sends the guests back as soon as it reports, and a source of 0.3.0 does not wait
+   *     for its target.
    */
   public record Host(
       NodeName name,

@@ -20,6 +20,9 @@ public interface EvacuationDriver {
   /** The other nodes that could receive guests. */
   Collection<NodeName> targets() throws IOException;
 
+  /** Waits for a node whose quorate-api is still starting; refuses if that takes too long. */
+  void awaitTarget(NodeName target, Progress progress) throws InterruptedException;
+
   /**
    * Reads a guest of this node.
    *

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.quorate.guest.MigrationVerdict;
 import org.quorate.guest.Startup;
 import org.quorate.guest.bulk.BulkScheduler;
@@ -20,6 +21,7 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.model.io.ErrorText;
 
 /**
  * Migrates a node's guests to other nodes: running VMs live, running containers with a restart,
@@ -85,7 +87,8 @@ final class NodeEvacuation {
     }
     EvacuationDriver.Candidate guest = driver.candidate(leaving.vmid(), copies);
     ServiceId sid = leaving.service();
-    NodeName to = target.isPresent() ? target.get() : choose(driver, guest, impaired(sid, driver));
+    NodeName to =
+        target.isPresent() ? target.get() : choose(driver, guest, impaired(sid, driver), log);
     ha.impairment(sid, to)
         .filter(one -> target.isPresent() || one.avoided())
         .ifPresent(one -> log.warn(leaving.label() + ": " + one.text()));
@@ -113,7 +116,35 @@ final class NodeEvacuation {
   NodeName choose(
       EvacuationDriver driver,
       EvacuationDriver.Candidate guest,
-      Map<NodeName, HaControl.ImpairedTarget> impairments)
+      Map<NodeName, HaControl.ImpairedTarget> impairments,
+      Progress log)
+      throws IOException, InterruptedException {
+    List<NodeName> silent = new ArrayList<>();
+    try {
+      return chooseNow(driver, guest, impairments, silent::add);
+    } catch (Refused none) {
+      if (silent.isEmpty()) {
+        throw none;
+      }
+    }
+    for (NodeName node : silent) { // it may have just booted
+      try {
+        driver.awaitTarget(node, log);
+      } catch (Refused down) {
+        log.line(ErrorText.describe(down));
+      }
+    }
+    return chooseNow(driver, guest, impairments, _ -> {});
+  }
+
+  /**
+   * @param silent receives the nodes that are refused only because they did not answer
+   */
+  private NodeName chooseNow(
+      EvacuationDriver driver,
+      EvacuationDriver.Candidate guest,
+      Map<NodeName, HaControl.ImpairedTarget> impairments,
+      Consumer<NodeName> silent)
       throws IOException {
     List<NodeName> verified = new ArrayList<>();
     List<NodeName> unchecked = new ArrayList<>();
@@ -128,6 +159,9 @@ final class NodeEvacuation {
       MigrationVerdict verdict = guest.forecast(node);
       if (!verdict.refusals().isEmpty()) {
         why.put(node, verdict.refusals().getFirst());
+        if (verdict.isUncertain()) {
+          silent.accept(node);
+        }
       } else if (impaired != null && impaired.avoided()) {
         avoided.add(node);
       } else {

@@ -33,6 +33,11 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
   }
 
   @Override
+  public void awaitTarget(NodeName target, Progress progress) throws InterruptedException {
+    migration.conditions().nodes().startup().await(target, progress);
+  }
+
+  @Override
   public Candidate candidate(VmId vmid, boolean withLocalDisks) throws IOException {
     ContainerMigrationConditions conditions = migration.conditions();
     boolean copies = withLocalDisks || !conditions.processes().isRunning(vmid);
@@ -46,6 +51,7 @@ public record ContainerEvacuation(ContainerMigration migration, Supplier<String>
       @Override
       public void migrate(NodeName target, Progress progress)
           throws IOException, InterruptedException {
+        awaitTarget(target, progress);
         List<Message> obstacles = copies ? List.of() : forecast(target).all();
         if (!obstacles.isEmpty()) {
           throw new Refused(obstacles.getFirst());

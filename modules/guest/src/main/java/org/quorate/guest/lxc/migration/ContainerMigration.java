@@ -4,7 +4,9 @@ import java.io.IOException;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.lxc.lifecycle.ContainerStart;
 import org.quorate.guest.lxc.lifecycle.ContainerStop;
+import org.quorate.guest.migration.check.TargetStartup;
 import org.quorate.model.Progress;
+import org.quorate.model.process.Uninterruptible;
 
 /**
  * Migrates containers. A running one is shut down first, and started again on the node that has it
@@ -16,14 +18,20 @@ public record ContainerMigration(
     ContainerDepartures departures,
     ContainerStop stop,
     ContainerStart start) {
-  /** Runs the checks of {@link #migrate} without side effects. */
+  /**
+   * Runs the checks of {@link #migrate} without side effects, and without waiting for the target.
+   */
   public void check(ContainerMigrationRequest request) throws IOException {
     ContainerConfig config = node.store().require(request.vmid());
     conditions.nodes().requireTarget(config.type(), request.vmid(), request.target());
     conditions.nodes().requireState(request.vmid(), config, request.ignoreLock());
     request.validate(conditions.processes().isRunning(request.vmid()));
     if (!node.replicas().has(request.vmid())) { // else the takeover decides which volumes it has
-      var route = conditions.require(request, config);
+      TargetStartup startup = conditions.nodes().startup();
+      var route =
+          Uninterruptible.get(
+              () ->
+                  conditions.require(request, config, () -> !startup.isPending(request.target())));
     }
   }
 

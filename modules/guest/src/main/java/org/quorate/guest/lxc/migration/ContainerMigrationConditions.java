@@ -85,9 +85,16 @@ public record ContainerMigrationConditions(
                 "HA does not copy volumes. Move it to shared storage, or replicate it with 'pvesr create-local-job'"));
   }
 
-  /** The route of a request; refused with the first obstacle here or on the target. */
-  VolumeRoute require(ContainerMigrationRequest request, ContainerConfig config)
-      throws IOException {
+  /**
+   * The route of a request; refused with the first obstacle here or on the target.
+   *
+   * @param targetListens called only if the target has to be asked; false skips its checks
+   */
+  VolumeRoute require(
+      ContainerMigrationRequest request,
+      ContainerConfig config,
+      Uninterruptible.Work<Boolean> targetListens)
+      throws IOException, InterruptedException {
     VmId vmid = request.vmid();
     VolumeRoute route =
         route(vmid, config, request.target(), request.options().storages(), noCopies(request.ha()));
@@ -98,8 +105,9 @@ public record ContainerMigrationConditions(
             && !route.sendsData()
             && !processes.isRunning(vmid)
             && cluster.migratesInSinglePass(request.target());
+    boolean asks = !movesFile && route.obstacles().isEmpty() && targetListens.run();
     List<Message> reasons =
-        movesFile ? route.obstacles() : verdict(vmid, config, request.target(), route).all();
+        asks ? verdict(vmid, config, request.target(), route).all() : route.obstacles();
     if (!reasons.isEmpty()) {
       throw new Refused(
           Message.of(

@@ -119,8 +119,17 @@ final class OutgoingContainer extends OutgoingGuest<ContainerConfig> {
   }
 
   @Override
-  protected Route route(ContainerConfig config) throws IOException {
-    VolumeRoute route = parts.conditions().require(request, config);
+  protected Route route(ContainerConfig config) throws IOException, InterruptedException {
+    VolumeRoute route =
+        parts
+            .conditions()
+            .require(
+                request,
+                config,
+                () -> {
+                  awaitTarget();
+                  return true;
+                });
     for (Map.Entry<VolumeId, StorageId> volume : route.copied().entrySet()) {
       requests.add(transfers.request(volume.getKey(), volume.getValue()));
     }

@@ -57,6 +57,7 @@ public final class MigrationPreconditions {
   private final CdImages cdImages;
   private final Cluster cluster;
   private final ArrivalCheck arrivals;
+  private final TargetStartup startup;
 
   public MigrationPreconditions(
       GuestSettings settings,
@@ -72,6 +73,11 @@ public final class MigrationPreconditions {
 
     this.cluster = cluster;
     this.arrivals = arrivals;
+    this.startup = new TargetStartup(cluster, () -> System.nanoTime() / 1_000_000);
+  }
+
+  public TargetStartup startup() {
+    return startup;
   }
 
   public ArrivalCheck arrivals() {
@@ -509,7 +515,7 @@ public final class MigrationPreconditions {
                 why));
       }
     } catch (TargetNode.Unreachable starting) {
-      // The migration itself retries until the node's daemon is up.
+      // The migration waits for the node's daemon, and then repeats this check.
     }
   }
 

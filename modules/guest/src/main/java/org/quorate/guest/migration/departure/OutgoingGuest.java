@@ -160,6 +160,7 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
       node.storages().requireExclusive(VolumeAction.MIGRATE, volume, vmid);
     }
     if (route.sendsVolumes()) {
+      awaitTarget();
       network =
           node.cluster().route(there, options.network(), TransferRoute.Purpose.MIGRATION, progress);
       options = network.applyTo(options);
@@ -291,6 +292,11 @@ public abstract class OutgoingGuest<C extends EditableConfig<C>> {
               true,
               progress);
     }
+  }
+
+  /** Precedes the first call to the target. */
+  protected final void awaitTarget() throws InterruptedException {
+    node.conditions().startup().await(there, progress);
   }
 
   protected final boolean isTargetOnline() {

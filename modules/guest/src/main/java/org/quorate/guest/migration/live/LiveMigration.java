@@ -109,6 +109,9 @@ public final class LiveMigration {
       VmId vmid, NodeName target, MigrationOptions requested, boolean ignoreLock, Progress progress)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
+    if (conditions.startup().await(target, progress)) {
+      conditions.check(vmid, target, ignoreLock, requested); // the target could not be asked before
+    }
     try (TransferRoute route =
             cluster.route(target, requested.network(), TransferRoute.Purpose.MIGRATION, progress);
         GuestLocks.Held held = locker.lock(vmid)) {

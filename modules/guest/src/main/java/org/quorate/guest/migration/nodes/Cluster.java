@@ -85,6 +85,11 @@ public interface Cluster {
   default void requireVolumePorts(NodeName node, Optional<String> network)
       throws InterruptedException {}
 
+  /** Whether a node is reachable, but nothing listens on its API's port. */
+  default boolean isApiClosed(NodeName node) throws InterruptedException {
+    return false;
+  }
+
   /** The client for a target node. */
   TargetNode target(NodeName node);
 

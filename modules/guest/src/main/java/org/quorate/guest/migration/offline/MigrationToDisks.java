@@ -84,6 +84,7 @@ record MigrationToDisks(SourceNode<VmConfig> node) {
               disks.getFirst().volume().orElseThrow(),
               node.name()));
     }
+    node.conditions().startup().await(target, progress);
     requireOnTarget(vmid, disks, target);
     List<String> taken = new ArrayList<>();
     for (Drive disk : disks) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,8 @@ class NodeEvacuationTest {
       MigrationVerdict.undecided(Message.verbatim("too old"));
   private static final MigrationVerdict SILENT =
       MigrationVerdict.unanswered(new IOException("timed out"));
+  private static final MigrationVerdict BOOTING =
+      MigrationVerdict.unanswered(new IOException("Connection refused"));
 
   private final NodeEvacuation evacuation = new NodeEvacuation(null, Map.of(), null, false);
   private final Map<NodeName, HaControl.ImpairedTarget> impaired = new HashMap<>();
@@ -35,6 +38,14 @@ class NodeEvacuationTest {
     @Override
     public Collection<NodeName> targets() {
       return IntStream.range(0, verdicts.size()).mapToObj(n -> new NodeName("node" + n)).toList();
+    }
+
+    @Override
+    public void awaitTarget(NodeName target, Progress progress) {
+      if (!forecast(target).equals(BOOTING)) {
+        throw new Refused("it stays down");
+      }
+      verdicts.set(List.copyOf(targets()).indexOf(target), ALLOWS);
     }
 
     @Override
@@ -53,20 +64,20 @@ class NodeEvacuationTest {
     }
   }
 
-  private String choose(MigrationVerdict... verdicts) throws IOException {
-    Nodes nodes = new Nodes(List.of(verdicts));
-    return evacuation.choose(nodes, nodes, impaired).value();
+  private String choose(MigrationVerdict... verdicts) throws Exception {
+    Nodes nodes = new Nodes(Arrays.asList(verdicts));
+    return evacuation.choose(nodes, nodes, impaired, Progress.SILENT).value();
   }
 
   @Test
-  void guestsAreSpreadOverTheNodesThatWereChecked() throws IOException {
+  void guestsAreSpreadOverTheNodesThatWereChecked() throws Exception {
     for (String expected : List.of("node1", "node3", "node1")) {
       assertThat(choose(UNCHECKED, ALLOWS, REFUSES, ALLOWS)).isEqualTo(expected);
     }
   }
 
   @Test
-  void anUncheckedNodeIsTheLastResortAndASilentOneIsNone() throws IOException {
+  void anUncheckedNodeIsTheLastResortAndASilentOneIsNone() throws Exception {
     assertThat(choose(SILENT, REFUSES, UNCHECKED)).isEqualTo("node2");
     assertThatThrownBy(() -> choose(SILENT, REFUSES))
         .isInstanceOf(Refused.class)
@@ -74,7 +85,7 @@ class NodeEvacuationTest {
   }
 
   @Test
-  void aQuarantinedNodeIsTheLastResortAndOneWithoutUplinkIsNone() throws IOException {
+  void aQuarantinedNodeIsTheLastResortAndOneWithoutUplinkIsNone() throws Exception {
     impaired.put(
         new NodeName("node0"),
         new HaControl.ImpairedTarget(Message.verbatim("no uplink"), true, false));
@@ -84,5 +95,11 @@ class NodeEvacuationTest {
     assertThat(choose(ALLOWS, ALLOWS, ALLOWS)).isEqualTo("node2");
     assertThat(choose(ALLOWS, ALLOWS, REFUSES)).isEqualTo("node1");
     assertThatThrownBy(() -> choose(ALLOWS)).hasMessageContaining("no uplink");
+  }
+
+  @Test
+  void aNodeThatHasJustBootedIsAwaitedIfThereIsNoOther() throws Exception {
+    assertThat(choose(BOOTING, ALLOWS)).isEqualTo("node1");
+    assertThat(choose(SILENT, REFUSES, BOOTING)).isEqualTo("node2");
   }
 }

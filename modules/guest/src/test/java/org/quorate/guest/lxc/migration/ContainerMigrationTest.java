@@ -225,4 +225,18 @@ class ContainerMigrationTest extends ContainerNodes {
     assertSettledOn(NODE3);
     assertThat(path(NODE3, "own", RAW)).hasBinaryContent(content);
   }
+
+  @Test
+  void aMigrationWaitsForATargetThatHasJustBooted() throws Exception {
+    image("store", RAW);
+    configure("rootfs: store:" + RAW + ",size=1M");
+    targetApi.reboot();
+    containers(NODE1)
+        .migration()
+        .check(ContainerMigrationRequest.of(CT, NODE2, true, OPTIONS, false));
+    assertThat(targetApi.listens()).as("the request is answered without a wait").isFalse();
+    migrate(NODE1, NODE2);
+    assertSettledOn(NODE2);
+    assertThat(log).containsOnlyOnce("waiting for quorate-api on node 'node2' to start");
+  }
 }

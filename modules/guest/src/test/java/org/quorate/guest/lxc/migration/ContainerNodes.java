@@ -27,6 +27,7 @@ import org.quorate.guest.LoopbackRoutes;
 import org.quorate.guest.PendingRestart;
 import org.quorate.guest.StartObstacle;
 import org.quorate.guest.StartOptions;
+import org.quorate.guest.StartingApi;
 import org.quorate.guest.lxc.driver.ContainerWiring;
 import org.quorate.guest.lxc.driver.Containers;
 import org.quorate.guest.migration.Migration;
@@ -78,6 +79,7 @@ abstract class ContainerNodes implements Progress {
   final List<String> log = new CopyOnWriteArrayList<>();
   final Set<NodeName> offline = ConcurrentHashMap.newKeySet();
   volatile boolean quorate = true;
+  final StartingApi targetApi = new StartingApi();
   final LoopbackRoutes routes = new LoopbackRoutes();
   volatile boolean volumePortsAnswer = true;
   volatile Hook hook = step -> {};
@@ -244,6 +246,11 @@ abstract class ContainerNodes implements Progress {
 
   private final class Peers implements Cluster {
     @Override
+    public boolean isApiClosed(NodeName node) {
+      return targetApi.probe();
+    }
+
+    @Override
     public boolean quorate() {
       return quorate;
     }
@@ -302,6 +309,7 @@ abstract class ContainerNodes implements Progress {
   private <T> T observed(Class<T> type, T real) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
+          targetApi.connect();
           hook.at("before " + method.getName());
           try {
             Object answer = method.invoke(real, arguments);

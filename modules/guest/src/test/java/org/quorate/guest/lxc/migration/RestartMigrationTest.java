@@ -341,4 +341,17 @@ class RestartMigrationTest extends ContainerNodes {
     assertThat(inside(NODE2, "cat /note")).isEqualTo("second");
     assertThat(routes.open).hasValue(0);
   }
+
+  @Test
+  void aBulkMigrationAndHaWaitForATargetThatHasJustBooted() throws Exception {
+    start("store:0.0625");
+    targetApi.reboot();
+    containers(NODE1).evacuation(() -> "").candidate(CT, false).migrate(NODE3, this);
+    assertThat(mountedOn()).containsExactly(NODE3);
+
+    targetApi.reboot();
+    containers(NODE3).migration().check(request(HaRole.CALLER, false, true));
+    containers(NODE3).migration().migrate(request(HaRole.CALLER, false, true), this);
+    assertSettledOn(NODE2);
+  }
 }

@@ -96,9 +96,24 @@ class OfflineTargetTest extends TwoNodes {
   @Test
   void haMovesAVmOnSharedStorageWithoutCallingTheTarget() throws Exception {
     source.creation().create(STOPPED, Map.of("virtio0", "store:0.001"), progress);
+    targetApi.reboot();
     way.set(null);
     replicaWay = _ -> null;
     source.offlineMigration().handOverForHa(STOPPED, NODE2, false, progress);
     assertThat(source.configs().everywhere()).containsEntry(STOPPED, NODE2);
+    assertThat(targetApi.listens()).as("it was not awaited").isFalse();
+  }
+
+  @Test
+  void offlineAndLiveMigrationsWaitForATargetThatHasJustBooted() throws Exception {
+    source.creation().create(STOPPED, Map.of("virtio0", "own:0.001"), progress);
+    targetApi.reboot();
+    source.driver().migrateOffline(STOPPED, NODE2, TERMS, false, progress);
+    targetApi.reboot();
+    source.liveMigration().migrate(VM, NODE2, TERMS, false, progress);
+
+    assertThat(source.configs().everywhere())
+        .containsEntry(STOPPED, NODE2)
+        .containsEntry(VM, NODE2);
   }
 }
