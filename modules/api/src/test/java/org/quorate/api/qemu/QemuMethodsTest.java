@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -807,6 +808,14 @@ class QemuMethodsTest {
     answeredFor.add(sid);
     assertThatThrownBy(() -> call(Verb.POST, GUESTS + "/101/incoming", ARRIVAL))
         .hasMessage("VM 101 is not on node 'node2'");
+  }
+
+  @Test
+  void aTargetWaitsForItsLrmOnlyUntilThatIsReady() throws Exception {
+    AtomicInteger polls = new AtomicInteger();
+    MigrationTargetMethods.Protection late = _ -> polls.incrementAndGet() >= 3;
+    late.await(new VmId(101));
+    assertThat(polls).hasValue(3);
   }
 
   @Test
