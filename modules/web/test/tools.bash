@@ -17,13 +17,16 @@ install_browser() { command -v "${CHROMIUM:-chromium}" >/dev/null || ../../bin/i
 
 run_tests() { # directory with *.test.ts; optionally the one file's name, without .test.ts
   local built=target/tests${1#test} reports=${QUORATE_TEST_REPORTS:-target/reports}
-  local report=$reports/TEST-console${2:+-$2}.xml files=("$1"/*.test.ts)
+  local report=$reports/TEST-console${2:+-$2}.xml files=("$1"/*.test.ts) status=0
   [ $# = 1 ] || files=("$1/$2.test.ts")
   mkdir -p "$reports"
   rm -f "$built"/*.test.js
-  node_modules/.bin/esbuild "${files[@]}" --bundle --inject:./test/es2023.ts --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning &&
-    node --test --test-reporter=spec --test-reporter-destination=stdout \
-      --test-reporter=junit --test-reporter-destination="$report" "$built"/*.test.js || return
+  node_modules/.bin/esbuild "${files[@]}" --bundle --inject:./test/es2023.ts --platform=node --format=esm --packages=external --outdir="$built" --log-level=warning || return
+  node --test --test-reporter=spec --test-reporter-destination=stdout \
+    --test-reporter=junit --test-reporter-destination="$report" "$built"/*.test.js || status=$?
+  # Playwright colours its errors, and XML allows no control characters.
+  LC_ALL=C sed -i 's/\x1b\[[0-9;]*m//g; s/[\x00-\x08\x0b\x0c\x0e-\x1f]//g' "$report" || return
+  [ $status = 0 ] || return $status
   # Node.js reports a file without tests as one passed test that has the file's name.
   if grep '<testcase name="[^"]*\.test\.js"' "$report"; then
     echo "these files ran no test"
