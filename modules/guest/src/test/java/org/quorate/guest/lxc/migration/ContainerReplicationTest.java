@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorate.guest.RealJobs;
 import org.quorate.guest.lxc.config.ContainerConfig;
 import org.quorate.guest.recovery.Restarts;
@@ -365,5 +368,61 @@ class ContainerReplicationTest extends ContainerNodes {
             () ->
                 Thread.getAllStackTraces().keySet().stream()
                     .noneMatch(thread -> thread.getName().startsWith("replication-" + CT)));
+  }
+
+  private void survey() throws Exception {
+    awaitApplied(NODE2);
+    for (NodeName node : List.of(NODE1, NODE2)) {
+      guests(node).replication().survey().run(Instant.ofEpochSecond(7));
+    }
+  }
+
+  private void addUnused(String volume) throws IOException {
+    wiring(NODE1).store.write(CT, containers(NODE1).config(CT).with("unused0", "other:" + volume));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"900320/vm-900320-disk-2.raw, ''", "900320/subvol-900320-disk-2.subvol, file"})
+  void anAbsentUnusedVolumeKeepsItsReplicaWhileTheOthersAreSynced(String volume, String file)
+      throws Exception {
+    Path original = path(NODE1, "other", volume).resolve(file);
+    Path replica = path(NODE2, "other", volume).resolve(file);
+    Files.createDirectories(original.getParent());
+    byte[] synced = content;
+    Files.write(original, synced);
+    addUnused(volume);
+    sync(NODE1, NODE2);
+    survey();
+
+    Path away = Files.move(storage(NODE1, "other"), dir.resolve("away"));
+    for (String text : List.of("second", "third")) {
+      survey();
+      write(NODE1, text);
+      sync(NODE1, NODE2);
+      assertHas(NODE2, content, text);
+    }
+    assertThat(replica).hasBinaryContent(synced);
+    assertThat(canStartOn(NODE2, NODE1)).isTrue();
+    assertThat(log).anyMatch(line -> line.startsWith("WARN: skipping an unused disk"));
+
+    Files.move(away, storage(NODE1, "other"));
+    Files.write(original, content);
+    sync(NODE1, NODE2);
+    awaitApplied(NODE2);
+    assertThat(files(NODE2, "other")).containsExactly(volume);
+    assertThat(replica).hasBinaryContent(content);
+  }
+
+  @Test
+  void anAbsentUnusedVolumeWithoutAReplicaIsSkipped() throws Exception {
+    survey();
+    addUnused("900320/vm-900320-disk-2.raw");
+    Path config = etcPve().resolve("node1.cfg");
+    Files.writeString(
+        config,
+        Files.readString(config).replace("dir: other\n", "dir: other\n\tis_mountpoint 1\n"));
+    write(NODE1, "second");
+    sync(NODE1, NODE2);
+    assertHas(NODE2, content, "second");
   }
 }
