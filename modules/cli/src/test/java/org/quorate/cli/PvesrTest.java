@@ -90,4 +90,18 @@ class PvesrTest {
             "GET /nodes/node3/replication/100-0/status {}",
             "PUT /cluster/replication/100-0 {disable=1}");
   }
+
+  @Test
+  void noNodeIsAskedAboutAJobWithoutASource() {
+    List<String> called = new ArrayList<>();
+    Terminal terminal =
+        new Terminal(
+            TABLE,
+            (_, path, _) -> {
+              called.add(path);
+              return Map.of();
+            });
+    assertThat(terminal.run("pvesr", "create-local-job", "100-0", "node2")).isZero();
+    assertThat(called).containsExactly(JOBS, JOBS + "/100-0");
+  }
 }

@@ -94,6 +94,9 @@ public final class Pvesr implements Program {
                   ReplicationJobRow.class)
               .options()
               .get("source");
+      if (node == null) {
+        return 0;
+      }
       Object status =
           session
               .calls()
