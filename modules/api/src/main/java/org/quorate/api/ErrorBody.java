@@ -47,11 +47,12 @@ public final class ErrorBody {
     if (body.get(ERRORS) instanceof Map<?, ?> given) {
       given.forEach(
           (name, why) ->
-              errors.put(String.valueOf(name), message(coded.get(name), String.valueOf(why))));
+              errors.put(
+                  String.valueOf(name), CodedText.message(String.valueOf(why), coded.get(name))));
     }
     Message why =
         body.get(MESSAGE) instanceof String sent
-            ? message(body.get(MESSAGE + CodedText.SUFFIX), sent.stripTrailing())
+            ? CodedText.message(sent.stripTrailing(), body.get(MESSAGE + CodedText.SUFFIX))
             : Message.of("request.status", "status {status}", status);
     return ApiException.remote(status, why, errors);
   }
@@ -60,9 +61,5 @@ public final class ErrorBody {
     if (!message.code().equals(Message.VERBATIM)) {
       json.put(key, CodedText.write(message));
     }
-  }
-
-  private static Message message(@Nullable Object coded, String text) {
-    return CodedText.read(coded) instanceof Message message ? message : Message.verbatim(text);
   }
 }

@@ -120,6 +120,15 @@ public record Message(String code, Map<String, Object> arguments, @JsonValue Str
     return new Message(code, Collections.unmodifiableMap(more), text);
   }
 
+  /** At most that many chars. A cut message loses its code, whose arguments are as long. */
+  public Message shortened(int length) {
+    if (text.length() <= length) {
+      return this;
+    }
+    return verbatim(
+        text.substring(0, Character.isLowSurrogate(text.charAt(length)) ? length - 1 : length));
+  }
+
   public boolean isEmpty() {
     return text.isEmpty();
   }

@@ -264,15 +264,8 @@ final class PeerClient {
 
   private static ErrorReply refusal(int status, JsonNode answer) {
     String text = answer.path("message").asString("status " + status).strip();
-    Object coded =
-        CodedText.read(
-            JsonMapper.shared()
-                .convertValue(answer.get("message" + CodedText.SUFFIX), Object.class));
     return new ErrorReply(
-        status,
-        coded instanceof Message message && message.text().equals(text)
-            ? message
-            : Message.verbatim(text));
+        status, CodedText.message(text, answer.get("message" + CodedText.SUFFIX)));
   }
 
   private URI uri(String path) {

@@ -99,6 +99,6 @@ record CorosyncValidator(List<String> program, Duration limit) implements ConfVa
     return said.isEmpty()
         ? Message.of(
             "corosync.test-failed", "'corosync -t' exited with code {exitCode}", result.exitCode())
-        : Message.verbatim(said.substring(0, Math.min(said.length(), REASON_MAX)));
+        : Message.verbatim(said).shortened(REASON_MAX);
   }
 }

@@ -8,12 +8,11 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.explain.DecisionFormats;
 import org.quorate.ha.hold.DiscardReasons;
+import org.quorate.ha.text.TextFormats;
 import org.quorate.health.Words;
 import org.quorate.health.incident.IncidentReport.IncidentCounts;
 import org.quorate.health.incident.IncidentReport.IncidentDisplacement;
@@ -29,7 +28,19 @@ import org.quorate.model.Message;
 
 /** An incident as people and the API read it. */
 public record IncidentText(Incident incident, ZoneId zone) {
-  private static final Pattern READ_BACK = Pattern.compile("(\\S+): (\\d+) of (\\d+)");
+  private static final TextFormats READ_BACK = new TextFormats();
+
+  static {
+    var unused =
+        READ_BACK.add(
+            values ->
+                Message.of(
+                    "incident.evidence.read-back",
+                    "{device}: {seen} of {needed}",
+                    values[0],
+                    values[1],
+                    values[2]));
+  }
 
   private static Message seconds(long ms) {
     return Message.of("incident.seconds", "{n} s", Message.decimal(ms / 1000.0, 1));
@@ -376,14 +387,8 @@ public record IncidentText(Incident incident, ZoneId zone) {
 
   /** The ledger stores plain text. */
   private static Message detail(Incident.LedgerEntry entry) {
-    Matcher readBack = READ_BACK.matcher(entry.detail());
-    if (readBack.matches()) {
-      return Message.of(
-          "incident.evidence.read-back",
-          "{device}: {seen} of {needed}",
-          readBack.group(1),
-          readBack.group(2),
-          readBack.group(3));
+    if (entry.kind().equals("read-back-off")) {
+      return READ_BACK.parse(entry.detail());
     }
     return entry.kind().equals("guests-held")
         ? Message.of(

@@ -35,8 +35,6 @@ public record ReplicationJobState(
         nextSync,
         duration,
         failCount,
-        problem.text().length() <= PROBLEM_MAX
-            ? problem
-            : Message.verbatim(problem.text().substring(0, PROBLEM_MAX)));
+        problem.shortened(PROBLEM_MAX));
   }
 }

@@ -526,4 +526,21 @@ class IncidentsTest implements IncidentFacts {
         .startsWith(3)
         .endsWith(52);
   }
+
+  @Test
+  void theReadBackOfSeveralDevicesHasACode() {
+    lose("node2", 100);
+    pass(3);
+    ledgers.put(
+        "node2",
+        new LedgerView(
+            List.of(
+                new Incident.LedgerEntry(nowMs, "read-back-off", "node1", "pdu1, pdu2: 2 of 2")),
+            "fence-agent",
+            nowMs));
+    pass(40);
+    assertThat(JsonData.of(text().data(_ -> true)))
+        .asString()
+        .contains("device=pdu1, pdu2, seen=2, needed=2");
+  }
 }

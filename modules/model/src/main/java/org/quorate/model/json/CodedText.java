@@ -127,7 +127,8 @@ public final class CodedText {
         coded instanceof ObjectNode tree
             ? JsonMapper.shared().treeToValue(tree, Object.class)
             : coded;
-    return read(data) instanceof Message message && message.text().equals(text)
+    return read(data) instanceof Message message
+            && message.text().stripTrailing().equals(text.stripTrailing())
         ? message
         : Message.verbatim(text);
   }

@@ -39,7 +39,7 @@ final class Failures {
     }
     String text =
         masked(ErrorText.describe(cause), List.of(secrets)).replaceAll("\\p{Cntrl}+", " ").strip();
-    Message reason = Message.verbatim(text.substring(0, Math.min(text.length(), REASON_MAX)));
+    Message reason = Message.verbatim(text).shortened(REASON_MAX);
     return cause instanceof SSLException
         ? Message.of(
             "notification.send.tls",

@@ -44,9 +44,7 @@ record TaskErrorCodes(Path directory) {
     try {
       Object json =
           JsonMapper.shared().readValue(ReadLimit.DEFAULT.readBytes(file(task)), Object.class);
-      return CodedText.read(json) instanceof Message saved && saved.text().equals(error)
-          ? saved
-          : Message.verbatim(error);
+      return CodedText.message(error, json);
     } catch (IOException | JacksonException missingOrDamaged) {
       return Message.verbatim(error);
     }

@@ -112,10 +112,7 @@ public final class StorageCapacities {
 
   /** Why an unavailable storage is unavailable. */
   public Message reason(StorageId storage) {
-    Message reason = failures.getOrDefault(storage, SILENT);
-    return reason.text().length() <= REASON_MAX
-        ? reason
-        : Message.verbatim(reason.text().substring(0, REASON_MAX));
+    return failures.getOrDefault(storage, SILENT).shortened(REASON_MAX);
   }
 
   private Reading ask(StorageDefinition storage, @Nullable Reading last) {

@@ -43,9 +43,7 @@ public record BackupReport(
 
   /** An error within the size that files in {@code /etc/pve} give it. */
   public static Message shortened(Message error) {
-    return error.text().length() <= STORED_ERROR_MAX
-        ? error
-        : Message.verbatim(error.text().substring(0, STORED_ERROR_MAX));
+    return error.shortened(STORED_ERROR_MAX);
   }
 
   /** Receives the report of each run. */
