@@ -533,4 +533,24 @@ class ScheduledRunsTest {
     finish(one);
     assertThat(saved).containsExactly("100 node1", "101 node1");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "vzdump: a\n\tschedule *:*\n\tall 1\n\tenabled 0\n"})
+  void theResultsOfADeletedOrDisabledJobOutlastARestart(String jobs) throws Exception {
+    slowFrom = 101;
+    due("all 1", one);
+    await().untilTrue(copying);
+    Files.writeString(dir.resolve("pve/jobs.cfg"), jobs);
+    List<BackupReport> reports = new ArrayList<>();
+    for (int restart = 0; restart < 2; restart++) {
+      Node restarted = new Node("node1");
+      restarted.look();
+      reports.addAll(restarted.reports);
+    }
+    assertThat(reports)
+        .flatMap(BackupReport::guests)
+        .map(guest -> guest.vmid() + " " + guest.failed())
+        .containsExactly("100 false", "101 true");
+    assertThat(reports.getFirst().recipients().jobId()).contains("a");
+  }
 }

@@ -97,17 +97,15 @@ public final class BackupJobs {
       return seen;
     }
     try {
-      List<Section> jobs =
-          BackupJobList.read(file).all().stream()
-              .filter(job -> job.type().equals(TYPE) && JobSchedule.isEnabled(job))
-              .toList();
+      List<Section> all =
+          BackupJobList.read(file).all().stream().filter(job -> job.type().equals(TYPE)).toList();
+      List<Section> jobs = all.stream().filter(JobSchedule::isEnabled).toList();
       runs.refresh(jobs.stream().map(Section::id).collect(Collectors.toSet()));
+      runs.reportInherited(
+          (id, results, due) -> backups.reportInterrupted(recipients(id, all), results, due));
       places.values().removeIf(place -> !place.isWaiting());
       for (Section job : jobs) {
-        runs.reportInherited(
-            job.id(),
-            (results, time) ->
-                backups.reportInterrupted(BackupRecipients.of(options(job)), results, time));
+
         Optional<LocalDateTime> due =
             JobSchedule.lastDue(job, seen, now).filter(time -> !time.equals(started.get(job.id())));
         if (due.isPresent() || runs.isOpen(job.id())) {
@@ -128,6 +126,16 @@ public final class BackupJobs {
     Map<String, String> options = BackupRequest.options(job);
     options.put("job-id", job.id());
     return options;
+  }
+
+  /** The results of a deleted job go to the notification targets. */
+  private static BackupRecipients recipients(String id, List<Section> jobs) {
+    return BackupRecipients.of(
+        jobs.stream()
+            .filter(job -> job.id().equals(id))
+            .findFirst()
+            .map(BackupJobs::options)
+            .orElse(Map.of("job-id", id)));
   }
 
   private boolean isHere(Section job) {

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +77,22 @@ final class JobRuns {
       return part.due() == due || part.localTime().equals(localTime);
     }
 
+    /** No task will continue it, and report the interrupted backups. */
+    void abandon() {
+      interrupted.stream()
+          .filter(owed::containsKey)
+          .forEach(
+              vmid ->
+                  inherited.add(
+                      new BackupReport.GuestResult(
+                          new VmId(vmid), "", BackupReport.RESTARTED, 0, "", 0)));
+      owed.clear();
+    }
+
+    boolean isReported() {
+      return queued.isEmpty() && unreported.isEmpty() && inherited.isEmpty();
+    }
+
     Part part() {
       return new Part(
           localTime,
@@ -133,13 +148,21 @@ final class JobRuns {
     read();
   }
 
-  /** Learns the other nodes' results, closes old runs, and forgets all but the enabled jobs. */
+  /**
+   * Learns the other nodes' results, closes old runs, and forgets disabled and deleted jobs once
+   * their results are reported.
+   */
   synchronized void refresh(Set<String> enabled) {
     if (saved == null || runs.values().stream().anyMatch(run -> !run.owed.isEmpty())) {
       read();
     }
-    runs.entrySet()
-        .removeIf(run -> !enabled.contains(run.getKey()) && run.getValue().queued.isEmpty());
+    runs.forEach(
+        (job, run) -> {
+          if (!enabled.contains(job) && run.queued.isEmpty()) {
+            run.abandon();
+          }
+        });
+    runs.entrySet().removeIf(run -> !enabled.contains(run.getKey()) && run.getValue().isReported());
     long now = clock.instant().getEpochSecond();
     runs.forEach(
         (job, run) -> {
@@ -155,14 +178,21 @@ final class JobRuns {
         });
   }
 
-  /** Passes on what the previous daemon did not report, with the time at which its run was due. */
-  synchronized void reportInherited(
-      String job, ObjLongConsumer<List<BackupReport.GuestResult>> report) {
-    Run run = runs.get(job);
-    if (run != null && !run.inherited.isEmpty()) {
-      report.accept(List.copyOf(run.inherited), run.due);
-      run.inherited.clear();
-    }
+  /** Receives the results of a job's run, which was due at that time. */
+  @FunctionalInterface
+  interface Reporter {
+    void report(String job, List<BackupReport.GuestResult> results, long due);
+  }
+
+  /** Passes on what the previous daemon did not report. */
+  synchronized void reportInherited(Reporter reporter) {
+    runs.forEach(
+        (job, run) -> {
+          if (!run.inherited.isEmpty()) {
+            reporter.report(job, List.copyOf(run.inherited), run.due);
+            run.inherited.clear();
+          }
+        });
   }
 
   synchronized boolean isOpen(String job) {
