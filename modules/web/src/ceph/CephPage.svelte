@@ -23,11 +23,12 @@
   const { resources, id }: { resources: Answer<Resource[]>; id: string } = $props();
 
   const nodes = $derived(onlineIn(resources.data).map(row => row.node));
-  /** The console's own node reports Ceph's health, so it has Ceph whenever the lists are shown. */
-  const node = $derived(nodes.find(each => each === cluster().node) ?? nodes[0]);
+  const nearest = $derived(nodes.find(each => each === cluster().node) ?? nodes[0]);
 
   /** Empty in a cluster without Ceph, where every other request would fail. */
-  const config = live<string>(() => (node ? `/nodes/${node}/ceph/cfg/raw` : ''), 30);
+  const config = live<string>(() => (nearest ? `/nodes/${nearest}/ceph/cfg/raw` : ''), 30);
+  /** A node without a monitor may lack Ceph's programs. */
+  const node = $derived([nearest, ...nodes].find(each => config.data?.includes(`[mon.${each}]`)) ?? nearest);
   /** During the setup, requests hang until a manager runs, and would delay the dialog's own. */
   const isSetUp = $derived(!isOpen(SetUpCeph) && hasMonitor(config.data ?? ''));
   const health = live<CephProblem[]>(() => (isSetUp ? '/cluster/ceph/health' : ''), 10);

@@ -123,3 +123,10 @@ scenario('Ceph is asked through the console’s own node, and an OSD that is out
   await page.reload();
   await main.getByRole('row', { name: /osd\.7/ }).locator('.icon.warn').waitFor();
 });
+
+scenario('Ceph is asked through a node with a monitor if the console’s own node has none', '#/ceph', async ({ page, main }) => {
+  await page.route('**/nodes/node1/ceph/*', route => route.fulfill({ status: 500, json: { message: 'ceph is not installed' } }));
+  await page.route('**/ceph/cfg/raw', route => route.fulfill({ json: { data: '[global]\nmon_host = 10.0.3.3\n[mon.tiebreaker]\n[mon.node3]\n' } }));
+  await page.reload();
+  await main.getByRole('row', { name: /vm-pool/ }).waitFor();
+});

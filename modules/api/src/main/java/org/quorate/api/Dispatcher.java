@@ -2,6 +2,7 @@ package org.quorate.api;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -10,7 +11,9 @@ import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.operations.tasks.Tasks;
 
-/** Answers requests locally, or forwards them to the node in the path. */
+/**
+ * Answers requests locally, or forwards them to the node in the path or by a {@link Delegation}.
+ */
 public final class Dispatcher {
   /** Proxmox VE's alias for the node that receives the request. */
   private static final String THIS_NODE = "localhost";
@@ -20,6 +23,7 @@ public final class Dispatcher {
   private final Tasks tasks;
   private final NodeForwarder others;
   private final ChangeAttributor onBehalf;
+  private final Delegation delegation;
 
   public Dispatcher(
       NodeName me,
@@ -27,6 +31,17 @@ public final class Dispatcher {
       Tasks tasks,
       NodeForwarder others,
       ChangeAttributor onBehalf) {
+    this(me, table, tasks, others, onBehalf, Delegation.NONE);
+  }
+
+  public Dispatcher(
+      NodeName me,
+      MethodTable table,
+      Tasks tasks,
+      NodeForwarder others,
+      ChangeAttributor onBehalf,
+      Delegation delegation) {
+    this.delegation = delegation;
     this.me = me;
     this.table = table;
     this.tasks = tasks;
@@ -76,6 +91,12 @@ public final class Dispatcher {
           throw ApiException.failed(Message.of("forward.loop", "proxy loop detected"));
         }
         return others.ask(node, request);
+      }
+    } else if (!caller.forwarded()) {
+      Optional<NodeName> delegate = delegation.nodeFor(found.method());
+      if (delegate.isPresent()) {
+        var unused = table.check(found, caller, request.parameters());
+        return others.ask(delegate.get(), request);
       }
     }
     UserId user = caller.user();

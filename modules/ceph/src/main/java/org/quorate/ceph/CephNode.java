@@ -5,8 +5,10 @@ import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
@@ -117,5 +119,18 @@ public record CephNode(
   /** Whether the cluster runs a Ceph of its own. */
   public boolean isSetUp() {
     return Files.exists(adminKey());
+  }
+
+  /** Whether ceph(8) is installed. */
+  public boolean hasClient() {
+    return Files.isExecutable(root.resolve("usr/bin/ceph"));
+  }
+
+  /** The first of the other nodes that ceph.conf lists as a monitor. */
+  public Optional<NodeName> otherMonitorNode(Collection<NodeName> nodes) throws IOException {
+    Set<String> sections = shared.read().map(CephConfig::sections).orElse(Set.of());
+    return nodes.stream()
+        .filter(other -> !other.equals(node) && sections.contains("mon." + other))
+        .findFirst();
   }
 }

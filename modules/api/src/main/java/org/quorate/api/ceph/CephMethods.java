@@ -37,7 +37,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The hyper-converged Ceph cluster as a whole: initialization, status, services and removal. */
 public final class CephMethods implements MethodSet {
-  private static final String CLUSTER = "/cluster/ceph";
+  static final String CLUSTER = "/cluster/ceph";
   private static final Type NETWORK = Type.matching("[0-9a-fA-F.:]{2,45}/[0-9]{1,3}");
   private static final Type SERVICE = Type.matching("[A-Za-z0-9_.@-]{1,80}");
 

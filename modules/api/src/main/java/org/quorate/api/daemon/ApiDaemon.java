@@ -19,6 +19,7 @@ import org.quorate.api.MethodSet;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Request;
 import org.quorate.api.bulk.BatchMethods;
+import org.quorate.api.ceph.CephDelegation;
 import org.quorate.api.console.ConsoleTickets;
 import org.quorate.api.local.CommandLines;
 import org.quorate.api.local.LocalServer;
@@ -173,7 +174,13 @@ public final class ApiDaemon implements AutoCloseable {
         new MethodTable(
             methods, access.users(), new ReserveQuotas(node.tree()), new SettingWarnings(audit));
     dispatcher =
-        new Dispatcher(node.name(), table, node.tasks(), node.https(), node.clusterFs()::onBehalf);
+        new Dispatcher(
+            node.name(),
+            table,
+            node.tasks(),
+            node.https(),
+            node.clusterFs()::onBehalf,
+            new CephDelegation(storage.ceph(), () -> node.cluster().info().storing()));
 
     // Background work. It may dispatch requests, so it starts last.
     RecoveryListener findings = node.tasks()::found;

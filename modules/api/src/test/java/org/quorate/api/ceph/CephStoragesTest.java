@@ -1,6 +1,7 @@
 package org.quorate.api.ceph;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,17 +9,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorate.api.ApiException;
+import org.quorate.api.Caller;
+import org.quorate.api.ChangeAttributor;
+import org.quorate.api.Dispatcher;
 import org.quorate.api.MethodTable;
 import org.quorate.api.Page;
+import org.quorate.api.Request;
 import org.quorate.api.TasksAtOnce;
 import org.quorate.api.Verb;
 import org.quorate.api.storage.StorageMethods;
 import org.quorate.ceph.CephFile;
 import org.quorate.ceph.CephNode;
 import org.quorate.model.NodeName;
+import org.quorate.model.UserId;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 
@@ -34,6 +42,7 @@ class CephStoragesTest {
   private final List<String> log = new ArrayList<>();
   private final List<String> flags = new ArrayList<>();
   private MethodTable table;
+  private CephNode place;
 
   @BeforeEach
   void aCephWithAnIdleMetadataServer() throws IOException {
@@ -42,7 +51,7 @@ class CephStoragesTest {
     Files.writeString(pve.resolve("ceph.conf"), "[global]\n\tfsid = 1\n");
     Tree tree = new Tree(pve, Tree.LIMIT);
     FileLock lock = (file, edit) -> edit.call();
-    CephNode place = new CephNode(NODE, pve, pve, new CephFile(tree, lock), this::answer);
+    place = new CephNode(NODE, pve, pve, new CephFile(tree, lock), this::answer);
     table =
         new MethodTable(List.of(new CephMethods(place, StorageMethods.storageFile(tree, lock))));
   }
@@ -121,6 +130,32 @@ class CephStoragesTest {
     var page = (Page) table.answer(Verb.GET, node + "/log", Map.of("start", "1"), tasks());
     assertThat(page.rows())
         .isEqualTo(List.of(Map.of("n", 2, "t", "two"), Map.of("n", 3, "t", "three")));
+  }
+
+  @Test
+  void aNodeWithoutCephAsksAnOnlineNodeWithAMonitor() throws IOException {
+    Files.writeString(pve.resolve("ceph.conf"), "[global]\nfsid = 1\n[mon.node3]\n[mon.node4]\n");
+    List<NodeName> online = List.of(NODE, new NodeName("node2"), new NodeName("node4"));
+    Dispatcher api =
+        new Dispatcher(
+            NODE,
+            table,
+            tasks(),
+            (node, _) -> node.value(),
+            ChangeAttributor.NOBODY,
+            new CephDelegation(place, () -> online));
+    Function<Caller, Object> health =
+        caller -> api.answer(new Request(Verb.GET, "/cluster/ceph/health", Map.of(), caller));
+    assertThat(health.apply(Caller.LOCAL_ROOT)).isEqualTo("node4");
+    assertThat(health.apply(new Caller(UserId.ROOT, "", null, null, true)))
+        .as("forwarded only once")
+        .isEqualTo(List.of());
+    assertThatThrownBy(() -> health.apply(new Caller(null, "", null, null, false)))
+        .isInstanceOf(ApiException.class);
+
+    Files.createSymbolicLink(
+        Files.createDirectories(pve.resolve("usr/bin")).resolve("ceph"), Path.of("/bin/true"));
+    assertThat(health.apply(Caller.LOCAL_ROOT)).isEqualTo(List.of());
   }
 
   private TasksAtOnce tasks() {
