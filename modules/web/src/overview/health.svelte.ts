@@ -21,6 +21,11 @@ let changed = $state(0);
 
 export const membershipChanged = () => changed;
 
+/** The nodes in maintenance mode in the last response. */
+let maintained = '';
+
+const VERDICTS = /quorate\/(health|forecast|capacity)/;
+
 export interface Health {
   /** Whether the user may read the report; nothing is requested otherwise. */
   readonly allowed: boolean;
@@ -51,9 +56,17 @@ export function health(): Health {
     if (online !== undefined && online !== members) {
       if (members !== undefined) {
         changed = Date.now();
-        lookAgain(/quorate\/(health|forecast|capacity)/);
+        lookAgain(VERDICTS);
       }
       members = online;
+    }
+  });
+
+  $effect(() => {
+    const nodes = cluster().maintenance.join();
+    if (nodes !== maintained) {
+      maintained = nodes;
+      lookAgain(VERDICTS);
     }
   });
 

@@ -166,3 +166,12 @@ story('a lost quorum in French', 'quorum lost', async page => {
   await page.getByText('Seul 1 nœud sur 3 est joignable').waitFor();
   await page.getByText(/vérification impossible\s: ce nœud n’a pas le quorum/).waitFor();
 }, { locale: 'fr-FR' });
+
+story('maintenance mode changes the verdict without its next poll', 'all well', async (page, { cluster }) => {
+  await page.addInitScript('const later = setTimeout; window.setTimeout = (run, ms) => (ms >= 5000 ? 0 : later(run, ms));');
+  await page.reload();
+  await headline(page, /^Healthy/);
+  play(cluster, 'maintenance stuck');
+  Object.assign(cluster.nodes[1], { hastate: 'maintenance' });
+  await headline(page, /need attention/);
+});

@@ -39,7 +39,7 @@ public record BackupRecord(
     return kept.time() < success;
   }
 
-  private long lastAttempt() {
+  long lastAttempt() {
     return Math.max(success, failure);
   }
 

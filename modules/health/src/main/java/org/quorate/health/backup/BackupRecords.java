@@ -19,6 +19,7 @@ import org.quorate.guest.backup.job.BackupReport;
 import org.quorate.health.run.JsonFile;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.Section;
 import org.quorate.model.replication.LocalData;
@@ -49,7 +50,7 @@ public final class BackupRecords {
   private final ZoneId zone;
   private final Archives.Source archives;
 
-  /** Results that are not in the file yet; emptied by {@link #save}. */
+  /** Results that are not in the file yet; emptied by {@link #saveResults}. */
   private final Map<VmId, BackupRecord> unsaved = new ConcurrentHashMap<>();
 
   /** The same for the runs of jobs, by job ID. */
@@ -156,6 +157,37 @@ public final class BackupRecords {
     }
   }
 
+  /** Whether the previous daemon stored these results, and died before it could note that. */
+  public boolean isRepeated(BackupReport report) {
+    if (report.guests().isEmpty() || report.guests().stream().anyMatch(guest -> guest.end() == 0)) {
+      return false;
+    }
+    try {
+      Map<Integer, BackupRecord> stored = guests(node);
+      return report.guests().stream()
+          .allMatch(
+              guest ->
+                  stored.getOrDefault(guest.vmid().value(), BackupRecord.NONE).lastAttempt()
+                      >= guest.end());
+    } catch (IOException | Refused unknown) {
+      return false;
+    }
+  }
+
+  /** Adds the new results to this node's file. It asks no storage, and waits for none. */
+  public synchronized void saveResults() throws IOException {
+    Map<VmId, BackupRecord> added = Map.copyOf(unsaved);
+    Map<String, JobRecord.Run> addedRuns = Map.copyOf(unsavedRuns);
+    if (added.isEmpty() && addedRuns.isEmpty()) {
+      return;
+    }
+    Map<Integer, BackupRecord> records = new TreeMap<>(guests(node));
+    added.forEach((vmid, record) -> records.merge(vmid.value(), record, BackupRecord::merged));
+    file(node).write(new Content(records, jobs(node), zone.getId()));
+    added.forEach(unsaved::remove);
+    addedRuns.forEach(unsavedRuns::remove);
+  }
+
   /**
    * Writes this node's file, without the guests and jobs that no longer exist, and with the
    * archives that do.
@@ -164,18 +196,13 @@ public final class BackupRecords {
    */
   public void save(Map<VmId, NodeName> guests, BackupCoverage jobs)
       throws IOException, InterruptedException {
-    Map<VmId, BackupRecord> added = Map.copyOf(unsaved);
-    Map<String, JobRecord.Run> addedRuns = Map.copyOf(unsavedRuns);
+    saveResults();
     Content before = file(node).read();
     LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), zone);
     Map<Integer, BackupRecord> records = new TreeMap<>();
     guests.forEach(
         (vmid, home) -> {
-          BackupRecord record =
-              before
-                  .guests()
-                  .getOrDefault(vmid.value(), BackupRecord.NONE)
-                  .merged(added.getOrDefault(vmid, BackupRecord.NONE));
+          BackupRecord record = before.guests().getOrDefault(vmid.value(), BackupRecord.NONE);
           if (home.equals(node) || record.coveredSince() != 0) {
             long since =
                 record.coveredSince() == 0
@@ -200,11 +227,12 @@ public final class BackupRecords {
     Map<String, JobRecord> parts = currentJobs(guests, jobs, now);
     Content after =
         new Content(records, parts, records.isEmpty() && parts.isEmpty() ? "" : zone.getId());
-    if (!after.equals(before)) {
-      file(node).write(after);
+    synchronized (this) {
+      // A result that was stored while the storages answered is left to the next call.
+      if (!after.equals(before) && file(node).read().equals(before)) {
+        file(node).write(after);
+      }
     }
-    added.forEach(unsaved::remove);
-    addedRuns.forEach(unsavedRuns::remove);
   }
 
   private Map<String, JobRecord> currentJobs(

@@ -26,6 +26,8 @@ import org.quorate.clusterfs.client.status.PublishedStatus;
 import org.quorate.ha.files.HaFiles;
 import org.quorate.ha.files.OperatorOff;
 import org.quorate.ha.shutdown.Phase;
+import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.health.AffectedGuests;
 import org.quorate.health.node.NodeReport;
@@ -130,6 +132,16 @@ public record ClusterFacts(
             .map(service -> service.getKey().name())
             .collect(Collectors.toSet());
     return row -> ids.contains(row.vmid().toString());
+  }
+
+  /** A value that changes when maintenance mode is requested, begins or ends. */
+  public Object maintenance() throws IOException {
+    ManagerStatus manager = ha.managerStatus();
+    return List.of(
+        manager.maintenanceRequests(),
+        manager.nodes().keySet().stream()
+            .filter(node -> manager.nodes().get(node) == NodeState.MAINTENANCE)
+            .collect(Collectors.toSet()));
   }
 
   public String corosyncConf() throws IOException {

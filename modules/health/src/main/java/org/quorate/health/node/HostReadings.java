@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,11 +68,31 @@ public final class HostReadings {
 
   /** Changes with every boot. A container's kernel does not reboot, so its init counts too. */
   public String bootId() throws IOException {
-    String init = ReadLimit.DEFAULT.readString(root.resolve("proc/1/stat"));
-    int startTimeField = 19; // proc(5), counted from the field after the name
     return ReadLimit.DEFAULT.readString(root.resolve("proc/sys/kernel/random/boot_id")).strip()
         + "/"
-        + init.substring(init.lastIndexOf(')') + 2).split(" ", -1)[startTimeField];
+        + initStartTicks();
+  }
+
+  /** In hundredths of a second since the kernel's boot. */
+  private String initStartTicks() throws IOException {
+    String init = ReadLimit.DEFAULT.readString(root.resolve("proc/1/stat"));
+    int startTimeField = 19; // proc(5), counted from the field after the name
+    return init.substring(init.lastIndexOf(')') + 2).split(" ", -1)[startTimeField];
+  }
+
+  private Duration kernelUptime() throws IOException {
+    String seconds = ReadLimit.DEFAULT.readString(root.resolve("proc/uptime")).split(" ", 2)[0];
+    return Duration.ofMillis((long) (Double.parseDouble(seconds) * 1000));
+  }
+
+  /** The time since init started; empty if the host does not tell. */
+  public Optional<Duration> sinceBoot() {
+    try {
+      return Optional.of(kernelUptime().minusMillis(10 * Long.parseLong(initStartTicks())))
+          .filter(Duration::isPositive);
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** Why the host needs a reboot; empty text if it needs none. */
@@ -82,10 +103,7 @@ public final class HostReadings {
     if (!Files.isDirectory(root.resolve("boot"))) {
       return Message.EMPTY;
     }
-    double uptime =
-        Double.parseDouble(
-            ReadLimit.DEFAULT.readString(root.resolve("proc/uptime")).split(" ", 2)[0]);
-    Instant booted = Instant.now().minusSeconds((long) uptime);
+    Instant booted = Instant.now().minus(kernelUptime());
     try (DirectoryStream<Path> kernels =
         Files.newDirectoryStream(root.resolve("boot"), "vmlinuz-*")) {
       for (Path kernel : kernels) {

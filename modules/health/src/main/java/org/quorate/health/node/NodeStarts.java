@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.quorate.cluster.status.ClusterResources;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -13,7 +14,8 @@ import org.quorate.model.NodeName;
 
 /**
  * The nodes that this one has seen leave and rejoin. Corosync starts first, so a booting node is a
- * member before its daemons respond. A node whose absence was not seen never counts as starting.
+ * member before its daemons respond. Another node whose absence was not seen never counts as
+ * starting.
  */
 final class NodeStarts {
   private static final Duration AFTER_JOINING = Duration.ofMinutes(2);
@@ -30,12 +32,29 @@ final class NodeStarts {
   /** When the start of each rejoined node ends; removed then, or when it leaves again. */
   private final Map<NodeName, Long> deadlinesNs = new HashMap<>();
 
+  /**
+   * When this node's own boot stops explaining anything; emptied once it has joined and reports.
+   */
+  private volatile OptionalLong bootDeadlineNs = OptionalLong.empty();
+
+  void bootedAt(long bootNs) {
+    bootDeadlineNs = OptionalLong.of(bootNs + AFTER_JOINING.toNanos());
+  }
+
+  boolean isBooting(long nowNs) {
+    return bootDeadlineNs.orElse(nowNs) - nowNs > 0;
+  }
+
   void observe(ClusterInfo info, Set<NodeName> reporting, Instant now, long nowNs) {
     if (!info.quorate()) { // this node may be the absent one
       present.clear();
       left.clear();
       deadlinesNs.clear();
       return;
+    }
+    if (isBooting(nowNs) && info.synced() && reporting.contains(info.node())) {
+      bootDeadlineNs = OptionalLong.empty();
+      left.put(info.node(), Optional.empty());
     }
     for (ClusterNode node : info.nodes()) {
       NodeName name = node.name();

@@ -68,6 +68,16 @@ public final class ReportingNodes {
     return reports;
   }
 
+  /** Notes how long ago this node booted. */
+  public void booted(Duration ago) {
+    starts.bootedAt(nanos.getAsLong() - ago.toNanos());
+  }
+
+  /** Whether this node has just booted, and has not reported to a quorum yet. It never blocks. */
+  public boolean isBooting() {
+    return starts.isBooting(nanos.getAsLong());
+  }
+
   /** Whether a member has rejoined so recently that its daemons may still be starting. */
   public synchronized boolean isStarting(NodeName node) {
     var unused = reports();

@@ -2,15 +2,19 @@ package org.quorate.health.run;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.HealthReport;
+import org.quorate.health.HealthStatus;
 import org.quorate.health.Words;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -40,10 +44,13 @@ public final class HealthMonitor {
   /** The daemon answers a query within milliseconds, also while the membership changes. */
   private static final Duration DAEMON_SILENT = Duration.ofSeconds(3);
 
+  /** Enough to read a file of /etc/pve; a later report notices what takes longer. */
+  private static final Duration FILE_READ = Duration.ofMillis(100);
+
   private record Monitored(HealthCheck check, Sample<CheckOutcome> sample) {}
 
   /** A result from before a membership change describes another cluster. */
-  private record Membership(boolean quorate, List<ClusterNode> nodes) {}
+  private record Membership(boolean quorate, List<ClusterNode> nodes, boolean booting) {}
 
   private final List<Monitored> checks;
   private final ClusterView cluster;
@@ -52,7 +59,32 @@ public final class HealthMonitor {
   /** A query that needs the daemon, unlike the membership. */
   private final Sample<Boolean> daemon;
 
+  private final BooleanSupplier booting;
+
+  /** Makes all checks due when maintenance mode changes. It reads /etc/pve, which may hang. */
+  private final Sample<Object> maintenance;
+
+  /** The last reading of {@link #maintenance}; null before the first. */
+  private volatile @Nullable Object lastMaintenance;
+
+  /** For a node that has booted, in a cluster without maintenance mode. */
   public HealthMonitor(List<HealthCheck> checks, ClusterView cluster, LongSupplier nanos) {
+    this(checks, cluster, nanos, () -> false, List::of);
+  }
+
+  /**
+   * @param booting whether this node is still joining after its boot; it must not block
+   * @param maintenance a value that changes with maintenance mode
+   */
+  public HealthMonitor(
+      List<HealthCheck> checks,
+      ClusterView cluster,
+      LongSupplier nanos,
+      BooleanSupplier booting,
+      Callable<Object> maintenance) {
+    this.booting = booting;
+    this.maintenance =
+        new Sample<>("check-maintenance", () -> noteMaintenance(maintenance.call()), nanos);
     this.checks =
         checks.stream()
             .map(
@@ -117,13 +149,16 @@ public final class HealthMonitor {
     Membership membership;
     try {
       ClusterInfo info = cluster.info();
-      membership = new Membership(info.quorate() || !info.clustered(), info.nodes());
+      membership =
+          new Membership(info.quorate() || !info.clustered(), info.nodes(), booting.getAsBoolean());
     } catch (Refused unavailable) {
       return withoutClusterFs(selected);
     }
     if (!daemonResponds(membership)) {
       return withoutClusterFs(selected);
     }
+    maintenance.refresh(membership, Duration.ZERO, _ -> true);
+    maintenance.await(System.nanoTime() + FILE_READ.minus(maintenance.running()).toNanos());
     List<Monitored> runnable =
         selected.stream()
             .filter(one -> membership.quorate() || one.check().name().equals(QUORUM))
@@ -155,6 +190,21 @@ public final class HealthMonitor {
             .toList());
   }
 
+  private Object noteMaintenance(Object now) {
+    if (lastMaintenance != null && !now.equals(lastMaintenance)) {
+      checks.forEach(one -> one.sample().expire());
+    }
+    lastMaintenance = now;
+    return now;
+  }
+
+  /** A booting node cannot tell a failure from its own missing daemons and outdated files. */
+  private static CheckOutcome unlessBooting(boolean booting, CheckOutcome outcome) {
+    return booting && outcome.status() == HealthStatus.CRITICAL
+        ? CheckOutcome.unknown(Message.of("health.check.booting", "this node is starting"))
+        : outcome;
+  }
+
   private boolean daemonResponds(Membership membership) throws InterruptedException {
     daemon.refresh(membership, Duration.ZERO, _ -> true);
     return daemon.await(System.nanoTime() + DAEMON_SILENT.minus(daemon.running()).toNanos());
@@ -178,7 +228,9 @@ public final class HealthMonitor {
             reading ->
                 new HealthReport.Entry(
                     one.check().name(),
-                    reading.value().orElseGet(() -> CheckOutcome.unknown(reading.error())),
+                    unlessBooting(
+                        membership.booting(),
+                        reading.value().orElseGet(() -> CheckOutcome.unknown(reading.error()))),
                     Duration.ofNanos(nanos.getAsLong() - reading.beganNs())))
         .orElseGet(
             () ->
@@ -208,7 +260,11 @@ public final class HealthMonitor {
                 one ->
                     one.check().name().equals(QUORUM)
                         ? new HealthReport.Entry(
-                            QUORUM, CheckOutcome.of(Message.EMPTY, List.of(down)), Duration.ZERO)
+                            QUORUM,
+                            unlessBooting(
+                                booting.getAsBoolean(),
+                                CheckOutcome.of(Message.EMPTY, List.of(down))),
+                            Duration.ZERO)
                         : unknown(
                             one,
                             Message.of(

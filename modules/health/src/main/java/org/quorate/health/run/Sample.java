@@ -57,6 +57,9 @@ public final class Sample<T> {
   /** When the running reading began; empty while none runs. */
   private OptionalLong runningSinceNs = OptionalLong.empty();
 
+  /** Set by {@link #expire}, and reset when a reading begins. */
+  private boolean expired;
+
   public Sample(String name, Callable<T> read, LongSupplier nanos) {
     this.name = name;
     this.read = read;
@@ -76,14 +79,21 @@ public final class Sample<T> {
         last != null && last.value().filter(urgent).isPresent() ? URGENT_PAUSE_MAX : PAUSE_MAX;
     long now = nanos.getAsLong();
     boolean recent =
-        last != null
+        !expired
+            && last != null
             && last.context().equals(context)
             && now - last.beganNs()
                 < Math.max(maxAge.toNanos(), Math.min(SHARE * costNs, pauseMax.toNanos()));
     if (runningSinceNs.isEmpty() && !recent) {
+      expired = false;
       runningSinceNs = OptionalLong.of(now);
       Thread.ofPlatform().daemon().name(name).start(() -> run(context, now));
     }
+  }
+
+  /** The next refresh starts a reading, however recent the last one is. */
+  synchronized void expire() {
+    expired = true;
   }
 
   private void run(Object context, long beganNs) {

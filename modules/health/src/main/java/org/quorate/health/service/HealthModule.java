@@ -57,10 +57,13 @@ import org.quorate.health.run.HealthMonitor;
 import org.quorate.health.settings.SettingsAudit;
 import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
+import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.hold.HoldRecords;
+import org.quorate.model.io.ErrorText;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.Severity;
@@ -153,7 +156,14 @@ public final class HealthModule {
     backups =
         new BackupRecords(
             tree, node.name(), node.clock(), ZoneId.systemDefault(), sources.archives());
-    monitor = new HealthMonitor(checks(), node.view(), node.nanos());
+    node.host().sinceBoot().ifPresent(cluster.reporting()::booted);
+    monitor =
+        new HealthMonitor(
+            checks(),
+            node.view(),
+            node.nanos(),
+            cluster.reporting()::isBooting,
+            cluster::maintenance);
     incidents =
         new IncidentLoop(
             node.name(),
@@ -276,12 +286,22 @@ public final class HealthModule {
         backups, sources.backupJobs().call(), cluster.nodes(), guests(), node.clock().instant());
   }
 
-  /** Records and notifies the result of a backup. */
+  /** Records and notifies the result of a backup before its job forgets it. */
   public void backupFinished(BackupReport report, Progress log) {
+    if (backups.isRepeated(report)) {
+      return;
+    }
     backups.add(report);
-    saveBackups.run();
     new BackupNotifications(node.name(), queue, TargetSender.SENDMAIL, node.clock())
         .finished(report, log);
+    try {
+      Uninterruptible.run(backups::saveResults);
+    } catch (IOException | Refused later) {
+      log.line(
+          "INFO: the result will be recorded when /etc/pve is writable: "
+              + ErrorText.describe(later));
+    }
+    saveBackups.run();
   }
 
   public ClusterFacts cluster() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorate.guest.backup.job.BackupCoverage;
@@ -23,6 +24,7 @@ import org.quorate.model.NodeName;
 import org.quorate.model.Progress;
 import org.quorate.model.VmId;
 import org.quorate.model.json.JsonData;
+import org.quorate.model.process.Uninterruptible;
 import org.quorate.model.replication.LocalData;
 import org.quorate.model.tree.SectionFile;
 import org.quorate.model.tree.Tree;
@@ -267,6 +269,32 @@ class BackupResultsTest {
         restarted.save(Map.of(VM, NODE1), jobs(tree));
         assertThat(shown(restarted, tree, NODE1)).contains("guests=" + tasks + ", failed=1");
       }
+    }
+  }
+
+  @Test
+  void aLongErrorIsCutBetweenCharacters() {
+    String start = "x".repeat(199);
+    assertThat(BackupReport.shortened(Message.verbatim(start + "💾")).text()).isEqualTo(start);
+    Message fitting = Message.of("test.fitting", "{start}!", start);
+    assertThat(BackupReport.shortened(fitting)).isEqualTo(fitting);
+  }
+
+  @Test
+  void aResultThatIsStoredWhileTheArchivesAreListedIsKept() throws Exception {
+    try (Tree tree = new Tree(directory, Duration.ofMinutes(1))) {
+      AtomicReference<BackupRecords> records = new AtomicReference<>();
+      archives =
+          _ -> {
+            now = now.plusSeconds(60);
+            records.get().add(report("no space", Map.of()));
+            Uninterruptible.run(records.get()::saveResults);
+            return Map.of("nas", Optional.of(List.of()));
+          };
+      records.set(records(tree, NODE1, "UTC"));
+      records.get().add(report("", Map.of()));
+      records.get().save(Map.of(VM, NODE1), jobs(tree));
+      assertThat(records.get().guests(NODE1).get(100).failed()).isTrue();
     }
   }
 }

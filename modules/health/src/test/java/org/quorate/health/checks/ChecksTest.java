@@ -1176,6 +1176,25 @@ class ChecksTest {
   }
 
   @Test
+  void aBackupResultIsStoredAtOnceAndCountsOnceIfARestartRepeatsIt() throws Exception {
+    long now = cluster.now.getEpochSecond();
+    for (long end : List.of(0L, now)) {
+      cluster.module.backupFinished(
+          new BackupReport(
+              BackupRecipients.of(Map.of("job-id", "daily")),
+              List.of(
+                  new BackupReport.GuestResult(
+                      new VmId(100), "web", Message.EMPTY, 1, "nas:backup/new.vma", 1, end)),
+              Message.EMPTY,
+              List.of(),
+              now),
+          Progress.SILENT);
+      assertThat(cluster.tree.read("priv/health/backups-node1.json").orElse(""))
+          .contains("nas:backup/new.vma", "\"guests\":1,");
+    }
+  }
+
+  @Test
   void aBackupFailsOrIsMissed() throws Throwable {
     cluster.write("nodes/node1/qemu-server/200.conf", "name: db\n");
     cluster.write("nodes/node1/lxc/300.conf", "hostname: other\n");

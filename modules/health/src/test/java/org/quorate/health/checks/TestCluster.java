@@ -104,11 +104,16 @@ final class TestCluster implements ClusterView, AutoCloseable {
   final List<FileNotice> notices = new ArrayList<>();
   Instant now = Instant.now();
   Map<String, Optional<List<String>>> archives = Map.of("nas", Optional.empty());
-  boolean quorate = true;
+  boolean quorate;
   Callable<Optional<List<Health>>> ceph = Optional::empty;
   private final Map<String, byte[]> values = new HashMap<>();
 
   TestCluster(Path directory, int size) throws IOException {
+    this(directory, size, true);
+  }
+
+  TestCluster(Path directory, int size, boolean quorate) throws IOException {
+    this.quorate = quorate;
     tree = new Tree(Files.createDirectories(directory.resolve("pve")), Duration.ofMinutes(1));
     files = new HaFiles(tree);
     holds = HoldRecords.below(directory);
