@@ -168,9 +168,10 @@ story('a lost quorum in French', 'quorum lost', async page => {
 }, { locale: 'fr-FR' });
 
 story('maintenance mode changes the verdict without its next poll', 'all well', async (page, { cluster }) => {
-  await page.addInitScript('const later = setTimeout; window.setTimeout = (run, ms) => (ms >= 5000 ? 0 : later(run, ms));');
+  await page.addInitScript('const later = setTimeout; window.setTimeout = (run, ms) => later(() => (window.noPolls && ms >= 5000) || run(), ms);');
   await page.reload();
   await headline(page, /^Healthy/);
+  await page.evaluate('window.noPolls = true');
   play(cluster, 'maintenance stuck');
   Object.assign(cluster.nodes[1], { hastate: 'maintenance' });
   await headline(page, /need attention/);
