@@ -82,6 +82,7 @@ class ApiBoundaryTest {
           "backup.RemoteBackups",
           "bulk.RemoteShutdown",
           "bulk.RemoteTask",
+          "ceph.CephDelegation",
           "cluster.NodeReports",
           "history.RemoteGuestNodes",
           "metrics.RemoteMetrics",
