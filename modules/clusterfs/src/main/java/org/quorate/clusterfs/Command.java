@@ -22,6 +22,11 @@ public sealed interface Command {
    */
   record ReadVotes(long asked) implements Command {}
 
+  /**
+   * Input an {@link Input.Alarm} after this time; an earlier alarm that is pending may be dropped.
+   */
+  record SetAlarm(long afterMillis) implements Command {}
+
   /** Send with agreed order, in the order of these commands. */
   record Multicast(Group group, byte[] message) implements Command {}
 

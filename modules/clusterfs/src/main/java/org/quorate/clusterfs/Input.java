@@ -71,13 +71,17 @@ public sealed interface Input {
   /** A timer tick; expected once a second. */
   record Tick() implements Input {}
 
+  /** The time of a {@link Command.SetAlarm} has passed. */
+  record Alarm() implements Input {}
+
   /** A transaction with every {@link Command.Persist} issued so far begins; the steps go on. */
   record Storing() implements Input {}
 
   /**
    * The transaction of the last {@link Storing} is on disk; without one, every {@link
    * Command.Persist} issued so far. Must be input after each batch of steps that leaves no
-   * transaction in progress, even if there was nothing to store.
+   * transaction in progress, even if there was nothing to store, unless {@link
+   * Machine#defersStoring}.
    */
   record Stored() implements Input {}
 

@@ -18,6 +18,11 @@ public interface Machine {
     return true;
   }
 
+  /** Whether the next transaction may wait for a later step, because no writer needs it. */
+  default boolean defersStoring() {
+    return false;
+  }
+
   /** What readers may see after the last step; immutable, so any thread may keep it. */
   View view();
 }

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class AckPacing {
   /** Short enough that the acknowledgements of 32 busy members fit into the connection's buffer. */
-  static final Duration REST = Duration.ofMillis(20);
+  static final Duration REST = Duration.ofMillis(100);
 
   private final BooleanSupplier needed;
   private final Duration rest;
 
   /** The thread that receives acknowledgements, while it is in {@link #rest}. */
   private volatile @Nullable Thread resting;
+
+  /** Whether one came since the last rest. Resting after a heartbeat would only add a wake-up. */
+  private volatile boolean received;
 
   /**
    * @param needed whether a request or the opening of an epoch waits for acknowledgements
@@ -27,13 +30,19 @@ final class AckPacing {
     this.rest = rest;
   }
 
+  /** To be called for each acknowledgement. */
+  void received() {
+    received = true;
+  }
+
   /** Delays the receiving thread until acknowledgements are needed, or for a moment at most. */
   void rest() {
     resting = Thread.currentThread();
-    if (!needed.getAsBoolean()) {
+    if (received && !needed.getAsBoolean()) {
       LockSupport.parkNanos(rest.toNanos());
     }
     resting = null;
+    received = false;
   }
 
   /** To be called whenever acknowledgements may have become needed. */

@@ -32,6 +32,7 @@ import org.quorate.clusterfs.View;
 import org.quorate.clusterfs.Votes;
 import org.quorate.clusterfs.cpg.GroupEvents;
 import org.quorate.clusterfs.socket.NodeRequests;
+import org.quorate.clusterfs.wire.Heartbeat;
 import org.quorate.model.batch.Steps;
 import org.quorate.model.io.ErrorText;
 import org.slf4j.Logger;
@@ -59,6 +60,8 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   /** Only starts a pass, which takes the result of a transaction. */
   private static final Arrival TRANSACTION_ENDED = new Arrival(null, null, 0);
+
+  private static final Arrival ALARM = new Arrival(new Input.Alarm(), null, 0);
 
   /** An input, and which connection of which group it came from. */
   private record Arrival(@Nullable Input input, @Nullable Group group, long connection) {}
@@ -99,6 +102,9 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   @Override
   public void delivered(Group group, long connection, Member sender, byte[] message) {
+    if (group == Group.ACK && !Heartbeat.matches(message)) {
+      acks.received();
+    }
     loop.add(new Arrival(new Input.Delivered(group, sender, message), group, connection));
   }
 
@@ -350,6 +356,7 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
           afterPublishing.add(() -> listener.changed(changed.change()));
         }
         case Command.ReadVotes read -> cluster.readVotes(read.asked());
+        case Command.SetAlarm alarm -> loop.setAlarm(ALARM, alarm.afterMillis());
         case Command.KeepCopy copy -> background.betweenRows(listener::keepCopy);
         case Command.Discarded discarded ->
             background.beforeRows(() -> listener.discarded(discarded.files()));
@@ -393,7 +400,9 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
     }
 
     private void storeInBackground() {
-      if ((background.hasEnded() && !finishTransaction()) || background.isBusy()) {
+      if ((background.hasEnded() && !finishTransaction())
+          || background.isBusy()
+          || machine.defersStoring()) {
         return;
       }
       if (!background.unstored().wanted()) {

@@ -3,6 +3,7 @@ package org.quorate.clusterfs.daemon;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -49,6 +50,11 @@ final class SharedLoop<T> {
   /** When the next tick is due; advanced by the pass that takes it. */
   private volatile long tickNanos = System.nanoTime();
 
+  private record Alarm<T>(T item, long dueNanos) {}
+
+  /** Cleared by the pass that takes its item. */
+  private final AtomicReference<@Nullable Alarm<T>> alarm = new AtomicReference<>();
+
   SharedLoop(int capacity, long periodMillis) {
     this.queue = new ArrayBlockingQueue<>(capacity);
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
@@ -81,6 +87,28 @@ final class SharedLoop<T> {
     }
   }
 
+  /** Has an item processed after a delay, instead of any earlier such item. */
+  void setAlarm(T item, long afterMillis) {
+    alarm.set(new Alarm<>(item, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(afterMillis)));
+    wake();
+  }
+
+  private @Nullable T next() {
+    T queued = queue.poll();
+    Alarm<T> set = alarm.get();
+    if (queued != null || set == null || set.dueNanos() - System.nanoTime() > 0) {
+      return queued;
+    }
+    alarm.compareAndSet(set, null);
+    return set.item();
+  }
+
+  private long idleNanos() {
+    long nanos = System.nanoTime();
+    Alarm<T> set = alarm.get();
+    return Math.min(tickNanos - nanos, set == null ? Long.MAX_VALUE : set.dueNanos() - nanos);
+  }
+
   /** Has the loop's own thread process the queue. */
   void wake() {
     LockSupport.unpark(thread);
@@ -108,7 +136,7 @@ final class SharedLoop<T> {
         if (tick) {
           tickNanos = System.nanoTime() + periodNanos;
         }
-        what.pass(queue::poll, tick);
+        what.pass(this::next, tick);
       }
     } catch (RuntimeException | Error bug) {
       stopping = true;
@@ -124,7 +152,7 @@ final class SharedLoop<T> {
       working.lock();
       passAndUnlock(what);
       if (queue.isEmpty() && !stopping) {
-        LockSupport.parkNanos(tickNanos - System.nanoTime());
+        LockSupport.parkNanos(idleNanos());
       }
     }
     working.lock();

@@ -134,6 +134,11 @@ public final class Epochs implements RequestOutcomes {
    */
   private boolean owed;
 
+  private final Deferral deferral;
+
+  /** Replaced when a round begins. */
+  private Optional<OwnWaiver> waiver = Optional.empty();
+
   /**
    * What this node may acknowledge once a transaction is on disk.
    *
@@ -156,6 +161,7 @@ public final class Epochs implements RequestOutcomes {
     this.out = out;
     this.treeVersion = treeVersion;
     this.absentees = new Absentees(rules);
+    this.deferral = new Deferral(self);
     this.unanswered = new UnacknowledgedRequests(out);
   }
 
@@ -326,6 +332,8 @@ public final class Epochs implements RequestOutcomes {
         RoundProgress.of(
             next, leads ? Optional.of(new EpochLeader(next, now, out)) : Optional.empty());
     acks.retain(next.members());
+    deferral.roundBegins();
+    waiver = Optional.of(new OwnWaiver(self, next, acks, out));
     absentees.roundBegins(next.members(), election.revision());
     counted = false;
     out.accept(new Command.ReadVotes(++asked));
@@ -373,6 +381,7 @@ public final class Epochs implements RequestOutcomes {
       unbroken &= mayContinueEpoch();
     }
     progress = progress.opened();
+    deferral.end();
     owed = true;
     joining = quorate && !discontinued;
     absentees.epochOpened();
@@ -394,6 +403,7 @@ public final class Epochs implements RequestOutcomes {
   public void applying(Member sender) {
     progress = progress.applying();
     owed |= !sender.equals(self);
+    deferral.applying(sender, progress.position());
   }
 
   private void persistRecord() {
@@ -447,6 +457,23 @@ public final class Epochs implements RequestOutcomes {
     return rules.speaks() && rules.awaitsMajority() && progress.foreign().isEmpty();
   }
 
+  /** Handles a member's {@link Waiver}. */
+  public void waived(Member sender, byte[] payload) {
+    deferral.received(sender, Waiver.parse(payload));
+  }
+
+  /** Whether the next transaction, and thus its acknowledgement, may wait. */
+  public boolean defersStoring() {
+    return progress.open() && quorate && deferral.lasts();
+  }
+
+  /** To be called after each step. */
+  public void updateWaiver(Now now) {
+    if (progress.open() && quorate) {
+      waiver.orElseThrow().observe(unanswered.oldestPosition(), now);
+    }
+  }
+
   /** Called when a transaction begins with everything that was submitted for storage. */
   public void storing() {
     writing = Optional.of(submitted());
@@ -457,6 +484,7 @@ public final class Epochs implements RequestOutcomes {
     Transaction all =
         new Transaction(progress.round().map(now -> new Ack(now.id(), now.number(), held)), owed);
     owed = false;
+    deferral.transactionBegins();
     return all;
   }
 
@@ -499,7 +527,9 @@ public final class Epochs implements RequestOutcomes {
     Optional<Ack> ack = Ack.parse(message);
     if (ack.isPresent() && !sender.equals(self)) {
       acks.put(sender, ack.get());
-      proceed(now);
+      if (!progress.open() || joining || unanswered.size() > 0) {
+        proceed(now);
+      }
     }
   }
 
@@ -540,6 +570,7 @@ public final class Epochs implements RequestOutcomes {
 
   /** Handles a timer tick. */
   public void tick(Now now) {
+    deferral.end();
     proceed(now);
   }
 

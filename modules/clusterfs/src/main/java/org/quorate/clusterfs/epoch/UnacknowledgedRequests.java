@@ -27,6 +27,11 @@ final class UnacknowledgedRequests {
     return waiting.size();
   }
 
+  /** The position of the first request's change; 0 without one in this epoch. */
+  long oldestPosition() {
+    return waiting.isEmpty() ? 0 : waiting.getFirst().position();
+  }
+
   void add(PendingRequest request) {
     waiting.add(request);
   }

@@ -209,6 +209,7 @@ public final class ClusterFs implements Machine {
         offerVotes();
       }
       case Input.Tick tick -> tick();
+      case Input.Alarm _ -> {}
       case Input.Storing storing -> {
         stalls.storing(now);
         tree.epochs().storing();
@@ -225,6 +226,7 @@ public final class ClusterFs implements Machine {
     confirmDeviceLink();
     append();
     sendBatches();
+    tree.epochs().updateWaiver(now);
     refresh();
     return commands;
   }
@@ -246,6 +248,11 @@ public final class ClusterFs implements Machine {
   @Override
   public boolean answersNeedOwnDisk() {
     return !identity.clustered() || !tree.epochs().awaitsAcks();
+  }
+
+  @Override
+  public boolean defersStoring() {
+    return tree.epochs().defersStoring();
   }
 
   private void confirmDeviceLink() {

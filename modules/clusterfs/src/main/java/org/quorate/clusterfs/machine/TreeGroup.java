@@ -209,6 +209,11 @@ final class TreeGroup implements Application {
   }
 
   @Override
+  public void waived(Member sender, byte[] payload) {
+    epochs.waived(sender, payload);
+  }
+
+  @Override
   public void update(byte[] payload) {
     if (updates.size() > View.Usage.ENTRIES_MAX) {
       throw new InvalidInput(

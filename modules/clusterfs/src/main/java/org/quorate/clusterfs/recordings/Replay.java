@@ -115,6 +115,7 @@ public final class Replay {
         case Command.Join _,
             Command.Complete _,
             Command.ReadVotes _,
+            Command.SetAlarm _,
             Command.WriteCorosyncConf _,
             Command.Changed _,
             Command.KeepCopy _,

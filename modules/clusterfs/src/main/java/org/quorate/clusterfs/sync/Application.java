@@ -57,6 +57,9 @@ public interface Application {
   /** The leader has sent CLOSED: changes are refused from here on. */
   void closed();
 
+  /** A member has sent WAIVER. */
+  default void waived(Member sender, byte[] payload) {}
+
   /** The leader sent one UPDATE. */
   void update(byte[] payload);
 

@@ -493,6 +493,7 @@ public final class GroupMachine implements Participant {
         ChangePosition.parse(message.payload())
             .ifPresent(to -> hear(sender, new LeaderDecision.Order(to), now));
       }
+      case WAIVER -> application.waived(sender, message.payload());
       case TURN ->
           Turn.parse(message.payload())
               .ifPresent(turn -> turns.asked(sender, turn, changes.delivered()));

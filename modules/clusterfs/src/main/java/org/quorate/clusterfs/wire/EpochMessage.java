@@ -32,7 +32,9 @@ public record EpochMessage(Kind kind, long time, RoundId round, byte[] payload) 
     /** Sent before a member's STATE: it applies {@link #BATCH}; {@link Revision}. */
     BATCHES(0x5108),
     /** Several changes as one: a NORMAL message that is void outside this round. */
-    BATCH(0x5109);
+    BATCH(0x5109),
+    /** Names the members whose acknowledgements of the sender's changes may wait. */
+    WAIVER(0x510a);
 
     private final int type;
 

@@ -12,6 +12,21 @@ public record RoundId(int counter, int time, int nodeid, int pid) {
   /** A placeholder for no round. */
   public static final RoundId NONE = new RoundId(0, 0, 0, 0);
 
+  // Several calls per message: the generated methods are slow until C2 has compiled them.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof RoundId id
+        && counter == id.counter
+        && time == id.time
+        && nodeid == id.nodeid
+        && pid == id.pid;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * (31 * counter + time) + nodeid) + pid;
+  }
+
   public static RoundId parse(WireReader in) {
     return new RoundId(in.bits32(), in.bits32(), in.bits32(), in.bits32());
   }

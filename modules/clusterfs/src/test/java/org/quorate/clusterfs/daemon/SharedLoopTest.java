@@ -104,11 +104,24 @@ class SharedLoopTest implements SharedLoop.Work<Runnable> {
   void acknowledgementsRestOnlyUntilTheyAreNeeded() throws InterruptedException {
     AtomicBoolean needed = new AtomicBoolean();
     AckPacing pacing = new AckPacing(needed::get, Duration.ofDays(1));
+    assertThat(Thread.ofPlatform().daemon().start(pacing::rest).join(Patience.LIMIT))
+        .as("no rest without an acknowledgement")
+        .isTrue();
+    pacing.received();
     Thread receiver = Thread.ofPlatform().daemon().start(pacing::rest);
     await().until(() -> receiver.getState() == Thread.State.TIMED_WAITING);
     needed.set(true);
     pacing.check();
     assertThat(receiver.join(Patience.LIMIT)).isTrue();
+    pacing.received();
     assertThat(Thread.ofPlatform().daemon().start(pacing::rest).join(Patience.LIMIT)).isTrue();
+  }
+
+  @Test
+  void anAlarmReplacesTheOneBefore() {
+    loop.setAlarm(() -> happened.add("first"), Duration.ofHours(1).toMillis());
+    loop.setAlarm(() -> happened.add("second"), 5);
+    await().until(() -> !happened.isEmpty());
+    assertThat(happened).containsExactly("second");
   }
 }

@@ -273,6 +273,7 @@ final class Conversation {
       case Command.WriteCorosyncConf conf -> {}
       case Command.Changed changed -> {}
       case Command.KeepCopy copy -> {}
+      case Command.SetAlarm alarm -> {}
       case Command.Discarded discarded -> {}
       case Command.InfoChanged changed -> {}
     }

@@ -37,6 +37,7 @@ final class Words {
       case OPEN -> EpochWords.opening(message.payload());
       case CLOSED -> "CLOSED";
       case BATCHES -> "BATCHES";
+      case WAIVER -> "WAIVER";
       case BATCH -> "BATCH";
       case ORDER -> OrderWords.order(message.payload());
       case TURN -> "TURN for " + path(message);

@@ -50,7 +50,7 @@ public final class Cpg implements AutoCloseable {
             "cpg-" + group.text(),
             handle.descriptor(functions.fdGet()),
             guard,
-            () -> handle.dispatchOne(functions.dispatch()),
+            () -> handle.dispatchAll(functions.dispatch()),
             listener::drained,
             handle::close,
             listener::lost);

@@ -14,7 +14,7 @@ import org.quorate.corosync.CorosyncUnavailable;
  * separate channel and need no lock.
  */
 public final class CorosyncHandle implements AutoCloseable {
-  private static final int CS_DISPATCH_ONE_NONBLOCKING = 4;
+  private static final int CS_DISPATCH_ALL = 2;
 
   /**
    * Serializes this process's connection attempts: concurrent attempts were occasionally refused as
@@ -74,9 +74,9 @@ public final class CorosyncHandle implements AutoCloseable {
     return Retries.patiently(() -> request(call));
   }
 
-  /** One event at most, without waiting. Only the connection's dispatch loop may call it. */
-  public CsResult dispatchOne(NativeFunction dispatch) {
-    return dispatch.call(handle, CS_DISPATCH_ONE_NONBLOCKING);
+  /** The pending events, without waiting. Only the connection's dispatch loop may call it. */
+  public CsResult dispatchAll(NativeFunction dispatch) {
+    return dispatch.call(handle, CS_DISPATCH_ALL);
   }
 
   /** The descriptor that becomes readable when events wait. */

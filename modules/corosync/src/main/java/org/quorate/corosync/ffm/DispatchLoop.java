@@ -1,5 +1,7 @@
 package org.quorate.corosync.ffm;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ public final class DispatchLoop implements AutoCloseable {
 
   private final int descriptor;
   private final UpcallGuard guard;
-  private final Supplier<CsResult> dispatchOne;
+  private final Supplier<CsResult> dispatchAll;
   private final Runnable drained;
   private final Runnable release;
   private final Consumer<String> lost;
@@ -29,13 +31,13 @@ public final class DispatchLoop implements AutoCloseable {
       String name,
       int descriptor,
       UpcallGuard guard,
-      Supplier<CsResult> dispatchOne,
+      Supplier<CsResult> dispatchAll,
       Runnable drained,
       Runnable release,
       Consumer<String> lost) {
     this.descriptor = descriptor;
     this.guard = guard;
-    this.dispatchOne = dispatchOne;
+    this.dispatchAll = dispatchAll;
     this.drained = drained;
     this.release = release;
     this.lost = lost;
@@ -47,7 +49,7 @@ public final class DispatchLoop implements AutoCloseable {
    * @param name of the thread
    * @param descriptor becomes readable when events are pending ({@code *_fd_get})
    * @param guard wraps the listener that receives the events
-   * @param dispatchOne delivers at most one event without blocking; TRY_AGAIN if there is none
+   * @param dispatchAll delivers the pending events without blocking
    * @param release frees the connection; called once, on the thread, after the last delivery
    * @param lost receives the reason, after {@code release}, unless the loop was ended by {@link
    *     #close}
@@ -56,10 +58,10 @@ public final class DispatchLoop implements AutoCloseable {
       String name,
       int descriptor,
       UpcallGuard guard,
-      Supplier<CsResult> dispatchOne,
+      Supplier<CsResult> dispatchAll,
       Runnable release,
       Consumer<String> lost) {
-    return create(name, descriptor, guard, dispatchOne, () -> {}, release, lost);
+    return create(name, descriptor, guard, dispatchAll, () -> {}, release, lost);
   }
 
   /**
@@ -71,11 +73,11 @@ public final class DispatchLoop implements AutoCloseable {
       String name,
       int descriptor,
       UpcallGuard guard,
-      Supplier<CsResult> dispatchOne,
+      Supplier<CsResult> dispatchAll,
       Runnable drained,
       Runnable release,
       Consumer<String> lost) {
-    return new DispatchLoop(name, descriptor, guard, dispatchOne, drained, release, lost);
+    return new DispatchLoop(name, descriptor, guard, dispatchAll, drained, release, lost);
   }
 
   public synchronized void start() {
@@ -119,9 +121,12 @@ public final class DispatchLoop implements AutoCloseable {
 
   private void run() {
     String reason = null;
-    while (!closed && reason == null) {
-      LibC.awaitEither(descriptor, wakeUp);
-      reason = drain();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment descriptors = LibC.pollSet(arena, descriptor, wakeUp);
+      while (!closed && reason == null) {
+        LibC.await(descriptors);
+        reason = closed ? null : drain();
+      }
     }
     release.run();
     synchronized (this) {
@@ -135,22 +140,14 @@ public final class DispatchLoop implements AutoCloseable {
 
   /** Delivers the pending events. Returns why the connection was lost, or null if it is intact. */
   private @Nullable String drain() {
-    while (!closed) {
-      CsResult result = dispatchOne.get();
-      if (guard.failure() != null) {
-        return "its listener failed (" + guard.failure() + ")";
-      }
-      if (result.equals(CsResult.TRY_AGAIN)) {
-        guard.run(drained);
-        if (guard.failure() == null) {
-          return null;
-        }
-        continue;
-      }
-      if (!result.ok()) {
-        return "corosync stopped or dropped the connection (" + result + ")";
-      }
+    CsResult result = dispatchAll.get();
+    boolean intact = result.ok() || result.equals(CsResult.TRY_AGAIN);
+    if (intact) {
+      guard.run(drained);
     }
-    return null;
+    if (guard.failure() != null) {
+      return "its listener failed (" + guard.failure() + ")";
+    }
+    return intact ? null : "corosync stopped or dropped the connection (" + result + ")";
   }
 }

@@ -41,16 +41,19 @@ final class LibC {
     CLOSE.callInt(descriptor);
   }
 
-  /** Waits until one of both is readable or broken, or a signal arrives. */
-  static void awaitEither(int first, int second) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment fds = arena.allocate(2 * POLLFD_BYTES, 4);
-      fds.set(JAVA_INT, 0, first);
-      fds.set(JAVA_INT, POLLFD_BYTES, second);
-      fds.set(JAVA_SHORT, 4, POLLIN);
-      fds.set(JAVA_SHORT, POLLFD_BYTES + 4, POLLIN);
-      POLL.callInt(fds, 2L, -1);
+  /** The argument of {@link #await} for these descriptors. */
+  static MemorySegment pollSet(Arena arena, int... descriptors) {
+    MemorySegment fds = arena.allocate(descriptors.length * POLLFD_BYTES, 4);
+    for (int i = 0; i < descriptors.length; i++) {
+      fds.set(JAVA_INT, i * POLLFD_BYTES, descriptors[i]);
+      fds.set(JAVA_SHORT, i * POLLFD_BYTES + 4, POLLIN);
     }
+    return fds;
+  }
+
+  /** Waits until one of the descriptors is readable or broken, or a signal arrives. */
+  static void await(MemorySegment pollSet) {
+    POLL.callInt(pollSet, pollSet.byteSize() / POLLFD_BYTES, -1);
   }
 
   private static NativeFunction function(String name, MemoryLayout... parameters) {

@@ -30,7 +30,7 @@ public final class QuorumWatch implements AutoCloseable {
             "quorum",
             handle.descriptor(functions.fdGet()),
             guard,
-            () -> handle.dispatchOne(functions.dispatch()),
+            () -> handle.dispatchAll(functions.dispatch()),
             handle::close,
             listener::lost);
   }

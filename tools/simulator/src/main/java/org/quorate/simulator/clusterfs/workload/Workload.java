@@ -25,6 +25,11 @@ public final class Workload {
   private static final int PAUSE_MAX_MS = 700;
   private static final int REST_MAX_MS = 6000;
   private static final int REGISTERS = 3;
+
+  /** In smaller clusters a burst leads to no waiver. */
+  private static final int BURST_HOSTS_MIN = 5;
+
+  private static final int BURST_MAX = 130;
   private static final int LOCKS = 2;
   private static final int HOLD_MAX_MS = 20_000;
   private static final int REFRESH_MS = 5_000;
@@ -58,6 +63,9 @@ public final class Workload {
     this.quietPercent = quietPercent;
     for (int i = 0; i < REGISTERS; i++) {
       registers.add(new Register("register-" + i));
+    }
+    if (hasBursts()) {
+      registers.add(new Register("bursts"));
     }
     world.hosts().forEach(host -> journals.put(host.id, new Journal("journal-" + host.id)));
   }
@@ -115,6 +123,26 @@ public final class Workload {
       later(() -> lock(host.id));
       later(() -> batch(host.id));
     }
+    if (hasBursts()) {
+      burstLater();
+    }
+  }
+
+  private boolean hasBursts() {
+    return world.hosts().size() >= BURST_HOSTS_MIN;
+  }
+
+  private void burstLater() {
+    world.schedule.after(
+        world.between(1, REST_MAX_MS),
+        () -> burst(world.between(1, world.hosts().size()), world.between(1, BURST_MAX)));
+  }
+
+  /** Writes without a pause, to a register of its own, where no other user hides a loss. */
+  private void burst(int host, int left) {
+    if (!over) {
+      write(host, registers.getLast(), left > 1 ? () -> burst(host, left - 1) : this::burstLater);
+    }
   }
 
   private void later(Runnable what) {
@@ -164,7 +192,8 @@ public final class Workload {
 
   private void act(int host) {
     switch (world.between(0, 9)) {
-      case 0, 1 -> write(host, registers.get(world.between(0, REGISTERS - 1)));
+      case 0, 1 ->
+          write(host, registers.get(world.between(0, REGISTERS - 1)), () -> later(() -> act(host)));
       case 2, 3, 4, 5 -> change(host, freeFile());
       default -> {
         TrackedFile made = new TrackedFile("kept-" + files.size());
@@ -193,14 +222,14 @@ public final class Workload {
         });
   }
 
-  private void write(int host, Register register) {
+  private void write(int host, Register register, Runnable then) {
     String value = "v%07d".formatted(++values);
     ask(
         host,
         register.write(value, world.schedule.nowMs()),
         answer -> {
           register.answered(value, answer, world.schedule.nowMs());
-          later(() -> act(host));
+          then.run();
         });
   }
 

@@ -31,6 +31,11 @@ public interface BrokenRules {
     return true;
   }
 
+  /** Whether changes whose transaction is deferred count as stored. */
+  default boolean acknowledgesDeferred() {
+    return false;
+  }
+
   /** Whether a request is answered as soon as its message was sent. */
   default boolean answersWhenSent() {
     return false;

@@ -53,6 +53,7 @@ public final class Engine {
     enum Local implements Source {
       QUORUM,
       VOTES,
+      ALARM,
       USERS
     }
   }
@@ -150,7 +151,11 @@ public final class Engine {
 
   /** Nothing is queued or in progress. */
   public boolean isIdle() {
-    return !running && inbox.isEmpty() && waiting.isEmpty() && background == Background.NONE;
+    return !running
+        && inbox.isEmpty()
+        && waiting.isEmpty()
+        && background == Background.NONE
+        && !machine.defersStoring();
   }
 
   public int inboxSize() {
@@ -355,6 +360,12 @@ public final class Engine {
       } else if (unstored.wanted() && storesFirst) {
         store(this::storedFirst);
         return;
+      } else if (machine.defersStoring()) {
+        if (world.brokenRules.acknowledgesDeferred()) {
+          step(new Input.Stored());
+        } else {
+          break;
+        }
       } else if (unstored.wanted()) {
         if (world.brokenRules.marksTransactions()) {
           step(new Input.Storing());
@@ -447,6 +458,8 @@ public final class Engine {
         votesAsked = asked;
         world.schedule.after(lateness(), this::readVotes);
       }
+      case Command.SetAlarm(long afterMillis) ->
+          world.schedule.after(afterMillis, () -> arrive(Source.Local.ALARM, new Input.Alarm(), 0));
       case Command.Complete complete -> {
         if (world.brokenRules.answers(complete.outcome())) {
           ends.add(complete);

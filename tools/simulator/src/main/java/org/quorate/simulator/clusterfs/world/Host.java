@@ -1,5 +1,6 @@
 package org.quorate.simulator.clusterfs.world;
 
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -247,7 +248,7 @@ public final class Host {
     return !knowsBatches
         && group == Group.DCDB
         && EpochMessage.parse(message)
-            .filter(said -> said.kind() == Kind.BATCH || said.kind() == Kind.BATCHES)
+            .filter(said -> EnumSet.of(Kind.BATCH, Kind.BATCHES, Kind.WAIVER).contains(said.kind()))
             .isPresent();
   }
 
