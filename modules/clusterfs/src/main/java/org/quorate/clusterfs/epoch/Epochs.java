@@ -493,7 +493,7 @@ public final class Epochs implements RequestOutcomes {
     Transaction done = writing.orElseGet(this::submitted);
     writing = Optional.empty();
     progress.round().ifPresent(current -> tell(current, done));
-    proceed(now);
+    diskAdvanced(now);
   }
 
   /**
@@ -527,9 +527,16 @@ public final class Epochs implements RequestOutcomes {
     Optional<Ack> ack = Ack.parse(message);
     if (ack.isPresent() && !sender.equals(self)) {
       acks.put(sender, ack.get());
-      if (!progress.open() || joining || unanswered.size() > 0) {
-        proceed(now);
-      }
+      diskAdvanced(now);
+    }
+  }
+
+  /** Once an epoch is open, the leader's decisions depend only on quorum, votes and time. */
+  private void diskAdvanced(Now now) {
+    if (progress.open()) {
+      countAcks();
+    } else {
+      proceed(now);
     }
   }
 
@@ -575,6 +582,11 @@ public final class Epochs implements RequestOutcomes {
   }
 
   private void proceed(Now now) {
+    countAcks();
+    progress.leading().ifPresent(leader -> lead(leader, now));
+  }
+
+  private void countAcks() {
     if (progress.open() && progress.round().isPresent() && votes.isPresent()) {
       Round current = progress.round().get();
       Votes counted = votes.get();
@@ -586,7 +598,6 @@ public final class Epochs implements RequestOutcomes {
       }
       unanswered.answer(wanted -> current.safeWith(acks.holders(current, wanted), counted));
     }
-    progress.leading().ifPresent(leader -> lead(leader, now));
   }
 
   /**

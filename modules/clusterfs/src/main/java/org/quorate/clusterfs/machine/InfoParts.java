@@ -25,7 +25,7 @@ record InfoParts(
         && online == other.online
         && table == other.table
         && synced == other.synced
-        && continuity.equals(other.continuity)
+        && isSame(continuity, other.continuity)
         && isSame(durability, other.durability);
   }
 
@@ -38,6 +38,15 @@ record InfoParts(
         && (one.foreign().isEmpty()
             ? other.foreign().isEmpty()
             : one.foreign().equals(other.foreign()));
+  }
+
+  private static boolean isSame(Continuity one, Continuity other) {
+    return one.formingMs() == other.formingMs()
+        && one.device() == other.device()
+        && one.guarded() == other.guarded()
+        && one.strong() == other.strong()
+        && one.nodes().equals(other.nodes())
+        && one.hungDisks().equals(other.hungDisks());
   }
 
   ClusterInfo info(Identity identity, long version) {

@@ -1,5 +1,6 @@
 package org.quorate.clusterfs.machine;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +64,11 @@ final class StalledMembers {
     members.stream()
         .filter(member -> joined.contains(member) || !beating.contains(member))
         .forEach(this::spoke);
+  }
+
+  /** Otherwise no member has lapsed, and none is to be excluded. */
+  boolean isAnySilent() {
+    return !seenAt.isEmpty() && beats - Collections.min(seenAt.values()) >= SILENT_BEATS;
   }
 
   /** The members that will not continue their epoch when they wake up. */

@@ -112,6 +112,9 @@ final class Stalls {
 
   /** Proposes the exclusions that are due. */
   void exclude(Now now) {
+    if (!stalled.isAnySilent()) {
+      return;
+    }
     stalled.lapsed().forEach(epochs.absentees()::cannotContinue);
     Optional<Votes> counted = votes.get();
     if (counted.isEmpty()) {
