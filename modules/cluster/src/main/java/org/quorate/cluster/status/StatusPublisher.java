@@ -40,8 +40,8 @@ public final class StatusPublisher {
   private static final Duration SETTLE = Duration.ofMillis(50);
 
   /**
-   * A publication reads all guests. While several of them are starting, the publisher rests for
-   * this many times as long as it has worked.
+   * A publication reads all guests. While several of them are starting or migrating, the publisher
+   * rests for this many times as long as it has worked.
    */
   private static final int REST_FACTOR = 20;
 
@@ -158,12 +158,11 @@ public final class StatusPublisher {
 
   /** A single start gets none: clients expect the guest's state as soon as its task has ended. */
   static Duration rest(List<TaskSummary> tasks, Duration worked) {
-    long starting =
-        tasks.stream()
-            .filter(task -> task.endtime().isEmpty())
-            .filter(task -> START_TASKS.contains(task.type()))
-            .count();
-    Duration rest = starting > 1 ? worked.multipliedBy(REST_FACTOR) : Duration.ZERO;
+    List<String> running =
+        tasks.stream().filter(task -> task.endtime().isEmpty()).map(TaskSummary::type).toList();
+    long starting = running.stream().filter(START_TASKS::contains).count();
+    boolean evacuating = running.size() > 1 && running.stream().allMatch("qmigrate"::equals);
+    Duration rest = starting > 1 || evacuating ? worked.multipliedBy(REST_FACTOR) : Duration.ZERO;
     return rest.compareTo(REST_MAX) < 0 ? rest : REST_MAX;
   }
 

@@ -56,7 +56,7 @@ class StatusPublisherTest {
   }
 
   @Test
-  void thePublisherRestsOnlyWhileSeveralGuestsStart() {
+  void thePublisherRestsOnlyWhileSeveralGuestsStartOrMigrate() {
     TaskSummary start = TaskSummary.read(Map.of("type", "qmstart")).orElseThrow();
     TaskSummary ended = TaskSummary.read(Map.of("type", "qmstart", "endtime", 1)).orElseThrow();
     TaskSummary backup = TaskSummary.read(Map.of("type", "vzdump")).orElseThrow();
@@ -65,6 +65,10 @@ class StatusPublisherTest {
     assertThat(StatusPublisher.rest(List.of(start, ended, backup), worked)).isZero();
     assertThat(StatusPublisher.rest(List.of(start, start), worked)).hasMillis(600);
     assertThat(StatusPublisher.rest(List.of(start, start), Duration.ofSeconds(1))).hasSeconds(2);
+    TaskSummary migration = TaskSummary.read(Map.of("type", "qmigrate")).orElseThrow();
+    assertThat(StatusPublisher.rest(List.of(migration, ended), worked)).isZero();
+    assertThat(StatusPublisher.rest(List.of(migration, migration), worked)).hasMillis(600);
+    assertThat(StatusPublisher.rest(List.of(migration, migration, start), worked)).isZero();
   }
 
   @Test

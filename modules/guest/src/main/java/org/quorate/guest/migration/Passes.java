@@ -34,6 +34,13 @@ public record Passes(MigrationOptions options, boolean single) {
     return options.postCopy() && (single ? halfway : transfer.rounds() > 1);
   }
 
+  /**
+   * Whether the stream may soon need a command: it does not during the first pass of a pre-copy.
+   */
+  public boolean needsSteering(TransferStats transfer) {
+    return options.postCopy() || !transfer.hasFigures() || transfer.rounds() > 1;
+  }
+
   /** Whether a complete stream may lack some of the guest's writes. */
   public boolean mayHaveLostWrites(TransferStats transfer) {
     return single && transfer.rounds() > SINGLE_PASS_ROUNDS;

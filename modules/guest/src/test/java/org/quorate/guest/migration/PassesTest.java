@@ -45,4 +45,11 @@ class PassesTest {
     assertThat(after(1, 3_000_000).endsWithin(Duration.ofSeconds(3))).isTrue();
     assertThat(after(1, 3_000_001).endsWithin(Duration.ofSeconds(3))).isFalse();
   }
+
+  @Test
+  void theFirstPassNeedsSteeringOnlyForPostCopy() {
+    assertThat(new Passes(OPTIONS, false).needsSteering(after(1, 1))).isFalse();
+    assertThat(new Passes(OPTIONS, false).needsSteering(after(2, 1))).isTrue();
+    assertThat(new Passes(OPTIONS.withPostCopy(), true).needsSteering(after(1, 1))).isTrue();
+  }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +172,12 @@ final class LrmInput {
     ManagerStatus status = seen;
     ServiceRecord record = status == null ? null : status.services().get(sid);
     return record == null ? Optional.empty() : record.proof();
+  }
+
+  /** See {@link MigrationWrites}. A round notes the master's status before it reads the locks. */
+  boolean isWriteOfMigration(String path, Predicate<ServiceId> hasJob) {
+    ManagerStatus status = seen;
+    return status != null && MigrationWrites.include(path, node.self(), status, hasJob);
   }
 
   /** Called when a file has changed. */

@@ -480,6 +480,7 @@ final class LrmRounds implements Rounds.Round {
       case HaFiles.MANAGER_STATUS -> input.hasNewOrders();
       default ->
           GuestType.isConfigOf(node.self(), path)
+                  && !input.isWriteOfMigration(path, jobs::isRunning)
               || path.endsWith("/lrm_status") && !orders.waiting().isEmpty();
     };
   }

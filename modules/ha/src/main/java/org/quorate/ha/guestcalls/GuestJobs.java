@@ -139,6 +139,11 @@ public final class GuestJobs {
     }
   }
 
+  /** Whether the service has a job whose end will wake the LRM. */
+  public synchronized boolean isRunning(ServiceId sid) {
+    return running.stream().anyMatch(job -> job.service().equals(sid));
+  }
+
   /** The jobs that finished since the last call. */
   public synchronized List<FinishedJob> takeFinished() {
     List<FinishedJob> taken = List.copyOf(finished);

@@ -53,8 +53,10 @@ final class ManagedGuests {
       mkdir -p /etc/pve/ha
       printf 'vm: %s\\n\\tstate started\\n\\n' "$@" >/etc/pve/ha/resources.new
       mv /etc/pve/ha/resources.new /etc/pve/ha/resources.cfg
-      until [ "$(ha-manager status | grep -c 'started)')" = $# ]; do sleep 1; done
       """;
+
+  private static final String AWAIT_MANAGED =
+      "until [ $(ha-manager status | grep -c 'started)') = $# ]; do sleep 1; done";
 
   private static final String RELEASE =
       """
@@ -87,14 +89,14 @@ final class ManagedGuests {
             .formatted(
                 GuestImages.KERNEL, GuestImages.INITRAMFS, GuestImages.FAST_BOOT, usedMebibytes);
     int memory = Math.max(MEBIBYTES_MIN, usedMebibytes + SYSTEM_MEBIBYTES);
-    bash(CREATE, Integer.toString(memory), arguments);
+    bash(CREATE, ids, Integer.toString(memory), arguments);
     for (int vmid : ids) {
       int earlier = vmid - BOOTING_MAX;
       waiting("the boot of VM " + earlier).until(() -> earlier < FIRST_VMID || writes(earlier) > 0);
-      run("qm", "start", Integer.toString(vmid));
+      bash(MANAGE, ids.subList(0, ids.indexOf(vmid) + 1));
     }
     awaitWrites();
-    bash(MANAGE);
+    bash(AWAIT_MANAGED, ids);
   }
 
   /** Returns when the last guest runs on another node. */
@@ -111,7 +113,7 @@ final class ManagedGuests {
 
   /** Takes the guests out of HA; they keep running. */
   void release() {
-    bash(RELEASE);
+    bash(RELEASE, ids);
   }
 
   private void awaitOn(List<LabNode> nodes) {
@@ -146,10 +148,10 @@ final class ManagedGuests {
     return new Waiting(subject, paths.logs(home).toString(), LIMIT);
   }
 
-  private void bash(String script, String... arguments) {
+  private void bash(String script, List<Integer> guests, String... arguments) {
     List<String> argv = new ArrayList<>(List.of("bash", "-ec", script, "bench"));
     argv.addAll(List.of(arguments));
-    ids.forEach(vmid -> argv.add(vmid.toString()));
+    guests.forEach(vmid -> argv.add(vmid.toString()));
     run(argv.toArray(String[]::new));
   }
 

@@ -34,7 +34,10 @@ final class OutgoingMemory {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration LINE_EVERY = Duration.ofSeconds(1);
 
-  /** QEMU serves one connection at a time, so it is released after this many polls. */
+  /** QEMU updates its speed at this interval, and reports the end of the stream with events. */
+  private static final Duration SLOW_POLL = Duration.ofMillis(100);
+
+  /** QEMU serves one connection at a time, so it is released after the time of this many polls. */
   private static final int LOOKS = 40;
 
   /** Less than the target waits for the end of the stream; see {@link IncomingQemu#loaded}. */
@@ -237,7 +240,8 @@ final class OutgoingMemory {
   private StageResult watchStream() throws InterruptedException {
     try (QmpClient qmp = processes.qmp(vmid)) {
       SendingQemu qemu = new SendingQemu(qmp);
-      for (int look = 0; look < LOOKS; look++) {
+      long endNanos = System.nanoTime() + POLL.multipliedBy(LOOKS).toNanos();
+      while (System.nanoTime() - endNanos < 0) {
         TransferStats transfer = qemu.transfer();
         if (transfer.waitsForDisks()) {
           return StageResult.of(StageOutcome.HERE);
@@ -281,7 +285,8 @@ final class OutgoingMemory {
           }
         }
         // With disks to finish, the guest is paused for longer than the target would wait.
-        if (qemu.awaitChange(POLL) && !options.localDisks()) {
+        if (qemu.awaitChange(passes.needsSteering(transfer) ? POLL : SLOW_POLL)
+            && !options.localDisks()) {
           switchesOver.run();
           paused.run();
         }
