@@ -33,12 +33,13 @@ public final class DeviceTopologyReader {
     RunningHardware started = RunningHardware.of(argv);
     DeviceInventory inventory = new DeviceInventory(qmp);
     requireNoLeftoverController(inventory);
-    Map<String, String> places = places(qmp, root(started));
+    // In the standard layout, every device is in its own slot.
+    Map<String, String> places =
+        started.arrangement().layout() == Layout.STANDARD ? Map.of() : places(qmp, root(started));
     boolean asStarted =
-        started.arrangement().layout() == Layout.STANDARD // every device is in its own slot
-            || places.keySet().stream()
-                .allMatch(
-                    id -> argv.stream().anyMatch(word -> (word + ",").contains(",id=" + id + ",")));
+        places.keySet().stream()
+            .allMatch(
+                id -> argv.stream().anyMatch(word -> (word + ",").contains(",id=" + id + ",")));
     List<Integer> dimms = new ArrayList<>();
     for (JsonNode module : qmp.execute("query-memory-devices", LIMIT)) {
       if (module.at("/data/slot").asInt(0) > dimms.size()) {
