@@ -41,7 +41,20 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
   /** Queries the Ceph that the nodes run. */
   public static CephCheck of(CephNode ceph) {
     return new CephCheck(
-        () -> ceph.isSetUp() ? Optional.of(unmuted(ceph.json("status"))) : Optional.empty());
+        () -> {
+          if (!ceph.isSetUp()) {
+            return Optional.empty();
+          }
+          if (!ceph.hasClient()) {
+            throw new NoClient();
+          }
+          return Optional.of(unmuted(ceph.json("status")));
+        });
+  }
+
+  /** This node cannot ask, which says nothing about Ceph. */
+  private static final class NoClient extends Exception {
+    private static final long serialVersionUID = 1;
   }
 
   /**
@@ -67,6 +80,11 @@ public record CephCheck(Callable<Optional<List<org.quorate.ceph.Health>>> health
                       Message.verbatim("HEALTH_OK"),
                       checks.stream().map(CephCheck::finding).toList()))
           .orElse(CheckOutcome.unused(Message.of("health.ceph.unused", "the nodes run no Ceph")));
+    } catch (NoClient missing) {
+      return CheckOutcome.unknown(
+          Message.of(
+              "health.ceph.no-client",
+              "this node has no Ceph client: install the package ceph-common"));
     } catch (IOException silent) {
       // It counts as failed, because the earlier findings are not known to be resolved.
       return new CheckOutcome(
