@@ -1,9 +1,15 @@
 package org.quorate.fencing.ceph;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.quorate.model.NodeName;
 import tools.jackson.databind.JsonNode;
@@ -11,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * The Ceph daemons of one host, by their IDs.
  *
- * @param markableOsds those that are up, and for which no administrator has set {@code nodown}
- * @param endpoints one for each address that its monitors and running OSDs listen on
+ * @param markableOsds those that are up, and may be marked down without a proof
+ * @param endpoints one for each address that its monitors and OSDs listened on until the loss
  * @param fileSystems whether any host runs a metadata server
  */
 record HostDaemons(
@@ -23,6 +29,15 @@ record HostDaemons(
     List<String> managers,
     List<Endpoint> endpoints,
     boolean fileSystems) {
+
+  /** The address of an OSD that has been down for longer may belong to another host by now. */
+  private static final Duration RECENT = Duration.ofMinutes(2);
+
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSZ", Locale.ROOT);
+
+  /** With {@code noup}, an OSD that lives could not undo a mark. */
+  private static final Set<String> KEEP_UP = Set.of("nodown", "noup");
 
   HostDaemons {
     osds = List.copyOf(osds);
@@ -36,8 +51,12 @@ record HostDaemons(
   /**
    * @param hosts the output of {@code ceph node ls}
    * @param osdMap the output of {@code ceph osd dump}
+   * @param alone whether no other node is lost
    */
-  static HostDaemons of(NodeName node, JsonNode hosts, JsonNode osdMap, MonitorQuorum quorum) {
+  static HostDaemons of(
+      NodeName node, JsonNode hosts, JsonNode osdMap, MonitorQuorum quorum, boolean alone) {
+    // A site whose OSDs are all down puts Ceph into degraded stretch mode, which is slow to undo.
+    boolean mayBeASite = !alone && osdMap.at("/stretch_mode/stretch_mode_enabled").asBoolean(false);
     List<String> osds = ids(hosts.path("osd"), node);
     List<String> monitors = ids(hosts.path("mon"), node);
     List<String> markable = new ArrayList<>();
@@ -46,11 +65,12 @@ record HostDaemons(
         .filter(monitor -> monitors.contains(monitor.name()))
         .forEach(monitor -> all.addAll(monitor.endpoints()));
     for (JsonNode osd : osdMap.path("osds")) {
-      // The address of an OSD that has long been down may belong to another host by now.
-      if (osds.contains(osd.path("osd").asString("")) && osd.path("up").asInt(0) == 1) {
+      String id = osd.path("osd").asString("");
+      boolean up = osd.path("up").asInt(0) == 1;
+      if (osds.contains(id) && (up || wentDownRecently(id, osdMap))) {
         all.addAll(Endpoint.of(osd));
-        if (!isKeptUp(osd, osdMap)) {
-          markable.add(osd.path("osd").asString(""));
+        if (up && !mayBeASite && !isKeptUp(osd, osdMap)) {
+          markable.add(id);
         }
       }
     }
@@ -76,7 +96,20 @@ record HostDaemons(
             osdMap.path("device_class_flags").valueStream())
         .flatMap(lists -> lists)
         .flatMap(JsonNode::valueStream)
-        .anyMatch(flag -> flag.asString("").equals("nodown"));
+        .anyMatch(flag -> KEEP_UP.contains(flag.asString("")));
+  }
+
+  private static boolean wentDownRecently(String id, JsonNode osdMap) {
+    try {
+      return osdMap
+          .path("osd_xinfo")
+          .valueStream()
+          .filter(info -> info.path("osd").asString("").equals(id))
+          .map(info -> STAMP.parse(info.path("down_stamp").asString(""), Instant::from))
+          .anyMatch(Instant.now().minus(RECENT)::isBefore);
+    } catch (DateTimeParseException never) {
+      return false;
+    }
   }
 
   /** A daemon reports its host's name with the domain if the kernel's host name has one. */

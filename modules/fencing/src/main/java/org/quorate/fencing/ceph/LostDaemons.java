@@ -42,7 +42,9 @@ final class LostDaemons {
               words -> ceph.json("ceph", words));
       MonitorQuorum quorum = monitors.quorum();
       for (NodeName one : lost) {
-        known.putIfAbsent(one, HostDaemons.of(one, answers.getFirst(), answers.getLast(), quorum));
+        known.putIfAbsent(
+            one,
+            HostDaemons.of(one, answers.getFirst(), answers.getLast(), quorum, lost.size() == 1));
       }
     }
     return Objects.requireNonNull(known.get(node), "the node is not lost");

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorate.model.NodeName;
 
@@ -297,12 +300,13 @@ class CephRecoveryTest implements CephRecovery.Losses {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "\"flags_set\":[\"noup\"],",
         "\"flags_set\":[\"nodown\"],",
         "\"crush_node_flags\":{\"node2\":[\"nodown\"]},",
         "\"device_class_flags\":{\"ssd\":[\"nodown\"]},",
         ""
       })
-  void nodownIsRespectedWhereverItIsSet(String flags) throws IOException {
+  void nodownAndNoupAreRespectedWhereverTheyAreSet(String flags) throws IOException {
     ceph.flags = flags;
     ceph.stateOfOsd1 = flags.isEmpty() ? "nodown" : "up";
     theMonitorsHaveExcludedNode2();
@@ -333,5 +337,28 @@ class CephRecoveryTest implements CephRecovery.Losses {
     rounds();
     assertThat(ceph.done).startsWith("osd down 1");
     assertDeclared(ceph.done.subList(1, ceph.done.size()));
+  }
+
+  @Test
+  void aSiteOfAStretchClusterIsLeftToCeph() throws IOException {
+    ceph.flags = "\"stretch_mode\":{\"stretch_mode_enabled\":true},";
+    theHostOfOsd2FallsSilent();
+    theMonitorsHaveExcludedNode2();
+    theLeaderWatches();
+    assertThat(ceph.done).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "60, false"})
+  void aProofCoversTheAddressOfAnOsdThatAnotherNodeHasJustMarkedDown(
+      int minutesAgo, boolean covered) throws IOException {
+    ceph.flags =
+        "\"osd_xinfo\":[{\"osd\":4,\"down_stamp\":\"%1$tFT%1$tT.000000+0000\"}],"
+            .formatted(OffsetDateTime.now(ZoneOffset.UTC).minusMinutes(minutesAgo));
+    ceph.silentHosts.add("10.0.0.99");
+    theMonitorsHaveExcludedNode2();
+    off.add(NODE2);
+    rounds();
+    assertThat(ceph.done.contains("osd blocklist add 10.0.0.99:0/0 10")).isEqualTo(covered);
   }
 }

@@ -205,20 +205,23 @@ class LedgerMachineTest {
 
   @Test
   void aBmcThatAnswersNothingDoesNotDelayTheNextPriorityAndProvesNothing() {
-    for (FenceDevice next :
-        List.of(new FenceDevice("next", 2), new FenceDevice("next", 2, true, true))) {
-      World world = new World().devices(BMC, next, new FenceDevice("last", 3)).lost().after(300);
-      LedgerInput silent = new LedgerInput.DeviceSilent(world.runs().getFirst().run());
-      assertThat(world.give(silent).give(silent).ran()).isEqualTo("bmc:OFF next:OFF");
-      assertThat(world.cancelled()).isEmpty();
-      assertThat(world.ledger.provenOff()).isEmpty();
-    }
+    World world =
+        new World()
+            .devices(BMC, new FenceDevice("next", 2), new FenceDevice("last", 3))
+            .lost()
+            .after(300);
+    LedgerInput silent = new LedgerInput.DeviceSilent(world.runs().getFirst().run());
+    assertThat(world.give(silent).give(silent).ran()).isEqualTo("bmc:OFF next:OFF");
+    assertThat(world.cancelled()).isEmpty();
+    assertThat(world.ledger.provenOff()).isEmpty();
   }
 
   @Test
-  void silenceChangesNothingWithoutAFallbackOrForALaterLoss() {
+  void silenceChangesNothingWithoutAnotherPowerSwitchOrForALaterLoss() {
     World world = new World().devices(BMC).lost().after(300);
     LedgerInput silent = new LedgerInput.DeviceSilent(world.runs().getFirst().run());
+    assertThat(world.give(silent).ran()).isEqualTo("bmc:OFF");
+    world.devices(BMC, new FenceDevice("ceph", 2, true, true));
     assertThat(world.give(silent).ran()).isEqualTo("bmc:OFF");
     world.member().devices(BMC, new FenceDevice("pdu", 2)).lost().after(300);
     assertThat(world.give(silent).ran()).isEqualTo("bmc:OFF bmc:OFF");

@@ -315,10 +315,6 @@ final class FencingLoop {
             world.witnesses.switchedOff(world, self, world.node(node));
           }
           world.node(node).bmc.run(action, answered);
-          if (self.lastQuorateRing() % 3
-              == 0) { // a probe may be wrong, so this ignores the BMC's state
-            process.later(0, () -> step(node, new LedgerInput.DeviceSilent(run)));
-          }
         }
         case LedgerCommand.CancelAgent ignored -> {}
         case LedgerCommand.Record(var evidence) -> {
