@@ -56,8 +56,6 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
   /** Keeps a transaction, and the wait of its first caller, short. */
   private static final int BATCH_MAX = 64;
 
-  private static final long TICK_MILLIS = 1000;
-
   /** Only starts a pass, which takes the result of a transaction. */
   private static final Arrival TRANSACTION_ENDED = new Arrival(null, null, 0);
 
@@ -68,7 +66,8 @@ final class Engine implements GroupEvents, NodeRequests, AutoCloseable {
 
   private final Machine machine;
   private final BackgroundStore background;
-  private final SharedLoop<Arrival> loop = new SharedLoop<>(QUEUE_MAX, TICK_MILLIS);
+  private final SharedLoop<Arrival> loop =
+      new SharedLoop<>(QUEUE_MAX, () -> TickSchedule.intervalMillis(System.currentTimeMillis()));
   private final AckPacing acks = new AckPacing(this::needsAcks, AckPacing.REST);
   private final Map<Long, CompletableFuture<Outcome>> waiting = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class SharedLoop<T> {
   private static final long STOP_LIMIT_MILLIS = 5000;
 
   private final BlockingQueue<T> queue;
-  private final long periodNanos;
+  private final LongSupplier intervalMillis;
   private final ReentrantLock working = new ReentrantLock();
   private volatile @Nullable Work<T> work;
   private volatile @Nullable Thread thread;
@@ -55,9 +56,12 @@ final class SharedLoop<T> {
   /** Cleared by the pass that takes its item. */
   private final AtomicReference<@Nullable Alarm<T>> alarm = new AtomicReference<>();
 
-  SharedLoop(int capacity, long periodMillis) {
+  /**
+   * @param intervalMillis asked at each tick for the time until the next
+   */
+  SharedLoop(int capacity, LongSupplier intervalMillis) {
     this.queue = new ArrayBlockingQueue<>(capacity);
-    this.periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
+    this.intervalMillis = intervalMillis;
   }
 
   void start(String name, Work<T> what) {
@@ -134,7 +138,7 @@ final class SharedLoop<T> {
       if (!stopping) {
         boolean tick = System.nanoTime() - tickNanos >= 0;
         if (tick) {
-          tickNanos = System.nanoTime() + periodNanos;
+          tickNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMillis.getAsLong());
         }
         what.pass(this::next, tick);
       }

@@ -19,7 +19,7 @@ import org.quorate.testing.Patience;
 
 /** The loop never ticks again here, so a lost wake-up leaves an item behind. */
 class SharedLoopTest implements SharedLoop.Work<Runnable> {
-  private final SharedLoop<Runnable> loop = new SharedLoop<>(128, Duration.ofDays(1).toMillis());
+  private final SharedLoop<Runnable> loop = new SharedLoop<>(128, Duration.ofDays(1)::toMillis);
   private final List<String> happened = new CopyOnWriteArrayList<>();
   private final AtomicInteger inside = new AtomicInteger();
   private final AtomicReference<Thread> own = new AtomicReference<>();
