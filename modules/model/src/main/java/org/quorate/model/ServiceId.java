@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 public record ServiceId(String type, String name) implements Comparable<ServiceId> {
   private static final int TYPE_MAX = 8;
   private static final int NAME_MAX = 64;
+  private static final int GOLDEN_RATIO = 0x9e3779b9;
   private static final Pattern NUMBER = Pattern.compile("[0-9]{3,9}");
 
   public ServiceId {
@@ -69,6 +70,20 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
     int byType =
         type.compareTo(other.type); // ':' sorts before letters, so this is the text's order
     return byType != 0 ? byType : name.compareTo(other.name);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ServiceId that && name.equals(that.name) && type.equals(that.type);
+  }
+
+  /**
+   * Consecutive IDs must not have adjacent hash codes: {@code Map.copyOf} and {@code Set.copyOf}
+   * probe linearly, and would search thousands of entries for each.
+   */
+  @Override
+  public int hashCode() {
+    return (31 * type.hashCode() + name.hashCode()) * GOLDEN_RATIO;
   }
 
   @Override

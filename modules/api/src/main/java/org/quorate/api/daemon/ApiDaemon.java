@@ -82,7 +82,7 @@ public final class ApiDaemon implements AutoCloseable {
   public ApiDaemon(ApiSettings settings) throws IOException {
     AtomicReference<@Nullable StatusPublisher> publishing = new AtomicReference<>();
     node = NodeContext.open(settings, () -> wake(publishing.get()));
-    GuestConfigs configs = new GuestConfigs(settings.etcPve());
+    GuestConfigs configs = new GuestConfigs(node.tree().withOwnQueue());
 
     // The capabilities, each after those that it uses.
     access = new AccessWiring(node);
@@ -96,6 +96,7 @@ public final class ApiDaemon implements AutoCloseable {
     HaWiring ha =
         new HaWiring(
             settings,
+            node.tree().withOwnQueue(),
             node.clusterFs(),
             node.cluster(),
             new MigrationObstacles(
@@ -106,7 +107,6 @@ public final class ApiDaemon implements AutoCloseable {
     HealthWiring health =
         new HealthWiring(
             node,
-            configs,
             new HealthModule.Sources(
                 cluster.resources(),
                 ha.files(),

@@ -109,7 +109,7 @@ final class ClusterWiring {
             cluster.formation(),
             cluster.admission(),
             cluster.tokens(),
-            new GuestConfigs(cluster.files().etcPve())),
+            new GuestConfigs(node.tree())),
         new LinkMethods(cluster.links()),
         new CertificateMethods(node.https()::replaceCertificate, cluster.certificates()),
         new CertificateAuthorityMethods(cluster.caRenewer()),

@@ -55,6 +55,7 @@ import org.quorate.ha.watchdog.DrillRequests;
 import org.quorate.model.Refused;
 import org.quorate.model.UserId;
 import org.quorate.model.kernel.SystemCalls;
+import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,7 @@ final class HaWiring {
 
   HaWiring(
       ApiSettings settings,
+      Tree tree,
       ClusterDaemon clusterFs,
       ClusterView cluster,
       Evacuation.Obstacles obstacles) {
@@ -81,7 +83,7 @@ final class HaWiring {
     this.run = settings.run().resolve("quorate");
     this.clusterFs = clusterFs;
     this.cluster = cluster;
-    this.resources = HaResources.of(settings.etcPve(), run, clusterFs, cluster);
+    this.resources = HaResources.of(tree, run, clusterFs, cluster);
     this.evacuation = new Evacuation(resources.files(), cluster, obstacles);
     this.commands = new CrmCommands(resources, cluster, evacuation);
   }

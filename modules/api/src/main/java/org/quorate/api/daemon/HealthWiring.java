@@ -14,7 +14,6 @@ import org.quorate.api.health.NotificationMethods;
 import org.quorate.api.host.ProductVersion;
 import org.quorate.api.overview.NoticeMethods;
 import org.quorate.cluster.history.ClusterFsStatus;
-import org.quorate.cluster.status.GuestConfigs;
 import org.quorate.guest.backup.job.BackupJobList;
 import org.quorate.health.metrics.ClusterMetrics;
 import org.quorate.health.node.HostReadings;
@@ -33,13 +32,12 @@ import org.quorate.storage.node.Storages;
 /** Builds the health checks, incidents and notifications. */
 final class HealthWiring {
   private final NodeContext node;
-  private final GuestConfigs configs;
+
   private final HealthModule health;
 
-  HealthWiring(NodeContext node, GuestConfigs configs, HealthModule.Sources sources)
-      throws IOException {
+  HealthWiring(NodeContext node, HealthModule.Sources sources) throws IOException {
     this.node = node;
-    this.configs = configs;
+
     health =
         new HealthModule(
             new HealthModule.Node(
@@ -84,9 +82,7 @@ final class HealthWiring {
         new HealthMethods(
             health.monitor(),
             health.incidents(),
-            health.metrics(
-                JsonData.read(ProductVersion.row(), ClusterMetrics.ApiRelease.class),
-                configs::config)),
+            health.metrics(JsonData.read(ProductVersion.row(), ClusterMetrics.ApiRelease.class))),
         new BackupResultMethods(health::backupResults),
         new NotificationMethods(
             new NotificationEditor(node.tree(), node.lock()),

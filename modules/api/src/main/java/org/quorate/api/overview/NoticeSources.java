@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.quorate.access.AccessNotices;
@@ -39,6 +40,8 @@ import org.quorate.model.config.OptionLines;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 import org.quorate.model.tree.Tree;
 import org.quorate.notifications.config.NotificationConfig;
 import org.quorate.storage.StorageConfig;
@@ -78,6 +81,9 @@ final class NoticeSources {
 
   /** The reader of a file that a {@link Group} covers. */
   private static final Reader IN_GROUP = (_, _) -> List.of();
+
+  private static final StoredGuest.Fact<List<FileNotice>> OF_GUEST =
+      guest -> notices(guest.path(), guest.file(), guestReader(guest.type()));
 
   private record Source(Pattern paths, Reader reader) {}
 
@@ -128,9 +134,7 @@ final class NoticeSources {
         "nodes/[^/]+/config",
         (path, file) -> OptionLines.notices(path, file.text(), OptionNotices.NODE));
     for (GuestType type : GuestType.values()) {
-      add(
-          "nodes/[^/]+/" + type.directory() + "/[1-9][0-9]{2,8}.conf",
-          (path, file) -> GuestNotices.of(type, path, file));
+      add("nodes/[^/]+/" + type.directory() + "/[1-9][0-9]{2,8}.conf", guestReader(type));
     }
   }
 
@@ -154,8 +158,11 @@ final class NoticeSources {
    */
   List<FileNotice> read() throws IOException {
     Set<FileNotice> notices = new LinkedHashSet<>();
-    for (String path : paths(notices)) {
-      collect(notices, path, () -> ofFile(path));
+    List<String> paths = paths(notices);
+    StoredGuests guests = storedGuests();
+    for (String path : paths) {
+      Optional<StoredGuest> guest = guests.at(path);
+      collect(notices, path, () -> guest.isPresent() ? guest.get().get(OF_GUEST) : ofFile(path));
     }
     collect(notices, "user.cfg", () -> AccessNotices.read(tree));
     collect(notices, "ha", new HaFileNotices(files)::read);
@@ -169,6 +176,14 @@ final class NoticeSources {
                 .thenComparing(FileNotice::file)
                 .thenComparing(FileNotice::line))
         .toList();
+  }
+
+  private StoredGuests storedGuests() {
+    try {
+      return tree.guests();
+    } catch (IOException | InvalidInput unreadable) {
+      return StoredGuests.NONE; // reading each file tells which one it is
+    }
   }
 
   private void collect(Set<FileNotice> notices, String path, Group group) throws IOException {
@@ -240,10 +255,19 @@ final class NoticeSources {
               0,
               Message.of("notice.unread", "this file has no effect: {reason}", whyUnread(path))));
     }
+    return notices(path, file, sources.get(rank).reader());
+  }
+
+  private static Reader guestReader(GuestType type) {
+    return (path, file) -> GuestNotices.of(type, path, file);
+  }
+
+  private static List<FileNotice> notices(String path, FileText file, Reader reader)
+      throws IOException {
     List<FileNotice> notices = new ArrayList<>();
     file.notices().forEach(notice -> notices.add(notice.in(path)));
-    notices.addAll(sources.get(rank).reader().notices(path, file));
-    return notices;
+    notices.addAll(reader.notices(path, file));
+    return List.copyOf(notices);
   }
 
   private static Message whyUnread(String path) {

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.CachedAnswer;
 import org.quorate.api.Call;
-import org.quorate.cluster.status.TreeVersion;
 import org.quorate.clusterfs.client.ClusterInfo;
 import org.quorate.clusterfs.client.ClusterView;
+import org.quorate.model.tree.TreeVersion;
 
 /**
  * Caches the responses of /cluster/resources, which programs poll every few seconds, until their

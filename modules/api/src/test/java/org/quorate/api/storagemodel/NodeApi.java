@@ -130,7 +130,7 @@ record NodeApi(
             () -> BackupDefaults.NONE,
             (_, _) -> {});
     ClusterFsClient unused = new ClusterFsClient(run.resolve("none"), ClusterFsClient.LIMIT);
-    HaResources resources = HaResources.of(etcPve, run, unused, view);
+    HaResources resources = HaResources.of(new Tree(etcPve, Tree.LIMIT), run, unused, view);
     GuestRegistrations registrations = new GuestRegistrations(tree, lock);
     List<MethodSet> methods =
         List.of(

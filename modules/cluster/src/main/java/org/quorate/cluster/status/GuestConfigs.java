@@ -1,16 +1,14 @@
 package org.quorate.cluster.status;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.function.Function;
 import org.quorate.model.GuestType;
-import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
@@ -19,10 +17,19 @@ import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ReadLimit;
 import org.quorate.model.reference.FileReferences;
 import org.quorate.model.reference.ReferenceTable;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.Tree;
 
 /** The guests that have a configuration, whatever node they belong to. */
 public final class GuestConfigs {
-  private static final String SUFFIX = ".conf";
+  private static final StoredGuest.Fact<Guest> GUEST =
+      stored ->
+          new Guest(
+              stored.node(),
+              stored.type(),
+              stored.id(),
+              stored.config(),
+              ReferenceTable.read(stored.path(), stored.file().text()));
 
   /**
    * One guest.
@@ -40,11 +47,16 @@ public final class GuestConfigs {
   }
 
   private final Path etcPve;
-  private final GuestConfigCache known;
+  private final Tree tree;
 
   public GuestConfigs(Path etcPve) {
-    this.etcPve = etcPve;
-    known = new GuestConfigCache(etcPve);
+    this(new Tree(etcPve, Tree.LIMIT));
+  }
+
+  /** Shares the tree's cached guests. */
+  public GuestConfigs(Tree tree) {
+    this.etcPve = tree.root();
+    this.tree = tree;
   }
 
   public Path etcPve() {
@@ -58,36 +70,30 @@ public final class GuestConfigs {
    */
   public List<Guest> all() {
     try {
-      Optional<List<Guest>> listed = known.all();
-      return listed.isPresent() ? listed.get() : found();
+      List<Guest> all = new ArrayList<>();
+      for (StoredGuest stored : tree.guests().all()) {
+        all.add(stored.get(GUEST));
+      }
+      if (all.isEmpty() && !tree.exists("nodes") && tree.guestsVersion().isEmpty()) {
+        throw new NoSuchFileException(etcPve.resolve("nodes").toString());
+      }
+      return all;
     } catch (IOException e) {
       throw EtcPve.unavailable(e);
     }
   }
 
-  /** Scans for the guests if the cluster file system does not list them. */
-  private List<Guest> found() throws IOException {
-    List<Guest> out = new ArrayList<>();
-    try (DirectoryStream<Path> nodes = Files.newDirectoryStream(etcPve.resolve("nodes"))) {
-      for (Path node : nodes) {
-        NodeName name = NodeName.of(String.valueOf(node.getFileName())).orElse(null);
-        if (name != null) {
-          for (GuestType type : GuestType.values()) {
-            addNode(name, type, out);
-          }
-        }
-      }
-    }
-    return out;
-  }
-
   /** The guest's configuration; empty when there is none. */
   public GuestConfig config(VmId vmid) {
-    return all().stream()
-        .filter(guest -> guest.id().equals(vmid))
-        .findFirst()
-        .map(Guest::config)
-        .orElseGet(() -> GuestConfig.parse(""));
+    return byId().apply(vmid);
+  }
+
+  /** The same for many guests, from one reading. */
+  public Function<VmId, GuestConfig> byId() {
+    Map<VmId, GuestConfig> configs = new HashMap<>();
+    all().forEach(guest -> configs.putIfAbsent(guest.id(), guest.config()));
+    GuestConfig none = GuestConfig.parse("");
+    return vmid -> configs.getOrDefault(vmid, none);
   }
 
   /** The text of datacenter.cfg; empty when there is none. */
@@ -98,45 +104,6 @@ public final class GuestConfigs {
       return "";
     } catch (IOException e) {
       throw EtcPve.unavailable(e);
-    }
-  }
-
-  private void addNode(NodeName node, GuestType type, List<Guest> out) throws IOException {
-    Path directory = etcPve.resolve("nodes").resolve(node.value()).resolve(type.directory());
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-      for (Path file : files) {
-        add(node, type, file, out);
-      }
-    } catch (NoSuchFileException | NotDirectoryException none) {
-      // A node without guests.
-    }
-  }
-
-  static Guest read(Path etcPve, NodeName node, GuestType type, VmId id) throws IOException {
-    Path directory = etcPve.resolve("nodes").resolve(node.value()).resolve(type.directory());
-    return read(node, type, id, directory.resolve(id + SUFFIX));
-  }
-
-  private static Guest read(NodeName node, GuestType type, VmId id, Path file) throws IOException {
-    String text = FileText.of(ReadLimit.DEFAULT.readBytes(file)).text();
-    return new Guest(
-        node,
-        type,
-        id,
-        GuestConfig.parse(text),
-        ReferenceTable.read(type.configPath(node, id), text));
-  }
-
-  private static void add(NodeName node, GuestType type, Path file, List<Guest> out)
-      throws IOException {
-    String name = String.valueOf(file.getFileName());
-    try {
-      VmId id = VmId.parse(name.substring(0, name.length() - SUFFIX.length()));
-      out.add(read(node, type, id, file));
-    } catch (InvalidInput notAGuest) {
-      // A stray file is not a guest.
-    } catch (NoSuchFileException moved) {
-      // It moved to another node between listing and reading; the next call finds it there.
     }
   }
 

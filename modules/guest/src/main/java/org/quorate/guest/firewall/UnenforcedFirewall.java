@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -30,6 +30,7 @@ import org.quorate.model.tree.TextFiles;
  */
 public record UnenforcedFirewall(Path root) {
   private static final String DATACENTER = "firewall/cluster.fw";
+  private static final Pattern DEVICE = Pattern.compile("net[0-9]+");
 
   /**
    * Filtering that is configured and does not happen.
@@ -48,12 +49,12 @@ public record UnenforcedFirewall(Path root) {
   public Optional<Gap> ofGuest(GuestType type, VmId vmid, Map<String, String> options)
       throws IOException {
     List<String> devices =
-        new TreeMap<>(options)
-            .entrySet().stream()
-                .filter(option -> option.getKey().matches("net[0-9]+"))
-                .filter(option -> isFiltered(option.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+        options.entrySet().stream()
+            .filter(option -> DEVICE.matcher(option.getKey()).matches())
+            .filter(option -> isFiltered(option.getValue()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
     if (devices.isEmpty()) {
       return Optional.empty();
     }

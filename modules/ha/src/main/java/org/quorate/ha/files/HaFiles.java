@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.quorate.corosync.conf.ConfSettings;
 import org.quorate.fencing.agent.FenceConfig;
 import org.quorate.fencing.agent.FenceFile;
@@ -22,6 +23,7 @@ import org.quorate.ha.probe.ProbesFile;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
 import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.Values;
 import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -34,6 +36,7 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.Workers;
 import org.quorate.model.tree.Batch;
 import org.quorate.model.tree.Tree;
+import org.quorate.model.tree.TreeVersion;
 
 /**
  * The files of the HA manager. Reading a missing file returns its empty value, an invalid file
@@ -76,7 +79,13 @@ public final class HaFiles {
     }
   }
 
+  private record Homes(TreeVersion.Guests version, Map<ServiceId, NodeName> nodes) {}
+
+  /** The last listing, with the version that was read before it; null = none yet. */
+  private volatile @Nullable Homes listed;
+
   private final Tree tree;
+  private final ParseCache<String, SectionConfig> resourceSections = new ParseCache<>();
   private final boolean besideProxmoxVe;
   private final ParseCache<String, ManagerStatus> managerStatus = new ParseCache<>();
   private final ParseCache<ResourcesText, Resources> resources = new ParseCache<>();
@@ -144,6 +153,18 @@ public final class HaFiles {
 
   /** The node that holds each guest's configuration. */
   public Map<ServiceId, NodeName> homes() throws IOException {
+    Optional<TreeVersion.Guests> version =
+        besideProxmoxVe ? Optional.empty() : tree.guestsVersion();
+    Homes last = listed;
+    if (last != null && version.equals(Optional.of(last.version()))) {
+      return last.nodes();
+    }
+    Map<ServiceId, NodeName> homes = Values.sorted(listHomes());
+    listed = version.map(before -> new Homes(before, homes)).orElse(null);
+    return homes;
+  }
+
+  private Map<ServiceId, NodeName> listHomes() throws IOException {
     Map<ServiceId, NodeName> homes = new TreeMap<>();
     for (String name : tree.list("nodes")) {
       NodeName node = NodeName.of(name).orElse(null);
@@ -185,7 +206,9 @@ public final class HaFiles {
   }
 
   public SectionConfig resourcesConfig() throws IOException {
-    return tree.read(RESOURCES).map(SectionConfig::parse).orElseGet(SectionConfig::empty);
+    return tree.read(RESOURCES)
+        .map(text -> resourceSections.of(text, SectionConfig::parse))
+        .orElseGet(SectionConfig::empty);
   }
 
   /** Call with the lock "domain-ha" held. */

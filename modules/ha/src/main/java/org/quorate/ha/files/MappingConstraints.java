@@ -2,6 +2,7 @@ package org.quorate.ha.files;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,35 +41,51 @@ final class MappingConstraints {
     Optional<String> read(String path) throws IOException;
   }
 
-  private MappingConstraints() {}
+  /** A guest's option that names a mapping of this kind. */
+  record Use(String key, String kind, String name) {}
+
+  private final Files files;
+
+  /** The files read so far, by kind. */
+  private final Map<String, MappingFile> read = new HashMap<>();
+
+  /** For one reading. */
+  MappingConstraints(Files files) {
+    this.files = files;
+  }
+
+  static List<Use> uses(GuestConfig config) {
+    List<Use> uses = new ArrayList<>();
+    for (Map.Entry<String, String> option : config.settings().entrySet()) {
+      for (Kind kind : KINDS) {
+        if (kind.option().matcher(option.getKey()).matches()) {
+          property(option.getValue(), kind.first(), kind.property())
+              .ifPresent(name -> uses.add(new Use(option.getKey(), kind.word(), name)));
+        }
+      }
+    }
+    return List.copyOf(uses);
+  }
 
   /**
    * A mapping that is unreadable or names no node imposes no restriction: the start reports the
    * error.
    */
-  static List<HostConstraints.Tie> of(String config, Files files) throws IOException {
+  List<HostConstraints.Tie> of(List<Use> uses) throws IOException {
     List<HostConstraints.Tie> ties = new ArrayList<>();
-    for (Map.Entry<String, String> option : GuestConfig.parse(config).settings().entrySet()) {
-      for (Kind kind : KINDS) {
-        Optional<String> name =
-            kind.option().matcher(option.getKey()).matches()
-                ? property(option.getValue(), kind.first(), kind.property())
-                : Optional.empty();
-        Set<NodeName> nodes =
-            name.isEmpty()
-                ? Set.of()
-                : nodes(
-                    MappingFile.read(kind.word(), path -> files.read(path).orElse("")), name.get());
-        if (!nodes.isEmpty()) {
-          ties.add(
-              new HostConstraints.Tie(
-                  Message.of(
-                      "placement.mapping",
-                      "its {key} uses mapping '{name}'",
-                      option.getKey(),
-                      name.orElseThrow()),
-                  nodes));
-        }
+    for (Use use : uses) {
+      MappingFile file = read.get(use.kind());
+      if (file == null) {
+        file = MappingFile.read(use.kind(), path -> files.read(path).orElse(""));
+        read.put(use.kind(), file);
+      }
+      Set<NodeName> nodes = nodes(file, use.name());
+      if (!nodes.isEmpty()) {
+        ties.add(
+            new HostConstraints.Tie(
+                Message.of(
+                    "placement.mapping", "its {key} uses mapping '{name}'", use.key(), use.name()),
+                nodes));
       }
     }
     return ties;

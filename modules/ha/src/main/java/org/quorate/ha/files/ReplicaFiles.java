@@ -32,6 +32,8 @@ import org.quorate.model.replication.ReplicaCatalog;
 import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaTimes;
 import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 
 /**
  * Asks {@link ReplicaLookup} about the HA guests. An instance keeps each answer until {@link
@@ -62,6 +64,7 @@ public final class ReplicaFiles {
       Map<ServiceId, Integer> maxMinutes) {}
 
   private final HaFiles files;
+  private final StoredGuests alreadyRead;
 
   /** Replaced when one of its files differs; null before the first reading. */
   private @Nullable Settings settings;
@@ -76,6 +79,12 @@ public final class ReplicaFiles {
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
   public ReplicaFiles(HaFiles files) {
+    this(files, StoredGuests.NONE);
+  }
+
+  /** For one reading, which takes these guests instead of reading their files again. */
+  ReplicaFiles(HaFiles files, StoredGuests alreadyRead) {
+    this.alreadyRead = alreadyRead;
     this.files = files;
   }
 
@@ -160,6 +169,10 @@ public final class ReplicaFiles {
   }
 
   private Optional<String> text(String path) throws IOException {
+    StoredGuest stored = alreadyRead.at(path).orElse(null);
+    if (stored != null) {
+      return Optional.of(stored.file().text());
+    }
     Optional<String> text = texts.containsKey(path) ? texts.get(path) : files.tree().read(path);
     texts.put(path, text);
     return text;

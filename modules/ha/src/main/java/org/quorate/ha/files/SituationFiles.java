@@ -20,7 +20,6 @@ import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.NodeLoad;
 import org.quorate.ha.scheduling.SchedulerMode;
 import org.quorate.ha.scheduling.SchedulerSettings;
-import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.LrmStatus;
@@ -33,6 +32,8 @@ import org.quorate.ha.status.StartReport;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 
 /** Reads the state of a whole cluster from its files; the caller supplies the live state. */
 public final class SituationFiles {
@@ -120,7 +121,7 @@ public final class SituationFiles {
     Map<ServiceId, ServiceConfig> services = files.resources().managed();
     Votes votes = Votes.parse(files.tree().read("corosync.conf").orElse(""));
     SortedMap<NodeName, Situation.Member> members = members(votes, status, live);
-    Map<String, String> configs = new HashMap<>();
+    StoredGuests configs = files.tree().guests();
     SortedMap<ServiceId, Situation.Guest> guests = guests(status, services, live, configs);
     TieFiles ties = new TieFiles(files, configs);
     StartConstraints starts = starts(services, members.keySet(), live, ties);
@@ -130,7 +131,7 @@ public final class SituationFiles {
         status,
         lrms(members),
         services,
-        placement(loads(members, guests, services, live))
+        placement(loads(members, guests, services, live), configs)
             .with(starts)
             .with(
                 new ImpairmentFiles(files)
@@ -196,26 +197,16 @@ public final class SituationFiles {
     return lrms;
   }
 
-  /**
-   * @param configs receives the text of each configuration that exists, by its path
-   */
-  private SortedMap<ServiceId, Situation.Guest> guests(
-      ManagerStatus status,
-      Map<ServiceId, ServiceConfig> services,
-      Live live,
-      Map<String, String> configs)
+  private static SortedMap<ServiceId, Situation.Guest> guests(
+      ManagerStatus status, Map<ServiceId, ServiceConfig> services, Live live, StoredGuests configs)
       throws IOException {
     SortedMap<ServiceId, Situation.Guest> guests = new TreeMap<>();
-    for (Map.Entry<ServiceId, NodeName> entry : files.homes().entrySet()) {
-      ServiceId sid = entry.getKey();
-      NodeName home = entry.getValue();
-      String path = HaFiles.guestPath(sid, home);
-      files.tree().read(path).ifPresent(config -> configs.put(path, config));
-      String text = configs.getOrDefault(path, "");
+    for (StoredGuest guest : configs.all()) {
+      ServiceId sid = guest.service();
       boolean running =
-          live.running(sid, home)
-              .orElseGet(() -> seemsToRun(status.services().get(sid), services.get(sid), text));
-      guests.put(sid, GuestText.parse(sid.type(), text, home, running));
+          live.running(sid, guest.node())
+              .orElseGet(() -> seemsToRun(status.services().get(sid), services.get(sid), guest));
+      guests.put(sid, guest.get(PlacementFacts.KEPT).guest().withRunning(running));
     }
     return guests;
   }
@@ -225,12 +216,12 @@ public final class SituationFiles {
    * run.
    */
   private static boolean seemsToRun(
-      @Nullable ServiceRecord record, @Nullable ServiceConfig config, String text) {
+      @Nullable ServiceRecord record, @Nullable ServiceConfig config, StoredGuest guest) {
     if (record != null) {
       return record.state() == ServiceState.STARTED && record.failedNodes().isEmpty();
     }
     return config == null
-        ? GuestText.startsAtBoot(text)
+        ? guest.config().flag("onboot")
         : config.requested() == RequestedState.STARTED;
   }
 
@@ -267,7 +258,8 @@ public final class SituationFiles {
     return new StartConstraints(ties.read(services, home -> true), reports, live.stalled());
   }
 
-  private PlacementReading placement(PlacementReading.Loads loads) throws IOException {
+  private PlacementReading placement(PlacementReading.Loads loads, StoredGuests configs)
+      throws IOException {
     PlacementFiles placement = new PlacementFiles(files);
     SchedulerSettings settings;
     try {
@@ -280,6 +272,6 @@ public final class SituationFiles {
         settings,
         settings.effectiveMode() == SchedulerMode.BASIC ? PlacementReading.Loads.none() : loads,
         Map.of(),
-        new ReplicaFiles(files).read().with(loads.memory()));
+        new ReplicaFiles(files, configs).read().with(loads.memory()));
   }
 }

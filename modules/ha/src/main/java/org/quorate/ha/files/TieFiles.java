@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 import org.quorate.ha.impairment.Facility;
 import org.quorate.ha.placement.HostConstraints;
 import org.quorate.ha.situation.GuestConstraints;
-import org.quorate.ha.situation.GuestText;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.situation.StorageText;
 import org.quorate.ha.status.ServiceConfig;
@@ -19,8 +18,11 @@ import org.quorate.model.GuestType;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
+import org.quorate.model.config.GuestConfig;
 import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicationJob;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 
 /**
  * Reads what ties HA guests to nodes. An instance keeps each answer until {@link #changed} names
@@ -48,15 +50,14 @@ public final class TieFiles {
   /** The parsed content of {@link #texts}. */
   private Map<String, Situation.Storage> storages = StorageText.parse("");
 
-  /** The texts that the caller has just read, by path. */
-  private final Map<String, String> alreadyRead;
+  private final StoredGuests alreadyRead;
 
   public TieFiles(HaFiles files) {
-    this(files, Map.of());
+    this(files, StoredGuests.NONE);
   }
 
-  /** For one reading, which takes these texts instead of reading their files again. */
-  TieFiles(HaFiles files, Map<String, String> alreadyRead) {
+  /** For one reading, which takes these guests instead of reading their files again. */
+  public TieFiles(HaFiles files, StoredGuests alreadyRead) {
     this.files = files;
     this.alreadyRead = alreadyRead;
   }
@@ -109,7 +110,12 @@ public final class TieFiles {
   /** Re-reads the ties of one guest, without counting replicas as copies of its disks. */
   HostConstraints withoutReplicas(ServiceId sid, NodeName home) throws IOException {
     return ties(
-            sid, home, StorageText.parse(text("storage.cfg")), false, ContainerSupport.read(files))
+            sid,
+            home,
+            StorageText.parse(text("storage.cfg")),
+            false,
+            ContainerSupport.read(files),
+            new MappingConstraints(files.tree()::read))
         .ties();
   }
 
@@ -118,24 +124,29 @@ public final class TieFiles {
       NodeName home,
       Map<String, Situation.Storage> known,
       boolean replicated,
-      ContainerSupport containers)
+      ContainerSupport containers,
+      MappingConstraints mappings)
       throws IOException {
-    String text = text(HaFiles.guestPath(sid, home));
+    String path = HaFiles.guestPath(sid, home);
+    StoredGuest stored = alreadyRead.at(path).orElse(null);
+    PlacementFacts facts =
+        stored != null
+            ? stored.get(PlacementFacts.KEPT)
+            : PlacementFacts.of(sid, home, GuestConfig.parse(text(path)));
     List<HostConstraints.Tie> all =
-        new ArrayList<>(
-            GuestConstraints.of(GuestText.parse(sid.type(), text, home, false), known, replicated)
-                .ties());
-    all.addAll(MappingConstraints.of(text, files.tree()::read));
+        new ArrayList<>(GuestConstraints.of(facts.guest(), known, replicated).ties());
+    all.addAll(mappings.of(facts.mappings()));
     if (GuestType.CONTAINER.matches(sid)) {
       all.addAll(containers.ties());
     }
-    return new Answer(new HostConstraints(home, all), GuestText.needs(text));
+    return new Answer(new HostConstraints(home, all), facts.needs());
   }
 
   private Map<ServiceId, HostConstraints> ties(
       Map<ServiceId, ServiceConfig> services, Predicate<NodeName> reread) throws IOException {
 
     ReplicaLookup lookup = new ReplicaLookup(files.tree()::read);
+    MappingConstraints mappings = new MappingConstraints(files.tree()::read);
     Map<ServiceId, HostConstraints> tied = new HashMap<>();
     Map<ServiceId, Set<Facility>> needed = new HashMap<>();
     for (Map.Entry<ServiceId, ServiceConfig> service : services.entrySet()) {
@@ -146,7 +157,7 @@ public final class TieFiles {
       if (answer == null) {
         boolean replicated =
             !texts.jobs().isBlank() && !lookup.jobs(VmId.parse(sid.name())).isEmpty();
-        answer = ties(sid, home, storages, replicated, texts.containers());
+        answer = ties(sid, home, storages, replicated, texts.containers(), mappings);
         answers.put(path, answer);
       }
       needed.put(sid, answer.needs());
@@ -159,7 +170,6 @@ public final class TieFiles {
   }
 
   private String text(String path) throws IOException {
-    String known = alreadyRead.get(path);
-    return known != null ? known : files.tree().read(path).orElse("");
+    return files.tree().read(path).orElse("");
   }
 }

@@ -28,6 +28,7 @@ import org.quorate.ha.situation.Situation;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.StoredGuests;
 
 /**
  * Forecasts the loss of any components: it derives the failed nodes and the impairments, and runs
@@ -70,12 +71,13 @@ public final class LossForecast {
     GuestOutcomes outcomes = new GuestOutcomes(situation, facilities, fates, simulated);
     List<LossImpact.ImpactOnGuest> guests = new ArrayList<>();
     List<Forecast.Stranded> stranded = new ArrayList<>();
+    StoredGuests configs = files.tree().guests();
     for (Map.Entry<ServiceId, Situation.Guest> entry : situation.guests().entrySet()) {
       ServiceId sid = entry.getKey();
       Situation.Guest guest = entry.getValue();
       if (guest.running() && damage.online.contains(guest.home())) {
         outcomes
-            .of(sid, guest.home(), needs(sid, guest.home()))
+            .of(sid, guest.home(), needs(sid, guest.home(), configs))
             .ifPresent(
                 result -> {
                   guests.add(
@@ -105,11 +107,14 @@ public final class LossForecast {
     return new ForecastDetails(situation, pace).of(forecast, impact);
   }
 
-  private Set<Facility> needs(ServiceId sid, NodeName home) throws IOException {
+  private Set<Facility> needs(ServiceId sid, NodeName home, StoredGuests configs) {
     Set<Facility> known = situation.placement().impairments().needs().get(sid);
     return known != null
         ? known
-        : GuestText.needs(files.tree().read(HaFiles.guestPath(sid, home)).orElse(""));
+        : configs
+            .at(HaFiles.guestPath(sid, home))
+            .map(guest -> GuestText.needs(guest.config()))
+            .orElse(Set.of());
   }
 
   /** What the nodes would report: each notices only the loss of what it monitors. */

@@ -21,9 +21,7 @@ public final class GuestConstraints {
     List<HostConstraints.Tie> ties = new ArrayList<>();
     for (Situation.Disk disk : guest.disks()) {
       Situation.Storage storage = storages.get(disk.storage());
-      Message what =
-          Message.of(
-              "placement.disk", "its disk {key} is on '{storage}'", disk.key(), disk.storage());
+
       boolean local = !replicated && !disk.everywhere() && (storage == null || !storage.shared());
       if (isContainerHostPath(disk)) {
 
@@ -36,9 +34,9 @@ public final class GuestConstraints {
                     disk.storage()),
                 Set.of()));
       } else if (local) {
-        ties.add(new HostConstraints.Tie(what, Set.of()));
+        ties.add(new HostConstraints.Tie(location(disk), Set.of()));
       } else if (storage != null && !storage.nodes().isEmpty()) {
-        ties.add(new HostConstraints.Tie(what, storage.nodes()));
+        ties.add(new HostConstraints.Tie(location(disk), storage.nodes()));
       }
     }
     guest
@@ -53,8 +51,13 @@ public final class GuestConstraints {
 
   /** A bind or device mount without {@code shared=1}; no replica contains it. */
   private static boolean isContainerHostPath(Situation.Disk disk) {
-    return GuestText.isMountPoint(disk.key())
-        && disk.storage().startsWith("/")
+    return disk.storage().startsWith("/")
+        && GuestText.isMountPoint(disk.key())
         && !disk.everywhere();
+  }
+
+  private static Message location(Situation.Disk disk) {
+    return Message.of(
+        "placement.disk", "its disk {key} is on '{storage}'", disk.key(), disk.storage());
   }
 }

@@ -45,7 +45,11 @@ public final class GuestText {
    * @param running whether the guest runs, from another source
    */
   public static Situation.Guest parse(String type, String text, NodeName home, boolean running) {
-    GuestConfig config = GuestConfig.parse(text);
+    return parse(type, GuestConfig.parse(text), home, running);
+  }
+
+  public static Situation.Guest parse(
+      String type, GuestConfig config, NodeName home, boolean running) {
     boolean template = config.isTemplate();
     return new Situation.Guest(
         home,
@@ -88,7 +92,10 @@ public final class GuestText {
 
   /** The storages that a running guest writes to, and the bridges of its connected interfaces. */
   public static Set<Facility> needs(String text) {
-    GuestConfig config = GuestConfig.parse(text);
+    return needs(GuestConfig.parse(text));
+  }
+
+  public static Set<Facility> needs(GuestConfig config) {
     Set<Facility> needs = new HashSet<>();
     for (Situation.Disk disk : disks(config)) {
       if (!config.get(disk.key(), "").contains("media=cdrom")) {

@@ -105,6 +105,11 @@ public record Situation(
       disks = List.copyOf(disks);
       devices = List.copyOf(devices);
     }
+
+    /** A template never runs. */
+    public Guest withRunning(boolean runs) {
+      return new Guest(home, name, size, runs && !template, template, disks, devices);
+    }
   }
 
   /**

@@ -3,10 +3,8 @@ package org.quorate.health.checks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.quorate.guest.firewall.UnenforcedFirewall;
-import org.quorate.ha.files.HaFiles;
 import org.quorate.health.CheckOutcome;
 import org.quorate.health.Finding;
 import org.quorate.health.node.NodeReport;
@@ -14,11 +12,11 @@ import org.quorate.model.GuestType;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
-import org.quorate.model.ServiceId;
 import org.quorate.model.VmId;
 import org.quorate.model.config.GuestConfig;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.reference.NamedObject;
+import org.quorate.model.tree.StoredGuest;
 
 /** The check {@code firewall}: rules of Proxmox VE's firewall that are enabled and not enforced. */
 public record FirewallCheck(ClusterFacts cluster) {
@@ -30,9 +28,9 @@ public record FirewallCheck(ClusterFacts cluster) {
             .filter(node -> cluster.view().published(node, NodeReport.KEY).isPresent())
             .toList();
     List<Finding> findings = new ArrayList<>();
-    for (Map.Entry<ServiceId, NodeName> home : cluster.ha().homes().entrySet()) {
-      if (nodes.contains(home.getValue())) {
-        guest(firewall, home.getKey(), home.getValue()).ifPresent(findings::add);
+    for (StoredGuest guest : cluster.ha().tree().guests().all()) {
+      if (nodes.contains(guest.node())) {
+        guest(firewall, guest).ifPresent(findings::add);
       }
     }
     for (NodeName node : nodes) {
@@ -42,14 +40,13 @@ public record FirewallCheck(ClusterFacts cluster) {
         Message.of("health.firewall.ok", "no guest or host relies on firewall rules"), findings);
   }
 
-  private Optional<Finding> guest(UnenforcedFirewall firewall, ServiceId sid, NodeName node) {
-    GuestType type = GuestType.of(sid).orElseThrow();
-    VmId vmid = VmId.parse(sid.name());
+  private static Optional<Finding> guest(UnenforcedFirewall firewall, StoredGuest guest) {
+    GuestType type = guest.type();
+    VmId vmid = guest.id();
     String id = "firewall/" + vmid;
     Optional<Finding> finding;
     try {
-      GuestConfig config =
-          GuestConfig.parse(cluster.ha().tree().read(HaFiles.guestPath(sid, node)).orElse(""));
+      GuestConfig config = guest.config();
       finding =
           config.isTemplate()
               ? Optional.empty()

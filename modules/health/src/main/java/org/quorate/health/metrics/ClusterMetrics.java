@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.quorate.cluster.status.ReportedGuest;
 import org.quorate.cluster.status.ReportedNode;
 import org.quorate.clusterfs.client.ClusterInfo;
@@ -36,8 +36,7 @@ import org.quorate.health.run.HealthMonitor;
 import org.quorate.metrics.prometheus.Exposition;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
-import org.quorate.model.config.Flag;
-import org.quorate.model.config.GuestConfig;
+import org.quorate.model.tree.StoredGuest;
 
 /**
  * The page {@code /metrics}. Every node describes the whole cluster; one without quorum describes
@@ -51,8 +50,7 @@ public record ClusterMetrics(
     IncidentLoop incidents,
     BackupRecords backups,
     Callable<BackupCoverage> backupJobs,
-    ApiRelease version,
-    Function<VmId, GuestConfig> configs) {
+    ApiRelease version) {
   /** The labels of {@code pve_version_info}. */
   public record ApiRelease(String release, String repoid, String version) {}
 
@@ -168,13 +166,17 @@ public record ClusterMetrics(
     Set<NodeName> members = cluster.members();
     Map<String, String> states = new HashMap<>();
     ha.services().forEach((sid, service) -> states.put(sid.name(), service.state().text()));
+    Set<VmId> onboot =
+        cluster.ha().tree().guests().all().stream()
+            .filter(guest -> guest.config().flag("onboot"))
+            .map(StoredGuest::id)
+            .collect(Collectors.toSet());
     for (ReportedGuest row : guests) {
-      boolean onboot = Flag.isOn(configs.apply(row.vmid()).get("onboot", "0"));
       metrics.guest(
           row,
           reporting.contains(row.node()),
           members.contains(row.node()),
-          onboot,
+          onboot.contains(row.vmid()),
           states.getOrDefault(row.vmid().toString(), ""));
     }
     cluster.storages().stream()

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.quorate.cluster.clock.ClockOffset;
@@ -60,7 +59,6 @@ import org.quorate.model.Progress;
 import org.quorate.model.Refused;
 import org.quorate.model.VmId;
 import org.quorate.model.config.FileNotice;
-import org.quorate.model.config.GuestConfig;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.io.ErrorText;
 import org.quorate.model.process.Uninterruptible;
@@ -328,9 +326,7 @@ public final class HealthModule {
     return sender;
   }
 
-  public ClusterMetrics metrics(
-      ClusterMetrics.ApiRelease version, Function<VmId, GuestConfig> configs) {
-    return new ClusterMetrics(
-        cluster, monitor, incidents, backups, sources.backupJobs(), version, configs);
+  public ClusterMetrics metrics(ClusterMetrics.ApiRelease version) {
+    return new ClusterMetrics(cluster, monitor, incidents, backups, sources.backupJobs(), version);
   }
 }

@@ -58,7 +58,6 @@ import org.quorate.health.settings.SettingsAudit;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.config.FileNotice;
-import org.quorate.model.config.GuestConfig;
 import org.quorate.model.hold.HoldRecords;
 import org.quorate.model.tree.FileLock;
 import org.quorate.model.tree.SectionFile;
@@ -375,8 +374,6 @@ final class TestCluster implements ClusterView, AutoCloseable {
   }
 
   String metrics() throws Exception {
-    return module
-        .metrics(new ClusterMetrics.ApiRelease("9.0", "0", "9.0.0"), _ -> GuestConfig.parse(""))
-        .text(_ -> true);
+    return module.metrics(new ClusterMetrics.ApiRelease("9.0", "0", "9.0.0")).text(_ -> true);
   }
 }

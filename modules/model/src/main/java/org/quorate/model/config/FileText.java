@@ -1,6 +1,7 @@
 package org.quorate.model.config;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,17 +18,25 @@ import java.util.stream.Collectors;
  * #notices()}. Unchanged lines are written back byte for byte. Immutable.
  */
 public final class FileText {
+  /** Without these, a file is plain UTF-8 with line feeds, and need not be decoded line by line. */
+  private static final String SPECIAL = "\0\r\ufeff\ufffd";
+
   private final byte[] origin;
-  private final List<FileLines.Line> lines;
+
   private final List<LineNotice> notices;
   private final String text;
 
   private FileText(byte[] origin) {
-    FileLines read = new FileLines(origin);
     this.origin = origin;
-    this.lines = List.copyOf(read.lines());
-    this.notices = List.copyOf(read.notices());
-    this.text = lines.stream().map(FileLines.Line::text).collect(Collectors.joining("\n"));
+    String plain = new String(origin, StandardCharsets.UTF_8);
+    if (SPECIAL.chars().allMatch(c -> plain.indexOf(c) < 0)) {
+      this.notices = List.of();
+      this.text = plain;
+    } else {
+      FileLines read = new FileLines(origin);
+      this.notices = List.copyOf(read.notices());
+      this.text = read.lines().stream().map(FileLines.Line::text).collect(Collectors.joining("\n"));
+    }
   }
 
   /** Reads any bytes. */
@@ -62,6 +71,7 @@ public final class FileText {
 
   /** Puts a changed text together from old and new lines; used once. */
   private final class Merge {
+    private final List<FileLines.Line> lines = new FileLines(origin).lines();
     private final String[] wanted;
     private final List<byte[]> out = new ArrayList<>();
 

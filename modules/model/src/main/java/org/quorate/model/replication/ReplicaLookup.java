@@ -2,6 +2,7 @@ package org.quorate.model.replication;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class ReplicaLookup {
   private final Map<NodeName, Parsed> parsed = new ConcurrentHashMap<>();
 
   private final Files files;
-  private final List<ReplicationJob> jobs = new ArrayList<>();
+  private final Map<VmId, List<ReplicationJob>> jobs = new HashMap<>();
   private final Set<String> shared = new HashSet<>();
 
   public ReplicaLookup(Files files) throws IOException {
@@ -42,7 +43,11 @@ public final class ReplicaLookup {
     for (Section section : sections(ReplicationJob.FILE)) {
       try {
         // An option that cannot be read stops the job, but its replica is still there.
-        jobs.add(ReplicationJob.of(section.without("schedule").without("rate").without("disable")));
+        ReplicationJob job =
+            ReplicationJob.of(section.without("schedule").without("rate").without("disable"));
+        if (job.removal() == ReplicationJob.Removal.NONE) {
+          jobs.computeIfAbsent(job.guest(), _ -> new ArrayList<>()).add(job);
+        }
       } catch (InvalidInput notAJob) {
         continue;
       }
@@ -63,9 +68,7 @@ public final class ReplicaLookup {
 
   /** The guest's jobs that are not being removed; without their schedules and rates. */
   public List<ReplicationJob> jobs(VmId vmid) {
-    return jobs.stream()
-        .filter(job -> job.guest().equals(vmid) && job.removal() == ReplicationJob.Removal.NONE)
-        .toList();
+    return List.copyOf(jobs.getOrDefault(vmid, List.of()));
   }
 
   public LocalDisks disks(String config) {

@@ -110,6 +110,10 @@ final class TimeLimit implements AutoCloseable {
     return new IOException(what + ": interrupted", stop);
   }
 
+  Duration duration() {
+    return limit;
+  }
+
   void requireOpen(String what) throws IOException {
     if (threads.isShutdown()) {
       throw new IOException(what + ": the daemon is shutting down");

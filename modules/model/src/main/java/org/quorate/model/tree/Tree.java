@@ -18,6 +18,7 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.batch.BatchSocket;
 import org.quorate.model.config.FileText;
+import org.quorate.model.io.ReadLimit;
 
 /**
  * {@code /etc/pve} as plain files. Paths are relative, such as {@code ha/manager_status}. Every
@@ -46,12 +47,18 @@ public final class Tree implements AutoCloseable {
   private final TimeLimit limit;
   private final Path mountPoint;
   private final ReplicatedFiles changes;
+  private final GuestConfigCache guests;
 
   public Tree(Path root, Duration limit) {
     this(root, limit, ETC_PVE);
   }
 
   Tree(Path root, Duration limit, Path mountPoint) {
+    this(root, limit, mountPoint, new GuestConfigCache());
+  }
+
+  private Tree(Path root, Duration limit, Path mountPoint, GuestConfigCache guests) {
+    this.guests = guests;
     this.root = root;
     this.mountPoint = mountPoint;
     this.limit = new TimeLimit(limit);
@@ -62,6 +69,33 @@ public final class Tree implements AutoCloseable {
             BatchSocket.LOCAL,
             limit,
             (what, change) -> this.limit.call(what, change::get));
+  }
+
+  /**
+   * The same files and cached guests, with accesses that do not queue behind those of this tree.
+   */
+  public Tree withOwnQueue() {
+    return new Tree(root, limit.duration(), mountPoint, guests);
+  }
+
+  /**
+   * The current configurations of all guests. Only those that have changed since the last call are
+   * read.
+   */
+  public StoredGuests guests() throws IOException {
+    return guests.read(this);
+  }
+
+  /** Changes with every guest's configuration or node; empty in an ordinary directory. */
+  public Optional<TreeVersion.Guests> guestsVersion() throws IOException {
+    return limit.call("reading .version", () -> TreeVersion.read(root).map(TreeVersion::guests));
+  }
+
+  /** {@code .vmlist}, which may be larger than a stored file. */
+  Optional<byte[]> guestList() throws IOException {
+    return limit.call(
+        "reading .vmlist",
+        () -> Mount.read(mountPoint, root.resolve(".vmlist"), ReadLimit.DEFAULT::readBytes));
   }
 
   public Path root() {
@@ -75,16 +109,20 @@ public final class Tree implements AutoCloseable {
 
   /** The file; empty when there is none. */
   public Optional<FileText> file(String path) throws IOException {
+    return content(path).map(FileText::of);
+  }
+
+  Optional<byte[]> content(String path) throws IOException {
     return limit.call("reading " + path, () -> present(path));
   }
 
-  private Optional<FileText> present(String path) throws IOException {
+  private Optional<byte[]> present(String path) throws IOException {
     return Mount.read(
         mountPoint,
         root.resolve(path),
         found -> {
           try (SeekableByteChannel file = Files.newByteChannel(found)) {
-            return FileText.of(bytes(path, file));
+            return bytes(path, file);
           }
         });
   }

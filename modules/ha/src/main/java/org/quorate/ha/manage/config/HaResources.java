@@ -94,9 +94,8 @@ public final class HaResources {
    *
    * @param run this node's own state for the current boot: {@code /run/quorate}
    */
-  public static HaResources of(
-      Path etcPve, Path run, ClusterDaemon clusterFs, ClusterView cluster) {
-    Tree tree = new Tree(etcPve, Tree.LIMIT);
+  public static HaResources of(Tree tree, Path run, ClusterDaemon clusterFs, ClusterView cluster) {
+
     return new HaResources(new HaFiles(tree), EditLock.of(tree, clusterFs, run), cluster);
   }
 

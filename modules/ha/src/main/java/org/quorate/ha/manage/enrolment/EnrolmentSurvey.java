@@ -38,6 +38,8 @@ import org.quorate.model.config.SectionConfig;
 import org.quorate.model.replication.GuestReplicas;
 import org.quorate.model.replication.ReplicaLookup;
 import org.quorate.model.replication.ReplicaState;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 
 /**
  * One reading of which guests HA by default concerns, for the enrolment, its listing and the health
@@ -119,14 +121,16 @@ public final class EnrolmentSurvey {
   }
 
   private List<Standing> unmanaged(Map<ServiceId, ServiceConfig> guests) throws IOException {
-    Map<ServiceId, HostConstraints> ties = new TieFiles(files).read(guests, _ -> true);
+    StoredGuests stored = files.tree().guests();
+    Map<ServiceId, HostConstraints> ties = new TieFiles(files, stored).read(guests, _ -> true);
     ReplicaLookup replicas = new ReplicaLookup(files.tree()::read);
     boolean containers = Collections.disjoint(ContainerSupport.read(files).older(), members);
     List<Standing> all = new ArrayList<>();
     for (Map.Entry<ServiceId, ServiceConfig> guest : guests.entrySet()) {
       ServiceId sid = guest.getKey();
       NodeName node = guest.getValue().home();
-      GuestConfig config = config(sid, node).orElse(null);
+      GuestConfig config =
+          stored.at(HaFiles.guestPath(sid, node)).map(StoredGuest::config).orElse(null);
       if (config == null || config.isTemplate()) {
         continue;
       }

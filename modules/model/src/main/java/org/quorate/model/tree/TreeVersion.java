@@ -1,4 +1,4 @@
-package org.quorate.cluster.status;
+package org.quorate.model.tree;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,7 +50,7 @@ public record TreeVersion(String text) {
    *
    * @param start changes at a restart, which resets all counters
    */
-  record Guests(String start, String changes) {}
+  public record Guests(String start, String changes) {}
 
   Guests guests() {
     Matcher found = GUESTS.matcher(text);
