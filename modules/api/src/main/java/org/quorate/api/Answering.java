@@ -1,15 +1,11 @@
 package org.quorate.api;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.json.JsonData;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.node.BooleanNode;
 import tools.jackson.databind.type.TypeFactory;
 
 /**
@@ -58,34 +54,8 @@ public record Answering(JavaType type, Handler source) implements Handler {
     return switch (answer) {
       case CachedAnswer _, PlainText _ -> answer;
       case Page page ->
-          new Page(
-              (List<?>) Objects.requireNonNull(JsonData.of(keepBooleans(page.rows()))),
-              page.beside());
-      case null, default -> JsonData.of(hasPlainFlags(type) ? answer : keepBooleans(answer));
+          new Page((List<?>) Objects.requireNonNull(JsonData.of(page.rows(), type)), page.beside());
+      case null, default -> JsonData.of(answer, type);
     };
-  }
-
-  /** Outside a record, true and false are already JSON data, and must not become 1 and 0. */
-  private static @Nullable Object keepBooleans(@Nullable Object data) {
-    return switch (data) {
-      case Boolean real -> BooleanNode.valueOf(real);
-      case List<?> items -> {
-        List<@Nullable Object> kept = new ArrayList<>(items.size());
-        items.forEach(item -> kept.add(keepBooleans(item)));
-        yield kept;
-      }
-      case Map<?, ?> fields -> {
-        Map<Object, @Nullable Object> kept = new LinkedHashMap<>();
-        fields.forEach((key, value) -> kept.put(key, keepBooleans(value)));
-        yield kept;
-      }
-      case null, default -> data;
-    };
-  }
-
-  private static boolean hasPlainFlags(JavaType type) {
-    return type.isContainerType()
-        ? hasPlainFlags(type.getContentType())
-        : type.hasRawClass(Boolean.class);
   }
 }

@@ -1,6 +1,7 @@
 package org.quorate.model.json;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +25,11 @@ public final class CodedText {
 
   private CodedText() {}
 
-  /** Replaces the messages in maps and lists by their JSON form. */
+  /** Replaces the messages in maps and lists by their JSON form; copies only what has one. */
   static @Nullable Object split(@Nullable Object data) {
+    if (!holds(data, Message.class)) {
+      return data;
+    }
     return switch (data) {
       case Message message -> message.text();
       case List<?> items -> each(items, CodedText::split);
@@ -156,7 +160,23 @@ public final class CodedText {
     };
   }
 
-  private static List<@Nullable Object> each(
+  /** Whether this, or anything in its maps and lists, is of that type. */
+  static boolean holds(@Nullable Object data, Class<?> type) {
+    if (data instanceof String || data instanceof Number) {
+      return false;
+    }
+    if ((data instanceof Map<?, ?> fields ? fields.values() : data)
+        instanceof Collection<?> items) {
+      for (Object item : items) {
+        if (holds(item, type)) {
+          return true;
+        }
+      }
+    }
+    return type.isInstance(data);
+  }
+
+  static List<@Nullable Object> each(
       List<?> items, Function<@Nullable Object, @Nullable Object> convert) {
     List<@Nullable Object> converted = new ArrayList<>(items.size());
     items.forEach(item -> converted.add(convert.apply(item)));

@@ -2,7 +2,9 @@ package org.quorate.model.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.SerializationContext;
@@ -26,6 +29,7 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.BooleanNode;
 
 /**
  * Converts between records and JSON data: maps, lists, strings and numbers.
@@ -68,6 +72,37 @@ public final class JsonData {
     return CodedText.split(MAPPER.convertValue(value, Object.class));
   }
 
+  /**
+   * The same for a value of a declared type, which may be JSON data already, such as another node's
+   * answer. Outside a record, its true and false do not become 1 and 0, unless the type declares
+   * them.
+   */
+  public static @Nullable Object of(@Nullable Object value, JavaType declared) {
+    return of(hasPlainFlags(declared) ? value : keepBooleans(value));
+  }
+
+  private static boolean hasPlainFlags(JavaType type) {
+    return type.isContainerType()
+        ? hasPlainFlags(type.getContentType())
+        : type.hasRawClass(Boolean.class);
+  }
+
+  private static @Nullable Object keepBooleans(@Nullable Object data) {
+    if (!CodedText.holds(data, Boolean.class)) {
+      return data;
+    }
+    return switch (data) {
+      case Boolean real -> BooleanNode.valueOf(real);
+      case List<?> items -> CodedText.each(items, JsonData::keepBooleans);
+      case Map<?, ?> fields -> {
+        Map<Object, @Nullable Object> kept = new LinkedHashMap<>(fields);
+        kept.replaceAll((_, value) -> keepBooleans(value));
+        yield kept;
+      }
+      case null, default -> data;
+    };
+  }
+
   /** Reads JSON data, such as the answer of a method. */
   public static <T> T read(@Nullable Object json, Class<T> type) {
     return MAPPER.convertValue(CodedText.merge(json), type);
@@ -95,14 +130,14 @@ public final class JsonData {
         VmId.class,
         (vmid, out) -> out.writeNumber(vmid.value()),
         in -> VmId.parse(in.getString()));
-    return messages(module);
+    return messages(module, (message, out) -> out.writeEmbeddedObject(message));
   }
 
-  static SimpleModule messages(SimpleModule module) {
+  static SimpleModule messages(SimpleModule module, BiConsumer<Message, JsonGenerator> write) {
     scalar(
         module,
         Message.class,
-        (message, out) -> out.writeEmbeddedObject(message),
+        write,
         in ->
             in.getEmbeddedObject() instanceof Message message
                 ? message

@@ -1,7 +1,9 @@
 package org.quorate.model.json;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.quorate.model.Message;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -11,7 +13,9 @@ import tools.jackson.databind.module.SimpleModule;
  */
 public final class StoredJson {
   private static final JsonMapper MAPPER =
-      JsonMapper.builder().addModule(JsonData.messages(new SimpleModule())).build();
+      JsonMapper.builder()
+          .addModule(JsonData.messages(new SimpleModule(), StoredJson::embed))
+          .build();
 
   /** Half of what a file in {@code /etc/pve} can hold. */
   private static final int CODED_BYTES_MAX = 512 << 10;
@@ -21,7 +25,8 @@ public final class StoredJson {
   /** A very large value is written without its codes. */
   public static String text(Object value) {
     byte[] coded =
-        MAPPER.writeValueAsBytes(CodedText.split(MAPPER.convertValue(value, Object.class)));
+        MAPPER.writeValueAsBytes(
+            CodedText.split(MessageMaps.split(MAPPER.convertValue(value, Object.class))));
     return coded.length <= CODED_BYTES_MAX
         ? new String(coded, StandardCharsets.UTF_8)
         : JsonMapper.shared().writeValueAsString(value);
@@ -32,7 +37,13 @@ public final class StoredJson {
    */
   public static <T> T read(String json, Class<T> type) {
     return json.contains(CodedText.SUFFIX + '"')
-        ? MAPPER.convertValue(CodedText.merge(MAPPER.readValue(json, Object.class)), type)
+        ? MAPPER.convertValue(
+            CodedText.merge(MessageMaps.merge(MAPPER.readValue(json, Object.class))), type)
         : JsonMapper.shared().readValue(json, type);
+  }
+
+  private static void embed(Message message, JsonGenerator out) {
+    out.writeEmbeddedObject(
+        out.currentValue() instanceof Map ? new MessageMaps.Value(message) : message);
   }
 }
