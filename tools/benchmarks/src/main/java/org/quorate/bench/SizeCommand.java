@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
     name = "size",
     description =
         "Measure a cluster of 16 nodes with 5,000 guests: joining, writing and losing a node,"
-            + " compared with Corosync alone; and the memory of the three daemons, compared with"
+            + " compared with Corosync alone; explanations, forecasts and /metrics; and the memory of the three daemons, compared with"
             + " their heap limits. It needs 8 GiB of free memory.",
     footerHeading = "%nExamples:%n",
     footer = {"  ./bench size", "  ./bench size --only memory"})

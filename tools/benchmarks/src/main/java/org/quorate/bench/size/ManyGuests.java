@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.quorate.clusterfs.client.ClusterFsClient;
 import org.quorate.clusterfs.client.ClusterFsView;
 import org.quorate.clusterfs.client.ClusterView;
@@ -26,8 +27,8 @@ import org.quorate.model.tree.Tree;
 import org.quorate.operations.schedule.Scheduler;
 
 /**
- * The memory of the three daemons on the node that has the most to do: it is the HA master, checks
- * the cluster's health and answers all requests.
+ * The requests and the memory of the three daemons on the node that has the most to do: it is the
+ * HA master, checks the cluster's health and answers all requests.
  */
 final class ManyGuests {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -77,7 +78,7 @@ final class ManyGuests {
     this.files = new HaFiles(new Tree(first.pve(), Tree.LIMIT));
   }
 
-  void measure() throws IOException {
+  void measure(Set<SizeBench.Part> parts) throws IOException {
     out.printf(
         Locale.ROOT,
         "%n%,d HA guests; %s has all three daemons and runs %d of the guests%n",
@@ -90,30 +91,40 @@ final class ManyGuests {
       standIn(scheduler);
       new Waiting("HA to report all guests as running", first.daemonLog().toString(), LIMIT)
           .until(this::allRun);
-      out.printf("  %-54s %8s %12s%n", "request", "time", "response");
       try {
-        requests(node);
-        COMMANDS.forEach(line -> command(node, line));
+        String token = token(node);
+        if (parts.contains(SizeBench.Part.requests)) {
+          requests(InsightRequests.class, List.of(), token);
+        }
+        if (parts.contains(SizeBench.Part.memory)) {
+          memoryAfterRequests(node, token);
+        }
       } catch (LabFailure failed) {
         var unused = node.pid("quorate-api"); // its log says more, if it has exited
         throw failed;
-      }
-      out.println();
-      memory("quorate-clusterfs", first.daemonPid());
-      memory("quorate-ha", node.pid("quorate-ha"));
-      memory("quorate-api", node.pid("quorate-api"));
-      for (String file : List.of(HaFiles.MANAGER_STATUS, HaFiles.RESOURCES)) {
-        out.printf(
-            Locale.ROOT,
-            "  %-18s %,d KiB of the 1,024 that a file may have%n",
-            file,
-            Files.size(first.pve().resolve(file)) >> 10);
       }
       if (!allRun()) {
         throw new LabFailure("HA no longer reports all guests as running.");
       }
     } finally {
       others.forEach(StandInNode::close);
+    }
+  }
+
+  private void memoryAfterRequests(FullNode node, String token) throws IOException {
+    out.printf("  %-54s %8s %12s%n", "request", "time", "response");
+    requests(RestRequests.class, REQUESTS, token);
+    COMMANDS.forEach(line -> command(node, line));
+    out.println();
+    memory("quorate-clusterfs", first.daemonPid());
+    memory("quorate-ha", node.pid("quorate-ha"));
+    memory("quorate-api", node.pid("quorate-api"));
+    for (String file : List.of(HaFiles.MANAGER_STATUS, HaFiles.RESOURCES)) {
+      out.printf(
+          Locale.ROOT,
+          "  %-18s %,d KiB of the 1,024 that a file may have%n",
+          file,
+          Files.size(first.pve().resolve(file)) >> 10);
     }
   }
 
@@ -135,14 +146,17 @@ final class ManyGuests {
         == inventory.size();
   }
 
-  private void requests(FullNode node) {
+  private static String token(FullNode node) {
     String made =
         node.command(
                 List.of(
                     "pveum user token add root@pam bench --privsep 0 --output-format json"
                         .split(" ")))
             .check();
-    String token = "root@pam!bench=" + made.replaceAll("(?s).*\"value\" *: *\"([^\"]*)\".*", "$1");
+    return "root@pam!bench=" + made.replaceAll("(?s).*\"value\" *: *\"([^\"]*)\".*", "$1");
+  }
+
+  private void requests(Class<?> client, List<String> arguments, String token) {
     List<String> argv =
         new ArrayList<>(
             List.of(
@@ -150,8 +164,8 @@ final class ManyGuests {
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                RestRequests.class.getName()));
-    argv.addAll(REQUESTS);
+                client.getName()));
+    argv.addAll(arguments);
     Command.Finished finished =
         Command.of(argv)
             .by(first.inside(List.of()), " on " + first.name())

@@ -21,7 +21,7 @@ public final class RestRequests {
     String token = new String(System.in.readAllBytes(), StandardCharsets.US_ASCII);
     for (String path : paths) {
       long began = System.nanoTime();
-      long bytes = get(path, token);
+      long bytes = get(path, token, OutputStream.nullOutputStream());
       System.out.println(row(path.replace("/api2/json", ""), System.nanoTime() - began, bytes));
     }
   }
@@ -31,13 +31,13 @@ public final class RestRequests {
         Locale.ROOT, "  %-54s %6.2f s %,8d KiB", request, nanos / 1e9, Math.ceilDiv(bytes, 1024));
   }
 
-  private static long get(String path, String token) throws IOException {
+  static long get(String path, String token, OutputStream to) throws IOException {
     HttpsURLConnection connection =
         (HttpsURLConnection) URI.create("https://127.0.0.1:8006" + path).toURL().openConnection();
     connection.setSSLSocketFactory(UnverifiedTls.context().getSocketFactory());
     connection.setRequestProperty("Authorization", "PVEAPIToken=" + token);
     try (InputStream body = connection.getInputStream()) {
-      return body.transferTo(OutputStream.nullOutputStream());
+      return body.transferTo(to);
     }
   }
 }

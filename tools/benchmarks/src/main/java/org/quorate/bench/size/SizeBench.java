@@ -9,7 +9,7 @@ import org.quorate.lab.bare.BareCluster;
 import org.quorate.lab.bare.BareNode;
 import org.quorate.lab.bare.BarePlan;
 
-/** {@code ./bench size}. Both parts run on one cluster of bare nodes. */
+/** {@code ./bench size}. All parts run on one cluster of bare nodes. */
 public final class SizeBench {
   static final int NODES = 16;
   static final int GUESTS = 5_000;
@@ -17,6 +17,7 @@ public final class SizeBench {
   /** The parts that can be measured separately. */
   public enum Part {
     nodes,
+    requests,
     memory
   }
 
@@ -46,8 +47,8 @@ public final class SizeBench {
       if (parts.contains(Part.nodes)) {
         nodes.measure();
       }
-      if (parts.contains(Part.memory)) {
-        new ManyGuests(cluster, inventory, product, out).measure();
+      if (parts.contains(Part.requests) || parts.contains(Part.memory)) {
+        new ManyGuests(cluster, inventory, product, out).measure(parts);
       }
     }
     out.println(Machine.after(Machine.load()));
