@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorate.api.Answering;
@@ -46,7 +47,7 @@ public final class BackupInfoMethods implements MethodSet {
 
   private final SectionFile file;
   private final Function<Call, List<ClusterResource>> resources;
-  private final Function<VmId, GuestConfig> configs;
+  private final Supplier<Function<VmId, GuestConfig>> configs;
   private final Function<String, List<VmId>> pools;
   private final BackupDefaults.Source defaults;
 
@@ -56,7 +57,7 @@ public final class BackupInfoMethods implements MethodSet {
       Function<Call, List<ClusterResource>> resources,
       Function<VmId, GuestConfig> configs,
       Function<String, List<VmId>> pools) {
-    this(file, resources, configs, pools, () -> BackupDefaults.NONE);
+    this(file, resources, () -> configs, pools, () -> BackupDefaults.NONE);
   }
 
   /**
@@ -69,7 +70,7 @@ public final class BackupInfoMethods implements MethodSet {
   public BackupInfoMethods(
       SectionFile file,
       Function<Call, List<ClusterResource>> resources,
-      Function<VmId, GuestConfig> configs,
+      Supplier<Function<VmId, GuestConfig>> configs,
       Function<String, List<VmId>> pools,
       BackupDefaults.Source defaults) {
     this.defaults = defaults;
@@ -109,15 +110,16 @@ public final class BackupInfoMethods implements MethodSet {
     BackupJobList jobs = BackupJobList.read(file);
     Section job = jobs.job(call.path("id"));
     BackupCoverage coverage = new BackupCoverage(jobs, pools);
+    Function<VmId, GuestConfig> config = configs.get();
     return new BackupJobContents(
         guests(call)
             .filter(row -> coverage.selects(job, row.vmid(), row.node()))
-            .map(this::withDisks)
+            .map(row -> withDisks(row, config.apply(row.vmid())))
             .toList());
   }
 
-  private BackupJobGuest withDisks(ReportedGuest guest) {
-    SortedMap<String, String> settings = new TreeMap<>(configs.apply(guest.vmid()).settings());
+  private BackupJobGuest withDisks(ReportedGuest guest, GuestConfig config) {
+    SortedMap<String, String> settings = new TreeMap<>(config.settings());
     return new BackupJobGuest(
         guest.vmid(),
         guest.name(),

@@ -92,7 +92,7 @@ final class BackupWiring {
         new BackupInfoMethods(
             jobs,
             call -> ResourceVisibility.members(call, resources),
-            configs::config,
+            configs::byId,
             pool -> poolGuests(users, pool),
             defaults));
   }

@@ -97,6 +97,7 @@ public final class ClusterResources {
     Map<NodeName, Boolean> reporting = new HashMap<>();
     Predicate<NodeName> listsContainers =
         node -> reporting.computeIfAbsent(node, _ -> status.reports(node, GuestType.CONTAINER));
+    Map<NodeName, Number> nodeCores = new HashMap<>();
     GuestRowCache rows = new GuestRowCache(known);
     List<GuestRow> out = new ArrayList<>();
     for (Guest guest : guests.all()) {
@@ -109,10 +110,21 @@ public final class ClusterResources {
                   .getOrDefault(id, Map.of("status", silent(guest, listsContainers)));
       String haState = haStates.get(guest.type().serviceType() + ":" + id);
       String pool = poolOf.get(id);
+      Supplier<ReportedGuest> row =
+          () ->
+              guestRow(
+                  guest,
+                  state,
+                  haState,
+                  pool,
+                  rows.previous(guest)
+                      .map(ReportedGuest::maxdisk)
+                      .orElseGet(() -> diskBytes(guest)),
+                  cores(guest, nodeCores));
       out.add(
           guest.type() == GuestType.VM || guest.config().containerCores() > 0
-              ? rows.row(guest, state, haState, pool, () -> guestRow(guest, state, haState, pool))
-              : new GuestRow(guestRow(guest, state, haState, pool)));
+              ? rows.row(guest, state, haState, pool, row)
+              : new GuestRow(row.get()));
     }
     known = rows;
     return out;
@@ -126,15 +138,29 @@ public final class ClusterResources {
   }
 
   /** A container without a limit has all processors of its node. */
-  private Number cores(Guest guest) {
+  private Number cores(Guest guest, Map<NodeName, Number> nodeCores) {
     long limit = guest.config().containerCores();
     return guest.type() == GuestType.VM
         ? guest.config().vmCores()
-        : limit > 0 ? limit : new RowFields(published.node(guest.node())).orZero("maxcpu");
+        : limit > 0
+            ? limit
+            : nodeCores.computeIfAbsent(
+                guest.node(), node -> new RowFields(published.node(node)).orZero("maxcpu"));
+  }
+
+  private long diskBytes(Guest guest) {
+    return guest.type() == GuestType.VM
+        ? vmDiskBytes.applyAsLong(guest.config().settings())
+        : guest.config().containerRootBytes();
   }
 
   private ReportedGuest guestRow(
-      Guest guest, Map<String, Object> reported, @Nullable String haState, @Nullable String pool) {
+      Guest guest,
+      Map<String, Object> reported,
+      @Nullable String haState,
+      @Nullable String pool,
+      long maxdisk,
+      Number cores) {
     GuestConfig config = guest.config();
     RowFields state = new RowFields(reported);
     boolean vm = guest.type() == GuestType.VM;
@@ -154,9 +180,9 @@ public final class ClusterResources {
         state.message(GuestState.REASON),
         state.whole(GuestState.HELD),
         config.isTemplate(),
-        cores(guest),
+        cores,
         maxmem,
-        vm ? vmDiskBytes.applyAsLong(config.settings()) : config.containerRootBytes(),
+        maxdisk,
         state.orZero("cpu"),
         mem.longValue() > maxmem ? Long.valueOf(maxmem) : mem,
         state.orZero("disk"),

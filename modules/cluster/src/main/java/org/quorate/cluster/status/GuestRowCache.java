@@ -3,6 +3,7 @@ package org.quorate.cluster.status;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorate.cluster.status.GuestConfigs.Guest;
@@ -50,5 +51,10 @@ final class GuestRowCache {
     }
     now.put(guest, made);
     return made.row();
+  }
+
+  /** The last row from the same configuration, whatever the guest's state was. */
+  Optional<ReportedGuest> previous(Guest guest) {
+    return Optional.ofNullable(before.get(guest)).map(made -> made.row().guest());
   }
 }

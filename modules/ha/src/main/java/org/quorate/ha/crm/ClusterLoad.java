@@ -1,14 +1,17 @@
 package org.quorate.ha.crm;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.quorate.ha.scheduling.DeferredUsage;
 import org.quorate.ha.scheduling.Demand;
 import org.quorate.ha.scheduling.Occupancy;
 import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -24,10 +27,21 @@ public final class ClusterLoad {
       PlacementReading placement,
       SortedSet<NodeName> online,
       Map<ServiceId, ServiceRecord> services) {
-    Usage usage = empty(placement, online).orElseGet(() -> Usage.basic(online));
-    services.forEach((sid, record) -> usage.put(sid, Occupancy.of(record, usage.nodes())));
-    putGuests(usage, placement, services.keySet());
-    return usage;
+    return filled(
+        empty(placement, online).orElseGet(() -> Usage.basic(online)), placement, services);
+  }
+
+  /** That model with the services as they are now, and the other guests. */
+  static Usage filled(
+      Usage empty, PlacementReading placement, Map<ServiceId, ServiceRecord> services) {
+    Map<ServiceId, ServiceRecord> now = Values.sorted(services);
+    return new DeferredUsage(
+        empty,
+        usage -> {
+          Set<NodeName> online = new HashSet<>(usage.nodes());
+          now.forEach((sid, record) -> usage.put(sid, Occupancy.of(record, online)));
+          putGuests(usage, placement, now.keySet());
+        });
   }
 
   /** The load model without any service; empty if the nodes' capacity or usage is unknown. */
@@ -42,7 +56,7 @@ public final class ClusterLoad {
   }
 
   /** Adds the guests outside HA management, which consume resources too. */
-  static void putGuests(Usage usage, PlacementReading placement, Set<ServiceId> services) {
+  private static void putGuests(Usage usage, PlacementReading placement, Set<ServiceId> services) {
     placement
         .loads()
         .guests()

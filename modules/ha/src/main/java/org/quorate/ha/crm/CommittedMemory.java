@@ -17,7 +17,18 @@ import org.quorate.model.ServiceId;
  * The configured memory of the guests that run or are to run on each node, at one point of a round.
  */
 final class CommittedMemory {
+  /** What a guest adds to one of the sums. */
+  private record Share(Map<NodeName, Long> sums, NodeName node) {}
+
+  private final ManagerRound round;
+  private final Map<ServiceId, Displacement> displaced;
   private final NodeMemory sizes;
+
+  /** The shares in {@link #stopping} and {@link #moving}; a guest has at most one. */
+  private final Map<ServiceId, Share> shares = new HashMap<>();
+
+  /** The services that {@link #recount} has yet to count again. */
+  private final Set<ServiceId> touched = new HashSet<>();
 
   /** The node on which each counted HA guest runs or is to run. */
   private final Map<ServiceId, NodeName> places = new HashMap<>();
@@ -38,6 +49,8 @@ final class CommittedMemory {
   private final Set<NodeName> contested = new HashSet<>();
 
   CommittedMemory(ManagerRound round, Map<ServiceId, Displacement> displaced) {
+    this.round = round;
+    this.displaced = displaced;
     this.sizes = round.reading.placement().replicas().memory();
     sizes
         .running()
@@ -47,18 +60,70 @@ final class CommittedMemory {
                 unmanaged.merge(node, bytes(sid), Long::sum);
               }
             });
-    round.services.forEach(
-        (sid, record) -> {
-          Displacement entry = displaced.get(sid);
-          if (entry != null && entry.down()) {
-            countWaiting(sid, record, entry, round.reading.wallSeconds());
-          } else if (takesMemory(sid, record, round.isWanted(sid))) {
-            count(sid, Objects.requireNonNullElse(record.target(), record.node()));
-            if (record.target() != null) {
-              moving.merge(record.node(), bytes(sid), Long::sum);
-            }
-          }
-        });
+    round.services.forEach(this::add);
+    findContested();
+  }
+
+  void touched(ServiceId sid) {
+    touched.add(sid);
+  }
+
+  /**
+   * Advances to the round's current point. Counting all guests for each recovered one is quadratic.
+   */
+  void recount() {
+    for (ServiceId sid : touched) {
+      subtract(sid);
+      ServiceRecord record = round.services.get(sid);
+      if (record != null) {
+        add(sid, record);
+      }
+    }
+    touched.clear();
+    findContested();
+    assert agreesWith(new CommittedMemory(round, displaced)) : "a change was not counted";
+  }
+
+  private boolean agreesWith(CommittedMemory other) {
+    return places.equals(other.places)
+        && round.nodes.keySet().stream()
+            .allMatch(
+                node ->
+                    freeBytes(node) == other.freeBytes(node)
+                        && stoppingBytes(node) == other.stoppingBytes(node)
+                        && movingBytes(node) == other.movingBytes(node));
+  }
+
+  private void subtract(ServiceId sid) {
+    NodeName place = places.remove(sid);
+    if (place != null) {
+      managed.merge(place, -bytes(sid), Long::sum);
+    }
+    Share share = shares.remove(sid);
+    if (share != null) {
+      share.sums().merge(share.node(), -bytes(sid), Long::sum);
+    }
+  }
+
+  private void share(ServiceId sid, Map<NodeName, Long> sums, NodeName node) {
+    shares.put(sid, new Share(sums, node));
+    sums.merge(node, bytes(sid), Long::sum);
+  }
+
+  private void add(ServiceId sid, ServiceRecord record) {
+    Displacement entry = displaced.get(sid);
+    if (entry != null && entry.down()) {
+      countWaiting(sid, record, entry, round.reading.wallSeconds());
+    } else if (takesMemory(sid, record, round.isWanted(sid))) {
+      count(sid, Objects.requireNonNullElse(record.target(), record.node()));
+      if (record.target() != null) {
+        share(sid, moving, record.node());
+      }
+    }
+  }
+
+  private void findContested() {
+    contested.clear();
     displaced.values().stream()
         .filter(Displacement::down)
         .forEach(entry -> entry.roomFor().map(places::get).ifPresent(contested::add));
@@ -80,11 +145,11 @@ final class CommittedMemory {
       ServiceId sid, ServiceRecord record, Displacement entry, long nowSeconds) {
     NodeName target = record.target();
     if (record.state() == ServiceState.STARTED || entry.isAwaited(record, nowSeconds)) {
-      stopping.merge(record.node(), bytes(sid), Long::sum);
+      share(sid, stopping, record.node());
     } else if (entry.isStopping(record)) {
       count(sid, record.node());
     } else if (target != null) {
-      moving.merge(target, bytes(sid), Long::sum);
+      share(sid, moving, target);
     }
   }
 

@@ -28,11 +28,11 @@ final class Fencing {
   boolean pass() {
     Map<NodeName, Boolean> fenced = new HashMap<>();
     boolean changed = false;
-    for (ServiceId sid : List.copyOf(round.services.keySet())) {
-      ServiceRecord service = round.record(sid);
+    for (Map.Entry<ServiceId, ServiceRecord> entry : round.services.entrySet()) {
+      ServiceRecord service = entry.getValue();
       if (service.state() == ServiceState.FENCE
           && fenced.computeIfAbsent(service.node(), this::fence)) {
-        round.change(sid, ServiceState.RECOVERY);
+        round.change(entry.getKey(), ServiceState.RECOVERY);
         changed = true;
       }
     }

@@ -107,7 +107,7 @@ final class GroupMigration {
       String group = config.group();
       if (group != null) {
         boolean failback = config.failback() && !staying.contains(group);
-        entry.setValue(config.withFailback(failback).withoutGroup());
+        round.configs.put(entry.getKey(), config.withFailback(failback).withoutGroup());
       }
     }
     step("resources_written");

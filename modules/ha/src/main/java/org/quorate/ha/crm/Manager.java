@@ -1,5 +1,6 @@
 package org.quorate.ha.crm;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ final class Manager {
       commands.add(aborted());
       return new Outcome(round.ended(false, memory.disarmed()).memory(), false, false);
     }
-    round.configs.putAll(configs);
+    round.configs.reset(configs);
     return new Work(round, nodes, nodeListChanged, memory.schedulerMode()).run();
   }
 
@@ -123,10 +124,11 @@ final class Manager {
             }
           });
       round.add(added);
-      for (ServiceId sid : List.copyOf(round.services.keySet())) {
+      List<ServiceId> gone = new ArrayList<>();
+      for (ServiceId sid : round.services.keySet()) {
         ServiceConfig config = round.configs.get(sid);
         if (config == null || config.requested() == RequestedState.IGNORED) {
-          round.services.remove(sid);
+          gone.add(sid);
           round.report(
               HaEvent.of(
                   "service_removed",
@@ -136,6 +138,7 @@ final class Manager {
                   config == null ? "no_config" : "ignored"));
         }
       }
+      round.remove(gone);
     }
 
     /**
@@ -148,7 +151,7 @@ final class Manager {
       for (int pass = 0; changed && pass < PASSES_MAX; pass++) {
         changed = false;
         List<ServiceId> services =
-            round.priorities.ordered(only == null ? round.services.keySet() : only);
+            round.priorities.ordered(only == null ? new SteadyServices(round).others(table) : only);
         for (ServiceId sid : services) {
           changed |= table.adoptIfMoved(sid);
         }

@@ -23,12 +23,12 @@ import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.MapDraft;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
-import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -48,11 +48,12 @@ final class ManagerRound {
    */
   final TreeMap<NodeName, NodeState> nodes;
 
-  /** In ascending order; only {@link #add} inserts entries. */
-  final Map<ServiceId, ServiceRecord> services;
+  /** In ascending order; only {@link #add} and {@link #remove} change its keys. */
+  final MapDraft<ServiceId, ServiceRecord> services;
 
   /** In ascending order; none is added. */
-  final Map<ServiceId, ServiceConfig> configs = new LinkedHashMap<>();
+  final MapDraft<ServiceId, ServiceConfig> configs =
+      new MapDraft<ServiceId, ServiceConfig>(Map.of());
 
   /** When each node was last online, on this master's clock. */
   final TreeMap<NodeName, Long> lastSeenMs;
@@ -91,7 +92,7 @@ final class ManagerRound {
   FailedMigrations failedMigrations;
 
   /** Job results from all LRM statuses, by uid; read once per round. */
-  private final Map<String, JobResult> results = new HashMap<>();
+  private final Map<String, JobResult> results;
 
   /**
    * Locks whose acquisition was reported in this round; a round may request a lock several times.
@@ -112,7 +113,8 @@ final class ManagerRound {
     this.commands = commands;
     this.uids = new Uids(reading.entropy());
     this.nodes = new TreeMap<>(status.nodes());
-    this.services = new LinkedHashMap<>(status.services());
+    this.services = new MapDraft<>(status.services());
+    this.results = HashMap.newHashMap(services.size());
     this.lastSeenMs = new TreeMap<>(memory.lastSeenMs());
     this.maintenanceRequests = new TreeSet<>(status.maintenanceRequests());
     this.disarm = status.disarm();
@@ -128,7 +130,7 @@ final class ManagerRound {
     for (NodeName node : nodes.keySet()) {
       LrmStatus lrm = reading.lrmStatuses().get(node);
       if (lrm != null) {
-        results.putAll(lrm.results());
+        lrm.results().forEach(results::put);
       }
     }
   }
@@ -344,16 +346,24 @@ final class ManagerRound {
   /** Adds services, preserving the sort order. */
   void add(Map<ServiceId, ServiceRecord> more) {
     if (!more.isEmpty()) {
-      services.putAll(more);
-      Map<ServiceId, ServiceRecord> all = Values.sorted(services);
-      services.clear();
-      services.putAll(all);
+      Map<ServiceId, ServiceRecord> all = new LinkedHashMap<>(services);
+      all.putAll(more);
+      services.reset(all);
+    }
+  }
+
+  void remove(List<ServiceId> gone) {
+    if (!gone.isEmpty()) {
+      Map<ServiceId, ServiceRecord> left = new LinkedHashMap<>(services);
+      gone.forEach(left::remove);
+      services.reset(left);
     }
   }
 
   /** Replaces the existing record of a service. */
   void put(ServiceId sid, ServiceRecord record) {
     services.put(sid, record);
+    priorities.touched(sid);
   }
 
   void change(ServiceId sid, ServiceState next) {

@@ -158,21 +158,27 @@ record MemorySelection(
   private Map<NodeName, List<Preemption.Candidate>> candidates() {
     Map<NodeName, List<Preemption.Candidate>> all = new HashMap<>();
     Importance own = round.importance(sid);
-    round.services.forEach(
-        (other, record) -> {
-          Importance its = round.importance(other);
-          if (its.yieldsTo(own)
-              && round.disarm == null
-              && round.isWanted(other)
-              && record.state() == ServiceState.STARTED
-              && record.command().isEmpty()
-              && memory.place(other) != null
-              && round.lrmMode(record.node()) == LrmMode.ACTIVE
-              && !round.rules.together(sid).contains(other)) {
-            all.computeIfAbsent(record.node(), _ -> new ArrayList<>())
-                .add(new Preemption.Candidate(other, its.priority(), memory.bytes(other)));
-          }
-        });
+    round
+        .priorities
+        .expendable()
+        .forEach(
+            ranked -> {
+              ServiceId other = ranked.getKey();
+              Importance its = ranked.getValue();
+              ServiceRecord record = round.services.get(other);
+              if (record != null
+                  && its.yieldsTo(own)
+                  && round.disarm == null
+                  && round.isWanted(other)
+                  && record.state() == ServiceState.STARTED
+                  && record.command().isEmpty()
+                  && memory.place(other) != null
+                  && round.lrmMode(record.node()) == LrmMode.ACTIVE
+                  && !round.rules.together(sid).contains(other)) {
+                all.computeIfAbsent(record.node(), _ -> new ArrayList<>())
+                    .add(new Preemption.Candidate(other, its.priority(), memory.bytes(other)));
+              }
+            });
     return all;
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.quorate.ha.impairment.Impairments;
 import org.quorate.ha.placement.Eligibility;
 import org.quorate.ha.placement.NodeMemory;
@@ -24,6 +25,7 @@ import org.quorate.ha.scheduling.Usage;
 import org.quorate.ha.status.NodeState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Sites;
@@ -50,6 +52,9 @@ public record PlacementReading(
     Sites sites,
     Impairments impairments,
     StartConstraints starts) {
+
+  private static final Function<Map<ServiceId, ServiceConfig>, Map<ServiceId, String>> GROUP_OF =
+      PlacementReading::groupOf;
 
   public PlacementReading {
     versions = Map.copyOf(versions);
@@ -78,11 +83,15 @@ public record PlacementReading(
 
   /** Compiles the rules, including those derived from the groups of these services. */
   public Compilation compiled(Map<ServiceId, ServiceConfig> services, Set<NodeName> nodes) {
-    return Compilation.of(legacy(groups, services).inMemory(rules.rules()), nodes);
+    return rules.compiled(legacy(groups, services), nodes);
   }
 
   /** The groups with their members among these services. */
   public static LegacyGroups legacy(GroupsFile groups, Map<ServiceId, ServiceConfig> services) {
+    return new LegacyGroups(groups.groups(), Values.derived(services, GROUP_OF));
+  }
+
+  private static Map<ServiceId, String> groupOf(Map<ServiceId, ServiceConfig> services) {
     Map<ServiceId, String> groupOf = new TreeMap<>();
     services.forEach(
         (sid, config) -> {
@@ -91,7 +100,7 @@ public record PlacementReading(
             groupOf.put(sid, group);
           }
         });
-    return new LegacyGroups(groups.groups(), groupOf);
+    return Map.copyOf(groupOf);
   }
 
   /** The rules, narrowed to the nodes that each service can go to. */

@@ -62,8 +62,14 @@ final class RoundPriorities {
   /** Set by {@link #begin}. */
   private boolean used;
 
-  /** Null from each change until it is needed. */
+  /** Set by {@link #begin}. */
+  private List<Map.Entry<ServiceId, Importance>> expendable = List.of();
+
+  /** Null until it is needed. */
   private @Nullable CommittedMemory committed;
+
+  /** True from each change until {@link #committed} is needed again. */
+  private boolean outdated;
 
   RoundPriorities(ManagerRound round, ManagerStatus before) {
     this.round = round;
@@ -74,6 +80,10 @@ final class RoundPriorities {
   /** Drops the entries that no longer apply. Call when the services are known. */
   void begin() {
     used = Importance.isUsed(round.configs);
+    expendable =
+        Importance.ranked(round.configs).stream()
+            .filter(one -> one.getValue().expendable())
+            .toList();
     for (ServiceId sid : List.copyOf(displaced.keySet())) {
       if (!applies(sid, entry(sid))) {
         set(sid, null);
@@ -104,6 +114,19 @@ final class RoundPriorities {
     return used
         ? services.stream().sorted(Importance.order(round.configs)).toList()
         : List.copyOf(services);
+  }
+
+  List<Map.Entry<ServiceId, Importance>> expendable() {
+    return expendable;
+  }
+
+  /**
+   * The guests that are displaced now, or were before this round; the set belongs to the caller.
+   */
+  Set<ServiceId> everDisplaced() {
+    Set<ServiceId> all = new HashSet<>(displaced.keySet());
+    all.addAll(Displacement.of(before).keySet());
+    return all;
   }
 
   boolean keepsDown(ServiceId sid) {
@@ -352,8 +375,8 @@ final class RoundPriorities {
   }
 
   private long formerBytes(NodeName node) {
-    return before.services().entrySet().stream()
-        .filter(service -> service.getValue().node().equals(node) && service.getValue().isActive())
+    return before.servicesOn(node).stream()
+        .filter(service -> service.getValue().isActive())
         .map(Map.Entry::getKey)
         .filter(sid -> round.isWanted(sid) && Displacement.waiting(before, sid).isEmpty())
         .mapToLong(memory()::bytes)
@@ -366,18 +389,29 @@ final class RoundPriorities {
 
   private void set(ServiceId sid, @Nullable Displacement entry) {
     displaced.compute(sid, (_, _) -> entry);
+    touched(sid);
     changed();
   }
 
   /** Called when a service has changed its state or node. */
   void changed() {
-    committed = null;
+    outdated = true;
+  }
+
+  /** Called for every change of a service's record or requested state. */
+  void touched(ServiceId sid) {
+    if (committed != null) {
+      committed.touched(sid);
+    }
   }
 
   private CommittedMemory memory() {
     if (committed == null) {
       committed = new CommittedMemory(round, displaced);
+    } else if (outdated) {
+      committed.recount();
     }
+    outdated = false;
     return committed;
   }
 

@@ -1,6 +1,5 @@
 package org.quorate.ha.crm;
 
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import org.quorate.ha.rules.Finding;
 import org.quorate.ha.rules.GroupsFile;
 import org.quorate.ha.rules.LegacyGroups;
 import org.quorate.ha.rules.RulesFile;
-import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.model.ServiceId;
 
@@ -81,15 +79,7 @@ final class RoundRules {
 
   /** Groups as rules, with the services of this round. */
   LegacyGroups legacy() {
-    Map<ServiceId, String> groupOf = new HashMap<>();
-    round.configs.forEach(
-        (sid, config) -> {
-          String group = config.group();
-          if (group != null) {
-            groupOf.put(sid, group);
-          }
-        });
-    return new LegacyGroups(groups.groups(), groupOf);
+    return PlacementReading.legacy(groups, round.configs);
   }
 
   /** Merges the groups into the rules and drops the groups. */
@@ -103,10 +93,10 @@ final class RoundRules {
   /** While groups exist, they determine whether their services fail back. */
   void applyGroups() {
     LegacyGroups legacy = legacy();
-    for (Map.Entry<ServiceId, ServiceConfig> entry : round.configs.entrySet()) {
-      Boolean failback = legacy.failback(entry.getKey());
+    for (ServiceId sid : legacy.groupOf().keySet()) {
+      Boolean failback = legacy.failback(sid);
       if (failback != null) {
-        entry.setValue(entry.getValue().withFailback(failback));
+        round.configs.computeIfPresent(sid, (_, config) -> config.withFailback(failback));
       }
     }
   }

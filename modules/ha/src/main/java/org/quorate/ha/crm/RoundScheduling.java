@@ -65,10 +65,19 @@ final class RoundScheduling {
   void loadServices() {
     TreeSet<NodeName> online = new TreeSet<>(round.nodes.keySet());
     online.removeIf(node -> !round.isOnline(node));
-    Usage now = usageOf(online).orElseGet(() -> Usage.basic(online));
-    usage = now;
-    round.services.keySet().forEach(this::moved);
-    ClusterLoad.putGuests(now, round.reading.placement(), round.services.keySet());
+    PlacementReading placement = round.reading.placement();
+    Usage empty = usageOf(online).orElseGet(() -> Usage.basic(online));
+    if (settings.effectiveMode() != SchedulerMode.BASIC) {
+      usage = empty;
+      // A service of unknown size is reported in every round.
+      round.services.forEach(
+          (sid, _) -> {
+            if (!placement.loads().maxima().containsKey(sid)) {
+              moved(sid);
+            }
+          });
+    }
+    usage = ClusterLoad.filled(empty, placement, round.services);
   }
 
   private Optional<Usage> usageOf(SortedSet<NodeName> online) {

@@ -385,6 +385,7 @@ final class ServiceTable {
     round.commands.add(new CrmCommand.RequestState(sid, RequestedState.STOPPED));
     round.configs.computeIfPresent(
         sid, (same, config) -> config.withRequested(RequestedState.STOPPED));
+    round.priorities.touched(sid);
   }
 
   /** Records the result of a start; returns null if the service went to error. */

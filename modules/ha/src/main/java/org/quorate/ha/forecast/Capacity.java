@@ -2,6 +2,7 @@ package org.quorate.ha.forecast;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -69,22 +70,20 @@ public record Capacity(
   }
 
   private static List<NodeName> heaviestFirst(Situation situation) {
+    Map<NodeName, Long> haMemory = new HashMap<>();
+    situation
+        .guests()
+        .forEach(
+            (sid, guest) -> {
+              if (situation.services().containsKey(sid)) {
+                haMemory.merge(guest.home(), guest.size().memoryBytes(), Long::sum);
+              }
+            });
     List<NodeName> nodes = new ArrayList<>(situation.online());
     nodes.sort(
-        Comparator.comparingLong((NodeName node) -> -haMemory(situation, node))
+        Comparator.comparingLong((NodeName node) -> -haMemory.getOrDefault(node, 0L))
             .thenComparing(Comparator.naturalOrder()));
     return nodes;
-  }
-
-  private static long haMemory(Situation situation, NodeName node) {
-    long bytes = 0;
-    for (Map.Entry<ServiceId, Situation.Guest> guest : situation.guests().entrySet()) {
-      if (guest.getValue().home().equals(node)
-          && situation.services().containsKey(guest.getKey())) {
-        bytes += guest.getValue().size().memoryBytes();
-      }
-    }
-    return bytes;
   }
 
   /**

@@ -30,9 +30,9 @@ import org.quorate.ha.rules.RulesFile;
 import org.quorate.ha.situation.Situation;
 import org.quorate.ha.status.LrmStatus;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.MapDraft;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
-import org.quorate.ha.status.Values;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -89,7 +89,11 @@ final class ForecastCluster {
   ManagerStatus status;
 
   final TreeMap<NodeName, LrmStatus> lrms;
-  final TreeMap<ServiceId, ServiceConfig> services;
+
+  /** The ready services in {@link #lrms}; a node's entry is removed when it writes its status. */
+  private final Map<NodeName, Set<ServiceId>> ready = new HashMap<>();
+
+  final MapDraft<ServiceId, ServiceConfig> services;
 
   /**
    * Rules, loads and replicas; replaced when groups are converted to rules and when replicas age or
@@ -134,9 +138,6 @@ final class ForecastCluster {
   /** When the nodes failed, which corresponds to the situation's current time; empty until then. */
   private OptionalLong lossMs = OptionalLong.empty();
 
-  /** A copy of {@link #services}; null from each change until the next round. */
-  private @Nullable Map<ServiceId, ServiceConfig> servicesRead;
-
   /** When each guest last came up. */
   private final Map<ServiceId, Long> startedMs = new HashMap<>();
 
@@ -170,7 +171,7 @@ final class ForecastCluster {
         pace.everyNodeProven() ? ForecastStartOrder.atOnce(situation.order()) : situation.order();
     this.status = situation.status();
     this.lrms = new TreeMap<>(situation.lrms());
-    this.services = new TreeMap<>(situation.services());
+    this.services = new MapDraft<>(situation.services());
     this.placement = situation.placement();
     NodeName master = status.masterNode();
     situation
@@ -178,14 +179,14 @@ final class ForecastCluster {
         .forEach(
             (sid, guest) -> {
               if (guest.running()) {
-                running.computeIfAbsent(guest.home(), same -> new TreeSet<>()).add(sid);
+                running.computeIfAbsent(guest.home(), same -> new HashSet<>()).add(sid);
               }
             });
     situation
         .members()
         .forEach(
             (node, member) -> {
-              running.putIfAbsent(node, new TreeSet<>());
+              running.putIfAbsent(node, new HashSet<>());
               if (!member.online()) {
                 lost.add(node);
               } else if (!status.unresponsive().contains(node)) {
@@ -196,22 +197,28 @@ final class ForecastCluster {
 
   /** Copies the cluster, so that several scenarios can start from the same state. */
   ForecastCluster copy() {
-    ForecastCluster copy = new ForecastCluster(situation, pace);
-    copy.nowMs = nowMs;
-    copy.status = status;
-    copy.lrms.putAll(lrms);
-    copy.services.putAll(services);
-    copy.placement = placement;
-    running.forEach((node, there) -> copy.running.put(node, new TreeSet<>(there)));
-    copy.lost.addAll(lost);
-    copy.provenOff.addAll(provenOff);
-    underWay.forEach(action -> copy.underWay.add(action.goingOn(nowMs + pace.moveMs())));
-    copy.startedMs.putAll(startedMs);
-    copy.proofsMs.putAll(proofsMs);
-    copy.locks.putAll(locks);
-    daemons.forEach((node, there) -> copy.daemons.put(node, there.copy(copy)));
-    copy.entropy = entropy;
-    return copy;
+    return new ForecastCluster(this);
+  }
+
+  private ForecastCluster(ForecastCluster original) {
+    situation = original.situation;
+    pace = original.pace;
+    fit = original.fit;
+    order = original.order;
+    nowMs = original.nowMs;
+    status = original.status;
+    lrms = new TreeMap<>(original.lrms);
+    services = new MapDraft<>(original.services);
+    placement = original.placement;
+    original.running.forEach((node, there) -> running.put(node, new HashSet<>(there)));
+    lost.addAll(original.lost);
+    provenOff.addAll(original.provenOff);
+    original.underWay.forEach(action -> underWay.add(action.goingOn(nowMs + pace.moveMs())));
+    startedMs.putAll(original.startedMs);
+    proofsMs.putAll(original.proofsMs);
+    locks.putAll(original.locks);
+    original.daemons.forEach((node, there) -> daemons.put(node, there.copy(this)));
+    entropy = original.entropy;
   }
 
   /** Fails these nodes now. */
@@ -221,7 +228,7 @@ final class ForecastCluster {
     daemons.keySet().removeAll(nodes);
     underWay.removeIf(action -> nodes.contains(action.node()));
     for (NodeName node : nodes) {
-      running.put(node, new TreeSet<>());
+      running.put(node, new HashSet<>());
       proofMs(node).ifPresent(after -> proofsMs.put(node, nowMs + after));
     }
     wakeAll();
@@ -303,15 +310,6 @@ final class ForecastCluster {
   /** Changes the configuration of a service, if it has one. */
   void change(ServiceId sid, UnaryOperator<ServiceConfig> change) {
     services.computeIfPresent(sid, (same, config) -> change.apply(config));
-    servicesRead = null;
-  }
-
-  /** The services as a round reads them: all rounds between two changes share one copy. */
-  Map<ServiceId, ServiceConfig> readServices() {
-    if (servicesRead == null) {
-      servicesRead = Values.sorted(services);
-    }
-    return servicesRead;
   }
 
   /** The manager recovers a guest on that node. */
@@ -418,7 +416,7 @@ final class ForecastCluster {
   }
 
   Set<ServiceId> there(NodeName node) {
-    return running.computeIfAbsent(node, same -> new TreeSet<>());
+    return running.computeIfAbsent(node, same -> new HashSet<>());
   }
 
   /**
@@ -578,7 +576,9 @@ final class ForecastCluster {
   }
 
   void write(NodeName node, LrmStatus next) {
+    Set<ServiceId> wasReady = ready(node);
     LrmStatus before = lrms.put(node, next);
+    ready.remove(node);
     boolean news =
         before == null
             || before.state() != next.state()
@@ -587,9 +587,14 @@ final class ForecastCluster {
     if (news) {
       daemons.values().forEach(ForecastDaemons::wakeMaster);
     }
-    if (before != null && !before.ready().equals(next.ready())) {
+    if (before != null && !wasReady.equals(ready(node))) {
       daemons.values().forEach(ForecastDaemons::wakeIfWaiting);
     }
+  }
+
+  Set<ServiceId> ready(NodeName node) {
+    LrmStatus lrm = lrms.get(node);
+    return lrm == null ? Set.of() : ready.computeIfAbsent(node, _ -> Set.copyOf(lrm.ready()));
   }
 
   void migrateGroups(RulesFile rules, List<String> staying) {
@@ -605,7 +610,6 @@ final class ForecastCluster {
             placement.sites(),
             placement.impairments(),
             placement.starts());
-    servicesRead = null;
     services.replaceAll(
         (sid, config) -> {
           String group = config.group();

@@ -1,9 +1,12 @@
 package org.quorate.ha.forecast;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.forecast.ForecastData.ForecastCause;
@@ -31,45 +34,48 @@ public record ForecastDetails(Situation situation, ForecastTimings pace) {
         .forEach(guest -> causes.put(guest.sid().toString(), cause(guest, forecast)));
     return ForecastData.of(
         forecast,
-        situation.online().stream()
-            .filter(node -> !forecast.lost().contains(node))
-            .map(node -> target(node, forecast))
-            .toList(),
+        targets(forecast),
         forecast.lost().stream().map(this::fencing).toList(),
         causes,
         impact);
   }
 
-  private ForecastTarget target(NodeName node, Forecast forecast) {
-    Map<ServiceId, NodeName> places = new HashMap<>();
+  private List<ForecastTarget> targets(Forecast forecast) {
+    Set<ServiceId> stranded = new HashSet<>();
+    forecast.stranded().forEach(guest -> stranded.add(guest.sid()));
+    Map<ServiceId, NodeName> arrivals = new HashMap<>();
+    forecast.restarts().forEach(restart -> arrivals.put(restart.sid(), restart.to()));
+    forecast.moves().forEach(move -> arrivals.put(move.sid(), move.to()));
+    Map<NodeName, Long> used = new HashMap<>();
+    Map<NodeName, Long> arriving = new HashMap<>();
     situation
         .guests()
         .forEach(
             (sid, guest) -> {
-              if (guest.running()) {
-                places.put(sid, guest.home());
+              NodeName target = arrivals.get(sid);
+              long bytes = guest.size().memoryBytes();
+              if (target != null) {
+                used.merge(target, bytes, Long::sum);
+                arriving.merge(target, bytes, Long::sum);
+              } else if (guest.running() && !stranded.contains(sid)) {
+                used.merge(guest.home(), bytes, Long::sum);
               }
             });
-    forecast.stranded().forEach(guest -> places.remove(guest.sid()));
-    Map<ServiceId, NodeName> arrivals = new HashMap<>();
-    forecast.restarts().forEach(restart -> arrivals.put(restart.sid(), restart.to()));
-    forecast.moves().forEach(move -> arrivals.put(move.sid(), move.to()));
-    places.putAll(arrivals);
-    Situation.Member member = situation.members().get(node);
-    return new ForecastTarget(
-        node,
-        member == null ? null : member.memoryBytes(),
-        memoryOn(node, places),
-        memoryOn(node, arrivals));
-  }
-
-  private long memoryOn(NodeName node, Map<ServiceId, NodeName> places) {
-    return places.entrySet().stream()
-        .filter(place -> place.getValue().equals(node))
-        .map(place -> situation.guests().get(place.getKey()))
-        .filter(Objects::nonNull)
-        .mapToLong(guest -> guest.size().memoryBytes())
-        .sum();
+    List<ForecastTarget> targets = new ArrayList<>();
+    situation
+        .members()
+        .forEach(
+            (node, member) -> {
+              if (member.online() && !forecast.lost().contains(node)) {
+                targets.add(
+                    new ForecastTarget(
+                        node,
+                        member.memoryBytes(),
+                        used.getOrDefault(node, 0L),
+                        arriving.getOrDefault(node, 0L)));
+              }
+            });
+    return targets;
   }
 
   private ForecastFencing fencing(NodeName node) {

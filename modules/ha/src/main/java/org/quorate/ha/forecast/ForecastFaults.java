@@ -86,7 +86,7 @@ final class ForecastFaults {
   }
 
   static Map<ServiceId, EvacuationVerdict> verdicts(ForecastCluster world) {
-    return EvacuationPlan.of(world.placement, world.status, world.readServices());
+    return EvacuationPlan.of(world.placement, world.status, world.services);
   }
 
   static boolean isPending(Impairment one) {

@@ -111,7 +111,7 @@ final class ForecastStartOrder {
     world.lrms.forEach(
         (other, status) -> {
           if (!world.lost.contains(other) && !other.equals(node)) {
-            words.put(other, new StartOrder.Word(status.timestampSeconds(), status.ready()));
+            words.put(other, new StartOrder.Word(status.timestampSeconds(), world.ready(other)));
           }
         });
     return words;

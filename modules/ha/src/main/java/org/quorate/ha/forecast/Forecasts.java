@@ -201,6 +201,7 @@ public final class Forecasts {
   /** Extracts each guest's outcome from a completed simulation. */
   private final class Story {
     private final ForecastCluster after;
+    private final Situation outcome;
     private final SortedSet<NodeName> lost;
     private final List<Forecast.Restart> restarts = new ArrayList<>();
     private final List<Forecast.Stranded> stranded = new ArrayList<>();
@@ -210,6 +211,7 @@ public final class Forecasts {
 
     Story(ForecastCluster after, SortedSet<NodeName> lost) {
       this.after = after;
+      this.outcome = situation.with(after.status, after.services, after.placement);
       this.lost = lost;
       for (ForecastCluster.GuestAction action : after.done) {
         if (!(action.work() instanceof LrmCommand.StopGuest)) {
@@ -427,9 +429,7 @@ public final class Forecasts {
         return Message.of(
             "forecast.no-eligible-node",
             "no node is eligible: {why}",
-            NodeText.joined(
-                    NodeText.of(situation.with(after.status, after.services, after.placement), sid))
-                .then("; ", remedies(sid)));
+            NodeText.joined(NodeText.of(outcome, sid)).then("; ", remedies(sid)));
       }
       if (situation.online().stream()
           .allMatch(

@@ -1,6 +1,8 @@
 package org.quorate.ha.forecast;
 
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.explain.NodeText;
@@ -18,9 +20,11 @@ import org.quorate.model.ServiceId;
  */
 final class GuestFit {
   private final Situation situation;
+  private final Map<ServiceId, Long> sizes = new HashMap<>();
 
   GuestFit(Situation situation) {
     this.situation = situation;
+    situation.guests().forEach((sid, guest) -> sizes.put(sid, guest.size().memoryBytes()));
   }
 
   /** Why the guest cannot run on the node, regardless of other guests; empty if it can. */
@@ -74,7 +78,6 @@ final class GuestFit {
   }
 
   private long size(ServiceId sid) {
-    Situation.Guest guest = situation.guests().get(sid);
-    return guest == null ? 0 : guest.size().memoryBytes();
+    return sizes.getOrDefault(sid, 0L);
   }
 }

@@ -3,7 +3,7 @@ package org.quorate.ha.lrm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +24,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.Values;
 import org.quorate.model.GuestType;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.Workers;
@@ -61,7 +62,10 @@ final class Jobs {
   final TreeMap<ServiceId, Job> running;
 
   /** Job results by requesting uid, for the master; kept while its status has that uid. */
-  final Map<String, JobResult> results;
+  private Map<String, JobResult> results;
+
+  /** Whether {@link #results} is a copy that may be changed; most rounds need none. */
+  private boolean copied;
 
   /** Consecutive failed starts; reset when a start succeeds or the master drops the service. */
   final Map<ServiceId, Integer> startTries;
@@ -69,10 +73,8 @@ final class Jobs {
   /** Stops that failed during the daemon's shutdown. */
   int shutdownErrors;
 
-  /** The uids in {@link #uidsOf}; both are replaced when a job ends under another status. */
-  private final Set<String> uids = new HashSet<>();
-
-  private @Nullable Map<ServiceId, ServiceRecord> uidsOf;
+  /** The services for which outdated results were last dropped in this round. */
+  private @Nullable Map<ServiceId, ServiceRecord> droppedFor;
 
   Jobs(LrmMemory memory, LrmReading reading, Answers answers, List<LrmCommand> commands) {
     this.reading = reading;
@@ -81,9 +83,21 @@ final class Jobs {
     this.queue = new TreeMap<>(memory.queue());
     this.passedOver = new HashMap<>(memory.passedOver());
     this.running = new TreeMap<>(memory.running());
-    this.results = new HashMap<>(memory.results());
+    this.results = memory.results();
     this.startTries = new HashMap<>(memory.startTries());
     this.shutdownErrors = memory.shutdownErrors();
+  }
+
+  Map<String, JobResult> results() {
+    results = Values.sorted(results);
+    copied = false;
+    return results;
+  }
+
+  private Map<String, JobResult> changedResults() {
+    results = copied ? results : new LinkedHashMap<>(results);
+    copied = true;
+    return results;
   }
 
   boolean noneLeft() {
@@ -108,10 +122,12 @@ final class Jobs {
   void queueAndRun(ManagerStatus seen) {
     startTries.keySet().retainAll(seen.services().keySet());
     queue.values().removeIf(job -> job.uid() != null); // jobs that have not started are requeued
-    for (Map.Entry<ServiceId, ServiceRecord> entry : seen.services().entrySet()) {
+    for (Map.Entry<ServiceId, ServiceRecord> entry : seen.servicesOn(reading.self())) {
       ServiceRecord service = entry.getValue();
-      boolean here = service.node().equals(reading.self()) && !service.uid().isEmpty();
-      if (here
+      if (isConfirmed(entry.getKey(), service)) {
+        passedOver.remove(entry.getKey());
+        dropOutdated(seen);
+      } else if (!service.uid().isEmpty()
           && isWork(service.state())
           && !isLeftAlone(seen, service.state())
           && isOpen(service)
@@ -131,6 +147,23 @@ final class Jobs {
       }
     }
     run(seen);
+  }
+
+  /** Whether the recheck of a running guest would only repeat its result, and so needs no job. */
+  private boolean isConfirmed(ServiceId sid, ServiceRecord service) {
+    JobResult known = results.get(service.uid());
+    ServiceConfig config = reading.services() == null ? null : reading.services().get(sid);
+    return reading.rechecks()
+        && reading.fresh()
+        && service.state() == ServiceState.STARTED
+        && known != null
+        && known.exitCode() == ExitCode.SUCCESS
+        && config != null
+        && config.home().equals(reading.self())
+        && reading.runningGuests().contains(sid)
+        && !reading.unhealthy().containsKey(sid)
+        && !startTries.containsKey(sid)
+        && !queue.containsKey(sid);
   }
 
   private static boolean isWork(ServiceState state) {
@@ -156,8 +189,7 @@ final class Jobs {
   /** The wait also ends without the master, whose successor may not know the mark. */
   private boolean awaitsMemory(ServiceRecord service, ManagerStatus seen) {
     return service.isMarked(Displacement.AWAITS_MEMORY)
-        && seen.services().entrySet().stream()
-            .filter(other -> other.getValue().node().equals(reading.self()))
+        && seen.servicesOn(reading.self()).stream()
             .anyMatch(
                 other ->
                     Displacement.of(seen, other.getKey())
@@ -489,25 +521,21 @@ final class Jobs {
       return;
     }
     int reported = job.command() == ServiceState.STARTED ? afterRestartPolicy(job, code) : code;
-    if (reported != ExitCode.TRY_AGAIN) {
-      results.put(job.uid(), new JobResult(job.service(), job.command(), reported));
+    JobResult result = new JobResult(job.service(), job.command(), reported);
+    if (reported != ExitCode.TRY_AGAIN
+        && seen.uids().contains(job.uid())
+        && !result.equals(results.get(job.uid()))) {
+      changedResults().put(job.uid(), result);
     }
-    dropOutdated(job.uid(), seen);
+    dropOutdated(seen);
   }
 
-  /**
-   * Keeps the results whose uid is in the status. The uids are collected once, because each running
-   * guest ends a job in every round.
-   */
-  private void dropOutdated(String added, ManagerStatus seen) {
-    if (!seen.services().equals(uidsOf)) {
-      uids.clear();
-      seen.services().values().forEach(service -> uids.add(service.uid()));
-      uidsOf = seen.services();
-      results.keySet().retainAll(uids);
-    } else if (!uids.contains(added)) {
-      results.remove(added);
+  /** Keeps the results whose uid is in the status. */
+  private void dropOutdated(ManagerStatus seen) {
+    if (!seen.services().equals(droppedFor) && !seen.uids().containsAll(results.keySet())) {
+      changedResults().keySet().retainAll(seen.uids());
     }
+    droppedFor = seen.services();
   }
 
   /**

@@ -160,7 +160,7 @@ public final class Lrm {
             jobs.queue,
             jobs.passedOver,
             jobs.running,
-            jobs.results,
+            jobs.results(),
             jobs.startTries,
             shutdown,
             jobs.shutdownErrors),
@@ -407,7 +407,7 @@ public final class Lrm {
   }
 
   private boolean hasServices() {
-    return seen.services().values().stream().anyMatch(s -> s.node().equals(reading.self()));
+    return !seen.servicesOn(reading.self()).isEmpty();
   }
 
   private void work() {
@@ -634,7 +634,7 @@ public final class Lrm {
             state,
             mode,
             reading.wallSeconds(),
-            jobs.results,
+            jobs.results(),
             reading.rechecks() ? LrmStatus.RECHECKING : Map.of());
     commands.add(
         new LrmCommand.WriteLrmStatus(

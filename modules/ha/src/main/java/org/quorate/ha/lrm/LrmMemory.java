@@ -6,6 +6,7 @@ import org.quorate.ha.status.JobResult;
 import org.quorate.ha.status.LrmMode;
 import org.quorate.ha.status.LrmState;
 import org.quorate.ha.status.ManagerStatus;
+import org.quorate.ha.status.Values;
 import org.quorate.model.ServiceId;
 
 /**
@@ -43,7 +44,7 @@ public record LrmMemory(
     queue = Map.copyOf(queue);
     passedOver = Map.copyOf(passedOver);
     running = Map.copyOf(running);
-    results = Map.copyOf(results);
+    results = Values.sorted(results);
     startTries = Map.copyOf(startTries);
   }
 

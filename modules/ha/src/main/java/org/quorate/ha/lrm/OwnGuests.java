@@ -40,8 +40,7 @@ record OwnGuests(LrmReading reading, ManagerStatus status) {
     if (!reading.armsFirst()) {
       return Stream.empty();
     }
-    return status.services().entrySet().stream()
-        .filter(service -> service.getValue().node().equals(reading.self()))
+    return status.servicesOn(reading.self()).stream()
         .filter(service -> states.test(service.getValue().state()))
         .map(Map.Entry::getKey);
   }

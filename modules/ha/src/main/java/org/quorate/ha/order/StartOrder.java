@@ -164,16 +164,12 @@ public final class StartOrder {
   private static Set<ServiceId> wanted(Reading now) {
     Set<ServiceId> wanted = new TreeSet<>();
     if (now.status() != null) {
-      now.status()
-          .services()
-          .forEach(
-              (sid, service) -> {
-                if (service.node().equals(now.self())
-                    && service.state() == ServiceState.STARTED
-                    && !now.running().contains(sid)) {
-                  wanted.add(sid);
-                }
-              });
+      for (Map.Entry<ServiceId, ServiceRecord> service : now.status().servicesOn(now.self())) {
+        if (service.getValue().state() == ServiceState.STARTED
+            && !now.running().contains(service.getKey())) {
+          wanted.add(service.getKey());
+        }
+      }
     }
     return wanted;
   }

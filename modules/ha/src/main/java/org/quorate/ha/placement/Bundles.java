@@ -2,7 +2,6 @@ package org.quorate.ha.placement;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -10,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.quorate.ha.rules.CompiledRules;
+import org.quorate.ha.status.MapDraft;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
 import org.quorate.model.NodeName;
@@ -90,7 +90,7 @@ public final class Bundles {
   /** The records as they would be with these services on that node. */
   public static Map<ServiceId, ServiceRecord> movedTo(
       NodeName node, List<ServiceId> bundle, Map<ServiceId, ServiceRecord> services) {
-    Map<ServiceId, ServiceRecord> after = new HashMap<>(services);
+    Map<ServiceId, ServiceRecord> after = new MapDraft<>(services);
     bundle.forEach(
         sid -> after.computeIfPresent(sid, (_, record) -> record.withNode(node).withTarget(null)));
     return after;

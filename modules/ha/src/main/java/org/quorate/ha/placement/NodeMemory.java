@@ -43,13 +43,20 @@ public record NodeMemory(
     }
     Set<NodeName> only = Set.of(node);
     long used = 0;
-    for (Map.Entry<ServiceId, Long> guest : guestBytes.entrySet()) {
-      ServiceRecord record = services.get(guest.getKey());
-      boolean there =
-          record == null
-              ? node.equals(running.get(guest.getKey()))
-              : Occupancy.of(record, only).destination() != null;
-      used += there && !guest.getKey().equals(sid) ? guest.getValue() : 0;
+    for (Map.Entry<ServiceId, ServiceRecord> service : services.entrySet()) {
+      ServiceRecord record = service.getValue();
+      if ((node.equals(record.node()) || node.equals(record.target()))
+          && Occupancy.of(record, only).destination() != null
+          && !service.getKey().equals(sid)) {
+        used += guestBytes.getOrDefault(service.getKey(), 0L);
+      }
+    }
+    for (Map.Entry<ServiceId, NodeName> guest : running.entrySet()) {
+      if (node.equals(guest.getValue())
+          && !services.containsKey(guest.getKey())
+          && !guest.getKey().equals(sid)) {
+        used += guestBytes.getOrDefault(guest.getKey(), 0L);
+      }
     }
     return shortage(guestBytes.getOrDefault(sid, 0L), total, used);
   }

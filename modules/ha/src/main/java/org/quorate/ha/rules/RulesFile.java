@@ -5,12 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ha.text.Wording;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
+import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 import org.quorate.model.config.FileNotice;
 import org.quorate.model.config.Section;
@@ -44,6 +47,11 @@ public final class RulesFile {
   private final List<Rule> rules;
   private final List<FileNotice> problems;
   private final Map<String, Message> unreadable;
+
+  private record Compiled(LegacyGroups groups, Set<NodeName> nodes, Compilation result) {}
+
+  /** Replaced when {@link #compiled} gets other arguments; an explanation asks for each guest. */
+  private volatile @Nullable Compiled last;
 
   private RulesFile(SectionConfig file, SectionConfig nonStrict) {
     this.nonStrict = new NonStrictRules(nonStrict, file);
@@ -205,5 +213,16 @@ public final class RulesFile {
   @Override
   public String toString() {
     return text();
+  }
+
+  /** The effective rules, together with these groups. */
+  public Compilation compiled(LegacyGroups groups, Set<NodeName> nodes) {
+    Compiled known = last;
+    if (known == null || !known.groups().equals(groups) || !known.nodes().equals(nodes)) {
+      known =
+          new Compiled(groups, Set.copyOf(nodes), Compilation.of(groups.inMemory(rules()), nodes));
+      last = known;
+    }
+    return known.result();
   }
 }

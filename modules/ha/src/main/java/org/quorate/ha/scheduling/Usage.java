@@ -13,7 +13,7 @@ import org.quorate.model.ServiceId;
  * The manager's model of the cluster's load during one round. Mutable: every change of a service's
  * record is applied immediately, so that later decisions of the round see the earlier ones.
  */
-public sealed interface Usage permits ServiceCounts, ResourceUsage {
+public sealed interface Usage permits DeferredUsage, ServiceCounts, ResourceUsage {
 
   /** A model based on the number of services on each node. */
   static Usage basic(SortedSet<NodeName> online) {

@@ -1,7 +1,10 @@
 package org.quorate.ha.status;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
@@ -20,6 +23,15 @@ public record Importance(int priority, boolean expendable) {
   public static final Comparator<Importance> HIGHEST_FIRST =
       Comparator.comparingInt((Importance one) -> -one.priority())
           .thenComparing(Importance::expendable);
+
+  private static final Function<
+          Map<ServiceId, ServiceConfig>, List<Map.Entry<ServiceId, Importance>>>
+      RANKED =
+          configs ->
+              configs.entrySet().stream()
+                  .filter(service -> !Objects.equals(service.getValue().importance(), DEFAULT))
+                  .map(service -> Map.entry(service.getKey(), service.getValue().importance()))
+                  .toList();
 
   public Importance {
     if (priority < 0 || priority > PRIORITY_MAX) {
@@ -40,12 +52,13 @@ public record Importance(int priority, boolean expendable) {
 
   /** Whether any service has a priority or is expendable. */
   public static boolean isUsed(Map<ServiceId, ServiceConfig> configs) {
-    for (ServiceConfig config : configs.values()) {
-      if (config.importance().priority() > 0 || config.importance().expendable()) {
-        return true;
-      }
-    }
-    return false;
+    return !ranked(configs).isEmpty();
+  }
+
+  /** The services that have a priority or are expendable, in the order of the map. */
+  public static List<Map.Entry<ServiceId, Importance>> ranked(
+      Map<ServiceId, ServiceConfig> configs) {
+    return Values.derived(configs, RANKED);
   }
 
   /** Whether a service of this importance may be shut down for one of the other. */

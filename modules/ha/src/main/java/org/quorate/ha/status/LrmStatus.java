@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.ServiceId;
 
@@ -31,6 +32,7 @@ public record LrmStatus(
   private static final String SWITCHED_OFF = "switched_off";
   private static final String NO_WATCHDOG = "no_watchdog";
   private static final String CONTAINERS = "containers";
+  private static final Pattern SERVICE = Pattern.compile("[a-z]{2}:[1-9][0-9]{2,8}");
 
   /** The lowest value of {@link #QUORATE} at which an LRM {@link #reportsBack}. */
   private static final int REPORTS_BACK = 2;
@@ -125,7 +127,7 @@ public record LrmStatus(
   }
 
   private static boolean isService(String name) {
-    return name.matches("[a-z]{2}:[1-9][0-9]{2,8}");
+    return SERVICE.matcher(name).matches();
   }
 
   /** Whether the LRM rechecks a started service in the next round without a new uid. */

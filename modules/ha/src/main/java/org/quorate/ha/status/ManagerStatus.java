@@ -1,10 +1,14 @@
 package org.quorate.ha.status;
 
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
@@ -32,10 +36,17 @@ public record ManagerStatus(
   /** The field that lists the {@link #unresponsive} nodes. */
   public static final String UNRESPONSIVE = "quorate_unresponsive";
 
+  private static final Function<Map<ServiceId, ServiceRecord>, Set<String>> UIDS =
+      services -> {
+        Set<String> uids = HashSet.newHashSet(services.size());
+        services.forEach((_, service) -> uids.add(service.uid()));
+        return Collections.unmodifiableSet(uids);
+      };
+
   public ManagerStatus {
     nodes = Values.sorted(nodes);
     services = Values.sorted(services);
-    maintenanceRequests = java.util.Collections.unmodifiableSet(new TreeSet<>(maintenanceRequests));
+    maintenanceRequests = Collections.unmodifiableSet(new TreeSet<>(maintenanceRequests));
     extra = Map.copyOf(extra);
   }
 
@@ -83,14 +94,15 @@ public record ManagerStatus(
         || !maintenanceRequests.equals(other.maintenanceRequests)
         || !Objects.equals(disarm, other.disarm)
         || !unresponsive().equals(other.unresponsive())
-        || !services.keySet().equals(other.services.keySet())) {
+        || services.size() != other.services.size()) {
       return false;
     }
-    for (Map.Entry<ServiceId, ServiceRecord> entry : services.entrySet()) {
-      ServiceRecord theirs = other.services.get(entry.getKey());
-      ServiceRecord ours = entry.getValue();
-      if (theirs == null
-          || !ours.withUid("").equals(theirs.withUid("").withRunning(ours.running()))) {
+    Iterator<Map.Entry<ServiceId, ServiceRecord>> others = other.services.entrySet().iterator();
+    for (Map.Entry<ServiceId, ServiceRecord> ours : services.entrySet()) {
+      Map.Entry<ServiceId, ServiceRecord> theirs = others.next();
+      if (!Objects.equals(ours, theirs)
+          && !(ours.getKey().equals(theirs.getKey())
+              && ours.getValue().isSameOrderAs(theirs.getValue()))) {
         return false;
       }
     }
@@ -99,16 +111,21 @@ public record ManagerStatus(
 
   /** Services of this node that wait for it to be fenced. */
   public long fenced(NodeName node) {
-    return services.values().stream()
-        .filter(s -> s.node().equals(node) && s.state() == ServiceState.FENCE)
-        .count();
+    return NodeServices.of(services, node).fenced;
   }
 
   /** Services that are, or are about to be, active on this node. */
   public long active(NodeName node) {
-    return services.values().stream()
-        .filter(s -> s.node().equals(node) || node.equals(s.target()))
-        .filter(ServiceRecord::isActive)
-        .count();
+    return NodeServices.of(services, node).active;
+  }
+
+  /** The services of this node, in ascending order. */
+  public List<Map.Entry<ServiceId, ServiceRecord>> servicesOn(NodeName node) {
+    return Collections.unmodifiableList(NodeServices.of(services, node).records);
+  }
+
+  /** The uids of all services. */
+  public Set<String> uids() {
+    return Values.derived(services, UIDS);
   }
 }

@@ -192,6 +192,9 @@ public record ServiceRecord(
   }
 
   public ServiceRecord unmarked(String field) {
+    if (!isMarked(field)) {
+      return this;
+    }
     Map<String, Object> fewer = new HashMap<>(extra);
     fewer.remove(field);
     return withExtra(fewer);
@@ -232,5 +235,10 @@ public record ServiceRecord(
       case STOPPED, FREEZE, ERROR, REQUEST_START -> false;
       case REQUEST_START_BALANCE, STARTED, REQUEST_STOP, MIGRATE, RELOCATE, FENCE, RECOVERY -> true;
     };
+  }
+
+  /** Whether the records differ at most in what confirms a start. */
+  boolean isSameOrderAs(ServiceRecord other) {
+    return equals(other.withUid(uid).withRunning(running));
   }
 }

@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 public record GuestConfig(Map<String, String> settings) {
   private static final long MEMORY_DEFAULT_MIB = 512;
   private static final long MIB = 1L << 20;
+  private static final Pattern MEMORY = Pattern.compile("(?:current=)?([0-9]{1,9})");
+  private static final Pattern COUNT = Pattern.compile("[0-9]{1,6}");
   private static final Pattern SIZE =
       Pattern.compile("(?:^|,)size=([0-9]{1,18}(?:\\.[0-9]{1,9})?)([KMGT]?)(?:,|$)");
 
@@ -73,12 +75,12 @@ public record GuestConfig(Map<String, String> settings) {
 
   /** From {@code memory: 2048} or {@code current=2048}. */
   public long memoryBytes() {
-    String mib = get("memory", "").replaceFirst("^current=", "");
-    return (mib.matches("[0-9]{1,9}") ? Long.parseLong(mib) : MEMORY_DEFAULT_MIB) * MIB;
+    Matcher mib = MEMORY.matcher(get("memory", ""));
+    return (mib.matches() ? Long.parseLong(mib.group(1)) : MEMORY_DEFAULT_MIB) * MIB;
   }
 
   private long number(String key, long fallback) {
     String text = get(key, "");
-    return text.matches("[0-9]{1,6}") ? Long.parseLong(text) : fallback;
+    return COUNT.matcher(text).matches() ? Long.parseLong(text) : fallback;
   }
 }

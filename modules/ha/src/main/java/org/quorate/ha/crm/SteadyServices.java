@@ -1,0 +1,82 @@
+package org.quorate.ha.crm;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.quorate.ha.status.ExitCode;
+import org.quorate.ha.status.LrmMode;
+import org.quorate.ha.status.ServiceRecord;
+import org.quorate.ha.status.ServiceState;
+import org.quorate.model.NodeName;
+import org.quorate.model.ServiceId;
+
+/**
+ * Finds the services that a pass of the {@link ServiceTable} can skip: they run where and as they
+ * should, and nothing draws them elsewhere. Even during a failover, these are almost all.
+ */
+final class SteadyServices {
+  private final ManagerRound round;
+
+  /** The nodes that can have such services, each with whether its LRM rechecks them by itself. */
+  private final Map<NodeName, Boolean> rechecking = new HashMap<>();
+
+  private final Set<ServiceId> waiting;
+
+  /** For one pass, since fencing changes the nodes' states. */
+  SteadyServices(ManagerRound round) {
+    this.round = round;
+    this.waiting = round.priorities.everDisplaced();
+    for (NodeName node : round.scheduling.usage().nodes()) {
+      if (round.isOnline(node) && round.lrmMode(node) != LrmMode.RESTART) {
+        rechecking.put(node, round.rechecks(node));
+        waiting.addAll(round.reading.placement().starts().report(node).waiting());
+      }
+    }
+  }
+
+  /** The services that the pass must handle, in ascending order. */
+  List<ServiceId> others(ServiceTable table) {
+    List<ServiceId> others = new ArrayList<>();
+    round.services.forEach(
+        (sid, service) -> {
+          if (isSteady(sid, service)) {
+            assert isLeftAlone(sid, table) : sid + " was skipped, but is not steady";
+          } else {
+            others.add(sid);
+          }
+        });
+    return others;
+  }
+
+  private boolean isSteady(ServiceId sid, ServiceRecord service) {
+    Boolean rechecks = rechecking.get(service.node());
+    if (rechecks == null || !isPlainlyRunning(service)) {
+      return false;
+    }
+    Integer result = round.result(service);
+    return (result == null || (result == ExitCode.SUCCESS && rechecks))
+        && round.isWanted(sid)
+        && !waiting.contains(sid)
+        && !round.rules.compiled().mentions(sid);
+  }
+
+  private static boolean isPlainlyRunning(ServiceRecord service) {
+    return service.state() == ServiceState.STARTED
+        && service.running()
+        && service.maintenanceNode() == null
+        && service.command().isEmpty()
+        && service.failedNodes().isEmpty()
+        && service.extra().isEmpty();
+  }
+
+  /** With assertions, as in all tests and simulations of the gate, the table confirms each skip. */
+  private boolean isLeftAlone(ServiceId sid, ServiceTable table) {
+    ServiceRecord before = round.record(sid);
+    int commands = round.commands.size();
+    table.step(sid);
+    table.freezeWhileTheLrmRestarts(sid);
+    return round.record(sid).equals(before) && round.commands.size() == commands;
+  }
+}

@@ -1,0 +1,118 @@
+package org.quorate.ha.status;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorate.clusterfs.tree.Entry;
+
+/**
+ * An immutable map in ascending order. The versions that a {@link MapDraft} makes of it share its
+ * keys and their hash table.
+ */
+final class OrderedMap<K, V> extends AbstractMap<K, V> {
+  private final Map<K, Integer> positions;
+  private final List<Entry<K, V>> entries;
+
+  /** The results of {@link #derived}; filled by any thread. */
+  private final Map<Object, Object> derived = new ConcurrentHashMap<>();
+
+  /**
+   * @param entries immutable, in order
+   */
+  private OrderedMap(Map<K, Integer> positions, List<Entry<K, V>> entries) {
+    this.positions = positions;
+    this.entries = entries;
+  }
+
+  static <K extends Comparable<K>, V> OrderedMap<K, V> of(Map<K, V> map) {
+    if (map instanceof OrderedMap<K, V> ordered) {
+      return ordered;
+    }
+    List<Entry<K, V>> entries = new ArrayList<>(map.size());
+    map.forEach((key, value) -> entries.add(new SimpleImmutableEntry<>(key, value)));
+    entries.sort(Entry.comparingByKey()); // linear when it is in order already
+    Map<K, Integer> positions = HashMap.newHashMap(entries.size());
+    entries.forEach(entry -> positions.put(entry.getKey(), positions.size()));
+    return new OrderedMap<>(positions, entries);
+  }
+
+  /** A copy for {@link #set}. */
+  OrderedMap<K, V> copy() {
+    return new OrderedMap<>(positions, new ArrayList<>(entries));
+  }
+
+  /** Only for a copy that has not been published. */
+  void set(K key, V value) {
+    int position = Objects.requireNonNull(positions.get(key), "a draft's keys are fixed");
+    entries.set(position, new SimpleImmutableEntry<>(entries.get(position).getKey(), value));
+  }
+
+  @SuppressWarnings("unchecked") // each value was computed by its key
+  <T> T derived(Function<Map<K, V>, T> derivation) {
+    return (T) derived.computeIfAbsent(derivation, _ -> derivation.apply(this));
+  }
+
+  @Override
+  public Set<Entry<K, V>> entrySet() {
+    return new AbstractSet<>() {
+      @Override
+      public Iterator<Entry<K, V>> iterator() {
+        return new Iterator<>() {
+          private int next;
+
+          @Override
+          public boolean hasNext() {
+            return next < entries.size();
+          }
+
+          @Override
+          public Entry<K, V> next() {
+            if (!hasNext()) {
+              throw new NoSuchElementException();
+            }
+            return entries.get(next++);
+          }
+        };
+      }
+
+      @Override
+      public int size() {
+        return entries.size();
+      }
+    };
+  }
+
+  @Override
+  public int size() {
+    return entries.size();
+  }
+
+  @Override
+  public @Nullable V get(Object key) {
+    Integer position = positions.get(key);
+    return position == null ? null : entries.get(position).getValue();
+  }
+
+  @Override
+  public boolean containsKey(Object key) {
+    return positions.containsKey(key);
+  }
+
+  @Override
+  public void forEach(BiConsumer<? super K, ? super V> action) {
+    for (Entry<K, V> entry : entries) {
+      action.accept(entry.getKey(), entry.getValue());
+    }
+  }
+}
