@@ -19,6 +19,7 @@ public record NodeName(String value) implements Comparable<NodeName> {
               "'{value}' is not a node name: use 1 to 63 letters, digits and inner hyphens",
               Quoted.of(value)));
     }
+    value = value.intern(); // thousands of records name the same few nodes
   }
 
   /**

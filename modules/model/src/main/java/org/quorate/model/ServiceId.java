@@ -22,6 +22,9 @@ public record ServiceId(String type, String name) implements Comparable<ServiceI
               "'{value}' is not a service id: use vm:ID or ct:ID",
               Quoted.of(type + ":" + name)));
     }
+    // The same ID comes from several files, and each round compares thousands of them.
+    type = type.intern();
+    name = name.intern();
   }
 
   // No regular expression: a manager parses ten thousand ids every ten seconds.

@@ -89,15 +89,19 @@ final class Connection implements AutoCloseable {
     long deadline = limit.isZero() ? Long.MAX_VALUE : System.nanoTime() + limit.toNanos();
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     while (true) {
-      while (in.hasRemaining()) {
-        byte b = in.get();
-        if (b == '\n') {
-          return parsed(line.toByteArray());
-        }
-        line.write(b);
-        if (line.size() > Lines.MAX_LINE) {
-          throw new IOException("clusterfs sent a line longer than " + Lines.MAX_LINE + " bytes");
-        }
+      byte[] chunk = in.array();
+      int filled = in.limit();
+      int end = in.position();
+      while (end < filled && chunk[end] != '\n') {
+        end++;
+      }
+      line.write(chunk, in.position(), end - in.position());
+      in.position(Math.min(end + 1, filled));
+      if (line.size() > Lines.MAX_LINE) {
+        throw new IOException("clusterfs sent a line longer than " + Lines.MAX_LINE + " bytes");
+      }
+      if (end < filled) {
+        return parsed(line.toByteArray());
       }
       in.clear();
       int n = read();

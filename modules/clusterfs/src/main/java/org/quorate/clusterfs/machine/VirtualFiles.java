@@ -78,12 +78,15 @@ final class VirtualFiles {
             (id, guest) ->
                 lines.put(
                     id,
-                    "\"%d\": { \"node\": %s, \"type\": \"%s\", \"version\": %d }"
-                        .formatted(
-                            id,
-                            quoted(guest.path().node()),
-                            guest.path().type().text(),
-                            guest.version())));
+                    "\""
+                        + id
+                        + "\": { \"node\": "
+                        + quoted(guest.path().node())
+                        + ", \"type\": \""
+                        + guest.path().type().text()
+                        + "\", \"version\": "
+                        + guest.version()
+                        + " }"));
     return head + ",\n\"ids\": {\n" + String.join(",\n", lines.values()) + "}\n\n}\n";
   }
 

@@ -111,6 +111,9 @@ final class Manager {
     }
 
     private void addAndRemoveServices() {
+      if (round.hasRecordsOfConfigured()) {
+        return;
+      }
       Map<ServiceId, ServiceRecord> added = new HashMap<>();
       round.configs.forEach(
           (sid, config) -> {
@@ -151,7 +154,8 @@ final class Manager {
       for (int pass = 0; changed && pass < PASSES_MAX; pass++) {
         changed = false;
         List<ServiceId> services =
-            round.priorities.ordered(only == null ? new SteadyServices(round).others(table) : only);
+            round.priorities.ordered(
+                only == null ? new SettledServices(round).others(table) : only);
         for (ServiceId sid : services) {
           changed |= table.adoptIfMoved(sid);
         }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorate.ha.Answers;
 import org.quorate.ha.CommandBatch;
@@ -29,6 +30,7 @@ import org.quorate.ha.status.RequestedState;
 import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -37,6 +39,15 @@ import org.quorate.model.ServiceId;
  * commands.
  */
 final class ManagerRound {
+  private static final Function<Map<ServiceId, ServiceConfig>, Map<ServiceId, ServiceConfig>>
+      NOT_IGNORED =
+          configs -> {
+            Map<ServiceId, ServiceConfig> kept = new LinkedHashMap<>(configs);
+            return kept.values().removeIf(config -> config.requested() == RequestedState.IGNORED)
+                ? Values.sorted(kept)
+                : configs;
+          };
+
   final CrmReading reading;
   final Answers answers;
   final List<CrmCommand> commands;
@@ -341,6 +352,11 @@ final class ManagerRound {
   @Nullable Integer result(ServiceRecord record) {
     JobResult result = results.get(record.uid());
     return result == null ? null : result.exitCode();
+  }
+
+  /** Whether exactly the services that are configured, and not ignored, have records. */
+  boolean hasRecordsOfConfigured() {
+    return services.hasKeysOf(Values.derived(configs, NOT_IGNORED));
   }
 
   /** Adds services, preserving the sort order. */

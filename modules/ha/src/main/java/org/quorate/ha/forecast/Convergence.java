@@ -1,5 +1,6 @@
 package org.quorate.ha.forecast;
 
+import java.util.Collection;
 import java.util.Map;
 import org.quorate.ha.status.Displacement;
 import org.quorate.ha.status.NodeState;
@@ -20,7 +21,14 @@ final class Convergence {
     if (!world.underWay.isEmpty()) {
       return false;
     }
-    for (Map.Entry<ServiceId, ServiceRecord> service : world.status.services().entrySet()) {
+    // Until the fencing ends, the few services of the lost nodes decide.
+    return world.lost.stream().allMatch(node -> areAtRest(world, world.status.servicesOn(node)))
+        && areAtRest(world, world.status.services().entrySet());
+  }
+
+  private static boolean areAtRest(
+      ForecastCluster world, Collection<Map.Entry<ServiceId, ServiceRecord>> services) {
+    for (Map.Entry<ServiceId, ServiceRecord> service : services) {
       ServiceConfig config = world.services.get(service.getKey());
       if (config != null
           && !isAtRest(world, service.getValue(), config)

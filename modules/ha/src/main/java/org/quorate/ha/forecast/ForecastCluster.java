@@ -102,7 +102,15 @@ final class ForecastCluster {
   PlacementReading placement;
 
   /** Guests that run on each node, lost ones included until they are recovered. */
-  final Map<NodeName, Set<ServiceId>> running = new TreeMap<>();
+  private final Map<NodeName, Set<ServiceId>> running = new TreeMap<>();
+
+  /**
+   * The copies of {@link #running} that rounds share; a node's is removed when its guests change.
+   */
+  private final Map<NodeName, Set<ServiceId>> runningRead = new HashMap<>();
+
+  /** The memory of the guests in {@link #running}. */
+  private final Map<NodeName, Long> runningBytes = new HashMap<>();
 
   /** Nodes without power; none comes back. */
   final TreeSet<NodeName> lost = new TreeSet<>();
@@ -179,7 +187,7 @@ final class ForecastCluster {
         .forEach(
             (sid, guest) -> {
               if (guest.running()) {
-                running.computeIfAbsent(guest.home(), same -> new HashSet<>()).add(sid);
+                setRunning(sid, guest.home(), true);
               }
             });
     situation
@@ -211,6 +219,8 @@ final class ForecastCluster {
     services = new MapDraft<>(original.services);
     placement = original.placement;
     original.running.forEach((node, there) -> running.put(node, new HashSet<>(there)));
+    runningRead.putAll(original.runningRead);
+    runningBytes.putAll(original.runningBytes);
     lost.addAll(original.lost);
     provenOff.addAll(original.provenOff);
     original.underWay.forEach(action -> underWay.add(action.goingOn(nowMs + pace.moveMs())));
@@ -228,7 +238,7 @@ final class ForecastCluster {
     daemons.keySet().removeAll(nodes);
     underWay.removeIf(action -> nodes.contains(action.node()));
     for (NodeName node : nodes) {
-      running.put(node, new HashSet<>());
+      there(node).forEach(sid -> setRunning(sid, node, false));
       proofMs(node).ifPresent(after -> proofsMs.put(node, nowMs + after));
     }
     wakeAll();
@@ -387,11 +397,11 @@ final class ForecastCluster {
     ServiceId sid = action.sid();
     switch (action.work()) {
       case LrmCommand.StartGuest ignored -> {
-        there(action.node()).add(sid);
+        setRunning(sid, action.node(), true);
         startedMs.put(sid, nowMs);
       }
-      case LrmCommand.StopGuest ignored -> there(action.node()).remove(sid);
-      case LrmCommand.StopUnhealthy ignored -> there(action.node()).remove(sid);
+      case LrmCommand.StopGuest ignored -> setRunning(sid, action.node(), false);
+      case LrmCommand.StopUnhealthy ignored -> setRunning(sid, action.node(), false);
       case LrmCommand.MoveGuest move -> {
         NodeName target = move.job().target();
         if (target == null || lost.contains(target)) {
@@ -404,11 +414,11 @@ final class ForecastCluster {
               new Refusal.Obstacle(
                   Message.of("forecast.target-failed", "its target node has failed")));
         }
-        boolean ran = there(action.node()).remove(sid);
+        boolean ran = setRunning(sid, action.node(), false);
         change(sid, config -> config.withHome(target));
         placement = placement.with(placement.replicas().afterMigration(sid, target));
         if (ran && move.live()) {
-          there(target).add(sid);
+          setRunning(sid, target, true);
         }
       }
     }
@@ -416,7 +426,19 @@ final class ForecastCluster {
   }
 
   Set<ServiceId> there(NodeName node) {
-    return running.computeIfAbsent(node, same -> new HashSet<>());
+    return runningRead.computeIfAbsent(
+        node, _ -> Set.of(running.getOrDefault(node, Set.of()).toArray(ServiceId[]::new)));
+  }
+
+  /** Returns whether that is a change. */
+  private boolean setRunning(ServiceId sid, NodeName node, boolean runs) {
+    Set<ServiceId> there = running.computeIfAbsent(node, same -> new HashSet<>());
+    boolean changed = runs ? there.add(sid) : there.remove(sid);
+    if (changed) {
+      runningRead.remove(node);
+      runningBytes.merge(node, runs ? fit.size(sid) : -fit.size(sid), Long::sum);
+    }
+    return changed;
   }
 
   /**
@@ -493,17 +515,27 @@ final class ForecastCluster {
   }
 
   private Optional<Refusal> refusal(ServiceId sid, NodeName node) {
-    List<ServiceId> there = new ArrayList<>(there(node));
-    for (GuestAction action : underWay) {
-      if (action.refusal() == null
-          && (action.work() instanceof LrmCommand.StartGuest && action.node().equals(node)
-              || node.equals(action.work().job().target()))) {
-        there.add(action.sid());
-      }
-    }
+    long used = usedBytes(node, sid);
     return fit.barrier(sid, node)
         .<Refusal>map(Refusal.Obstacle::new)
-        .or(() -> fit.lackOfMemory(sid, node, there).map(Refusal.NoMemory::new));
+        .or(() -> fit.lackOfMemory(sid, node, used).map(Refusal.NoMemory::new));
+  }
+
+  /** The memory of the other guests that run on the node, or are about to. */
+  private long usedBytes(NodeName node, ServiceId without) {
+    long bytes =
+        runningBytes.getOrDefault(node, 0L)
+            - (there(node).contains(without) ? fit.size(without) : 0);
+    for (GuestAction action : underWay) {
+      NodeName arrival =
+          action.work() instanceof LrmCommand.StartGuest
+              ? action.node()
+              : action.work().job().target();
+      if (node.equals(arrival) && action.refusal() == null && !action.sid().equals(without)) {
+        bytes += fit.size(action.sid());
+      }
+    }
+    return bytes;
   }
 
   private void proveOff() {

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.ha.Answers;
 import org.quorate.ha.LockName;
 import org.quorate.ha.Question;
@@ -43,6 +44,9 @@ final class ForecastDaemons {
   /** The LRM's memory; replaced by each of its rounds. */
   private LrmMemory lrm = LrmMemory.initial();
 
+  /** The LRM's last round; null if it did or changed anything. */
+  private @Nullable IdleLrmRound idle;
+
   /** The node's start order state. */
   private ForecastStartOrder order;
 
@@ -65,6 +69,7 @@ final class ForecastDaemons {
     same.finished.addAll(finished);
     same.crm = crm;
     same.lrm = lrm;
+    same.idle = idle;
     same.order = order.copy(copy);
     same.crmAtMs = crmAtMs;
     same.lrmAtMs = lrmAtMs;
@@ -184,9 +189,21 @@ final class ForecastDaemons {
             Set.of(),
             Set.of());
     finished.clear();
-    var done = Step.untilDone(answers -> Lrm.step(lrm, reading, answers), this::answer);
+    if (idle != null
+        && idle.isRepeatedBy(reading)
+        && world.take(LockName.agent(node), node, Set.of()).held()) {
+      assert idle.isConfirmedBy(lrmStep(reading), reading) : "the LRM of " + node + " is not idle";
+      world.write(node, order.told(idle.status(reading)));
+      return;
+    }
+    var done = lrmStep(reading);
+    idle = IdleLrmRound.of(lrm, reading, done).orElse(null);
     lrm = done.memory();
     done.commands().forEach(this::carryOut);
+  }
+
+  private Step.Done<LrmMemory, LrmCommand> lrmStep(LrmReading reading) {
+    return Step.untilDone(answers -> Lrm.step(lrm, reading, answers), this::answer);
   }
 
   /** The services waiting for the start order or for an obstacle that the node reports. */

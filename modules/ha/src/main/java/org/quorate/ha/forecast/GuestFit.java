@@ -1,6 +1,5 @@
 package org.quorate.ha.forecast;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -57,18 +56,15 @@ final class GuestFit {
   }
 
   /**
-   * Why the guest does not fit alongside these guests; empty if it fits, or the node's memory is
+   * Why the guest does not fit alongside this many bytes; empty if it fits, or the node's memory is
    * unknown.
    */
-  Optional<Message> lackOfMemory(ServiceId sid, NodeName node, Collection<ServiceId> there) {
+  Optional<Message> lackOfMemory(ServiceId sid, NodeName node, long used) {
     Long memory = memory(node);
     if (memory == null) {
       return Optional.empty();
     }
-    long used = 0;
-    for (ServiceId other : there) {
-      used += other.equals(sid) ? 0 : size(other);
-    }
+
     return NodeMemory.shortage(size(sid), memory, used);
   }
 
@@ -77,7 +73,7 @@ final class GuestFit {
     return member == null ? null : member.memoryBytes();
   }
 
-  private long size(ServiceId sid) {
+  long size(ServiceId sid) {
     return sizes.getOrDefault(sid, 0L);
   }
 }

@@ -72,4 +72,12 @@ public final class MapDraft<K extends Comparable<K>, V> extends AbstractMap<K, V
   public void forEach(BiConsumer<? super K, ? super V> action) {
     content.forEach(action);
   }
+
+  /**
+   * Whether both have the same keys; in constant time for versions of maps that were compared
+   * before.
+   */
+  public boolean hasKeysOf(Map<K, ?> other) {
+    return content.hasKeysOf(OrderedMap.of(Values.sorted(other)));
+  }
 }

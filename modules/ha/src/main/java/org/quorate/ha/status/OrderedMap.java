@@ -21,7 +21,9 @@ import org.quorate.clusterfs.tree.Entry;
  * keys and their hash table.
  */
 final class OrderedMap<K, V> extends AbstractMap<K, V> {
-  private final Map<K, Integer> positions;
+  /** Never changed; {@link #hasKeysOf} may replace it by an equal one. */
+  private volatile Map<K, Integer> positions;
+
   private final List<Entry<K, V>> entries;
 
   /** The results of {@link #derived}; filled by any thread. */
@@ -45,6 +47,27 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
     Map<K, Integer> positions = HashMap.newHashMap(entries.size());
     entries.forEach(entry -> positions.put(entry.getKey(), positions.size()));
     return new OrderedMap<>(positions, entries);
+  }
+
+  /** After the first comparison, both maps and their later versions share one table. */
+  boolean hasKeysOf(OrderedMap<K, ?> other) {
+    boolean same = positions.equals(other.positions);
+    if (same) {
+      positions = other.positions;
+    }
+    return same;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof OrderedMap<?, ?> ordered
+        ? entries.equals(ordered.entries)
+        : super.equals(other);
+  }
+
+  @Override
+  public int hashCode() {
+    return entrySet().hashCode();
   }
 
   /** A copy for {@link #set}. */

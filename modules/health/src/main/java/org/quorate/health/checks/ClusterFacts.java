@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -170,5 +172,11 @@ public record ClusterFacts(
    */
   public boolean hasNoReports(NodeName node) {
     return hasRun(node) && view.published(node, NodeReport.KEY).isEmpty();
+  }
+
+  /** {@link #hasNoReports} for a loop over guests: it looks each node up once. */
+  public Predicate<NodeName> withoutReports() {
+    Map<NodeName, Boolean> known = new HashMap<>();
+    return node -> known.computeIfAbsent(node, this::hasNoReports);
   }
 }

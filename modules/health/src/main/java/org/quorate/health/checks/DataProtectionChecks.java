@@ -59,6 +59,7 @@ public record DataProtectionChecks(
     int removed = 0;
     int first = 0;
     int uncovered = 0;
+    Predicate<NodeName> withoutReports = cluster.withoutReports();
     List<NodeName> unrecorded = new ArrayList<>();
     for (ReportedGuest row : cluster.guests()) {
       GuestType type = row.type();
@@ -69,7 +70,7 @@ public record DataProtectionChecks(
       long from =
           record.coveredSince() == 0 ? 0 : Math.max(record.success(), record.coveredSince());
       Optional<Instant> due = runs.next(vmid, node, from == 0 ? now.getEpochSecond() : from);
-      if (due.isPresent() && cluster.hasNoReports(node)) {
+      if (due.isPresent() && withoutReports.test(node)) {
         unrecorded.add(node);
       } else if (record.failed()
           && (due.isPresent()

@@ -270,6 +270,7 @@ public record ClusterMetrics(
     Map<VmId, BackupRecord> records = backups.all(cluster.nodes());
     LocalDateTime now = LocalDateTime.ofInstant(cluster.clock().instant(), ZoneId.systemDefault());
     int uncovered = 0;
+    Predicate<NodeName> withoutReports = cluster.withoutReports();
     for (ReportedGuest row : guests) {
       VmId vmid = row.vmid();
       String id = row.id();
@@ -278,7 +279,7 @@ public record ClusterMetrics(
         out.gauge(
             "pve_not_backed_up_info", "A guest that no enabled backup job selects.", 1, "id", id);
       }
-      if (cluster.hasNoReports(row.node())) {
+      if (withoutReports.test(row.node())) {
         continue; // its latest backups are not recorded
       }
       BackupRecord record = records.getOrDefault(vmid, BackupRecord.NONE);

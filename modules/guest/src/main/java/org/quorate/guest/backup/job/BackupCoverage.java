@@ -1,10 +1,16 @@
 package org.quorate.guest.backup.job;
 
 import java.time.LocalDateTime;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.quorate.model.InvalidInput;
 import org.quorate.model.NodeName;
 import org.quorate.model.VmId;
@@ -13,6 +19,15 @@ import org.quorate.operations.schedule.JobSchedule;
 
 /** Which guests the backup jobs cover. */
 public final class BackupCoverage {
+  /** Each job is parsed when the first of thousands of guests is compared with it. */
+  private final Map<Section, Predicate<VmId>> selections =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
+  private record Run(LocalDateTime after, Optional<LocalDateTime> next) {}
+
+  /** The run that was last looked up for each job. */
+  private final Map<Section, Run> runs = Collections.synchronizedMap(new IdentityHashMap<>());
+
   private final BackupJobList jobs;
   private final Function<String, List<VmId>> pools;
 
@@ -43,8 +58,18 @@ public final class BackupCoverage {
   public Optional<LocalDateTime> nextRun(VmId vmid, NodeName node, LocalDateTime after) {
     return jobs.all().stream()
         .filter(job -> selects(job, vmid, node))
-        .flatMap(job -> JobSchedule.next(job, after).stream())
+        .flatMap(job -> next(job, after).stream())
         .min(Comparator.naturalOrder());
+  }
+
+  private Optional<LocalDateTime> next(Section job, LocalDateTime after) {
+    return runs.compute(
+            job,
+            (_, last) ->
+                last != null && last.after().equals(after)
+                    ? last
+                    : new Run(after, JobSchedule.next(job, after)))
+        .next();
   }
 
   private boolean canRun(Section job, NodeName node, BackupDefaults defaults) {
@@ -59,16 +84,24 @@ public final class BackupCoverage {
 
   /** Whether the job selects the guest. */
   public boolean selects(Section job, VmId vmid, NodeName node) {
+    return job.get("node").map(node.value()::equals).orElse(true)
+        && selections.computeIfAbsent(job, this::selection).test(vmid);
+  }
+
+  private Predicate<VmId> selection(Section job) {
     try {
       BackupRequest request = BackupRequest.of(job.properties());
-      boolean here = job.get("node").map(node.value()::equals).orElse(true);
-      boolean meant =
-          !request.guests().isEmpty()
-              ? request.guests().contains(vmid)
-              : request.pool().isEmpty() || pools.apply(request.pool()).contains(vmid);
-      return here && meant && !request.exclude().contains(vmid);
+      Set<VmId> excluded = new HashSet<>(request.exclude());
+      if (request.guests().isEmpty() && request.pool().isEmpty()) {
+        return vmid -> !excluded.contains(vmid);
+      }
+      Set<VmId> meant =
+          new HashSet<>(
+              request.guests().isEmpty() ? pools.apply(request.pool()) : request.guests());
+      meant.removeAll(excluded);
+      return meant::contains;
     } catch (InvalidInput broken) {
-      return false;
+      return _ -> false;
     }
   }
 }

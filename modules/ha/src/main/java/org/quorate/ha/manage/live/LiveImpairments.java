@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorate.clusterfs.client.ClusterNode;
 import org.quorate.clusterfs.client.ClusterView;
 import org.quorate.ha.explain.ImpairmentText;
@@ -33,6 +34,8 @@ import org.quorate.model.InvalidInput;
 import org.quorate.model.Message;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 
 /** The nodes' impairments at one moment, for guests with and without HA. */
 public final class LiveImpairments {
@@ -52,6 +55,9 @@ public final class LiveImpairments {
   private final HaFiles files;
   private final ManagerStatus status;
   private final Impairments impairments;
+
+  /** Null until the needs of a guest are asked for. */
+  private @Nullable StoredGuests guests;
 
   public LiveImpairments(HaFiles files, ClusterView cluster) throws IOException {
     this.files = files;
@@ -75,7 +81,11 @@ public final class LiveImpairments {
 
   /** The guest's storages and uplinks. */
   public Set<Facility> needs(ServiceId sid, NodeName home) throws IOException {
-    return GuestText.needs(files.tree().read(HaFiles.guestPath(sid, home)).orElse(""));
+    if (guests == null) {
+      guests = files.tree().guests();
+    }
+    StoredGuest guest = guests.at(HaFiles.guestPath(sid, home)).orElse(null);
+    return guest == null ? Set.of() : GuestText.needs(guest.config());
   }
 
   /** A storage or uplink that the guest lacks on its own node. */

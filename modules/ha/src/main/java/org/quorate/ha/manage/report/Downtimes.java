@@ -41,6 +41,9 @@ public final class Downtimes {
   private final Map<NodeName, Boolean> silent = new HashMap<>();
 
   /** Uses the current state. */
+  /** Null until a service in recovery needs them. */
+  private @Nullable Map<ServiceId, HostConstraints> allTies;
+
   public Downtimes(HaFiles files, ClusterView cluster, Instant now) {
     this.files = files;
     this.cluster = cluster;
@@ -61,9 +64,7 @@ public final class Downtimes {
     }
     NodeName node = record.node();
     Map<ServiceId, HostConstraints> ties =
-        record.state() == ServiceState.RECOVERY
-            ? new TieFiles(files).read(Map.of(sid, config), home -> true)
-            : Map.of();
+        record.state() == ServiceState.RECOVERY ? ties() : Map.of();
     Optional<GuestState> state = live.state(sid, node);
     Optional<Message> hold =
         state.flatMap(GuestState::reason).filter(reason -> reason.text().startsWith(HoldText.HELD));
@@ -110,5 +111,15 @@ public final class Downtimes {
     } catch (InvalidInput broken) {
       return 0; // that LRM's status row reports the error
     }
+  }
+
+  private Map<ServiceId, HostConstraints> ties() throws IOException {
+    if (allTies == null) {
+      allTies =
+          Map.copyOf(
+              new TieFiles(files, files.tree().guests())
+                  .read(files.resources().managed(), _ -> true));
+    }
+    return allTies;
   }
 }

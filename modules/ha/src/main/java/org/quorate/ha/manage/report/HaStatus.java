@@ -403,7 +403,7 @@ public final class HaStatus {
     Optional<String> lack =
         record != null && state.equals("started") ? impairments.lack(sid, node) : Optional.empty();
     String text =
-        "%s (%s, %s%s)".formatted(sid, node, state, lack.map(kind -> ", no " + kind).orElse(""));
+        sid + " (" + node + ", " + state + lack.map(kind -> ", no " + kind).orElse("") + ")";
     return new HaServiceRow(
         HaLine.plain("service", "service:" + sid, node, text),
         sid,

@@ -5,10 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.quorate.ha.status.ExitCode;
 import org.quorate.ha.status.LrmMode;
+import org.quorate.ha.status.RequestedState;
+import org.quorate.ha.status.ServiceConfig;
 import org.quorate.ha.status.ServiceRecord;
 import org.quorate.ha.status.ServiceState;
+import org.quorate.ha.status.Values;
 import org.quorate.model.NodeName;
 import org.quorate.model.ServiceId;
 
@@ -16,8 +21,16 @@ import org.quorate.model.ServiceId;
  * Finds the services that a pass of the {@link ServiceTable} can skip: they run where and as they
  * should, and nothing draws them elsewhere. Even during a failover, these are almost all.
  */
-final class SteadyServices {
+final class SettledServices {
+  private static final Function<Map<ServiceId, ServiceConfig>, Set<ServiceId>> UNWANTED =
+      configs ->
+          configs.entrySet().stream()
+              .filter(service -> service.getValue().requested() != RequestedState.STARTED)
+              .map(Map.Entry::getKey)
+              .collect(Collectors.toSet());
+
   private final ManagerRound round;
+  private final Set<ServiceId> unwanted;
 
   /** The nodes that can have such services, each with whether its LRM rechecks them by itself. */
   private final Map<NodeName, Boolean> rechecking = new HashMap<>();
@@ -25,11 +38,14 @@ final class SteadyServices {
   private final Set<ServiceId> waiting;
 
   /** For one pass, since fencing changes the nodes' states. */
-  SteadyServices(ManagerRound round) {
+  SettledServices(ManagerRound round) {
     this.round = round;
+    this.unwanted = Values.derived(round.configs, UNWANTED);
     this.waiting = round.priorities.everDisplaced();
+    // Services are not removed in a round that began disarmed.
+    boolean configured = round.hasRecordsOfConfigured();
     for (NodeName node : round.scheduling.usage().nodes()) {
-      if (round.isOnline(node) && round.lrmMode(node) != LrmMode.RESTART) {
+      if (configured && round.isOnline(node) && round.lrmMode(node) != LrmMode.RESTART) {
         rechecking.put(node, round.rechecks(node));
         waiting.addAll(round.reading.placement().starts().report(node).waiting());
       }
@@ -41,8 +57,8 @@ final class SteadyServices {
     List<ServiceId> others = new ArrayList<>();
     round.services.forEach(
         (sid, service) -> {
-          if (isSteady(sid, service)) {
-            assert isLeftAlone(sid, table) : sid + " was skipped, but is not steady";
+          if (isSettled(sid, service)) {
+            assert isLeftAlone(sid, table) : sid + " was skipped, but is not settled";
           } else {
             others.add(sid);
           }
@@ -50,14 +66,14 @@ final class SteadyServices {
     return others;
   }
 
-  private boolean isSteady(ServiceId sid, ServiceRecord service) {
+  private boolean isSettled(ServiceId sid, ServiceRecord service) {
     Boolean rechecks = rechecking.get(service.node());
     if (rechecks == null || !isPlainlyRunning(service)) {
       return false;
     }
     Integer result = round.result(service);
     return (result == null || (result == ExitCode.SUCCESS && rechecks))
-        && round.isWanted(sid)
+        && !unwanted.contains(sid)
         && !waiting.contains(sid)
         && !round.rules.compiled().mentions(sid);
   }
