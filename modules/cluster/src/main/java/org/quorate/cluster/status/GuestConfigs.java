@@ -83,12 +83,7 @@ public final class GuestConfigs {
     }
   }
 
-  /** The guest's configuration; empty when there is none. */
-  public GuestConfig config(VmId vmid) {
-    return byId().apply(vmid);
-  }
-
-  /** The same for many guests, from one reading. */
+  /** Each guest's configuration, from one reading; empty when there is none. */
   public Function<VmId, GuestConfig> byId() {
     Map<VmId, GuestConfig> configs = new HashMap<>();
     all().forEach(guest -> configs.putIfAbsent(guest.id(), guest.config()));

@@ -127,4 +127,37 @@ class SituationFilesTest {
     assertThat(without.quorate()).isFalse();
     assertThat(List.of(without.votes(), without.quorum())).containsExactly(1, 2);
   }
+
+  @Test
+  void aLaterReadingSeesEveryChangeAndRereadsNoOtherGuest() throws IOException {
+    try (Tree tree = new Tree(pve, Tree.LIMIT)) {
+      SituationFiles kept = new SituationFiles(new HaFiles(tree));
+      listGuests("alpha", 2);
+      assertThat(kept.read(SituationFiles.FILES_ONLY).placement().starts().ties()).isEmpty();
+
+      Files.delete(pve.resolve("nodes/alpha/qemu-server/3002.conf"));
+      write("nodes/beta/qemu-server/3002.conf", "memory: 64\nhostpci0: 01:00\n");
+      write("storage.cfg", "dir: filer\n\tpath /srv\n");
+      listGuests("beta", 3);
+      Situation fresh = situation();
+      write("nodes/alpha/qemu-server/3001.conf", "name: not-read\n");
+
+      Situation later = kept.read(SituationFiles.FILES_ONLY);
+      assertThat(later.guests()).isEqualTo(fresh.guests());
+      assertThat(later.services()).isEqualTo(fresh.services());
+      assertThat(later.placement().starts().ties())
+          .hasSize(2)
+          .isEqualTo(fresh.placement().starts().ties());
+    }
+  }
+
+  private void listGuests(String nodeOfSecond, int version) throws IOException {
+    String entry = "\"%d\":{\"node\":\"%s\",\"type\":\"qemu\",\"version\":%d}";
+    write(".version", "{\"starttime\":1,\"vmlist\":%d}".formatted(version));
+    write(
+        ".vmlist",
+        "{\"ids\":{%s,%s}}"
+            .formatted(
+                entry.formatted(3001, "alpha", 1), entry.formatted(3002, nodeOfSecond, version)));
+  }
 }

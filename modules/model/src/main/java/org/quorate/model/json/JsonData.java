@@ -139,9 +139,11 @@ public final class JsonData {
         Message.class,
         write,
         in ->
-            in.getEmbeddedObject() instanceof Message message
-                ? message
-                : Message.verbatim(in.getString()));
+            switch (in.getEmbeddedObject()) {
+              case Message message -> message;
+              case MessageMaps.Value value -> value.message();
+              case null, default -> Message.verbatim(in.getString());
+            });
     return module;
   }
 

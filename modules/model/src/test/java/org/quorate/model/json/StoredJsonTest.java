@@ -3,6 +3,7 @@ package org.quorate.model.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorate.model.Message;
@@ -31,5 +32,21 @@ class StoredJsonTest {
     Message large = Message.of("disk.named", "{name}", "x".repeat(400_000));
     assertThat(StoredJson.text(new Current(true, Optional.of(large), List.of())).length())
         .isLessThan(401_000);
+  }
+
+  private record Errors(Map<String, Message> errors) {}
+
+  private record ReleasedErrors(Map<String, String> errors) {}
+
+  @Test
+  void aMapOfMessagesHasOnlyTextsForAnEarlierRelease() {
+    Errors value =
+        new Errors(
+            Map.of(
+                "a", Message.of("disk.full", "{percent} % full", 97), "b", Message.verbatim("x")));
+    String json = StoredJson.text(value);
+    assertThat(StoredJson.read(json, Errors.class)).isEqualTo(value);
+    assertThat(JsonMapper.shared().readValue(json, ReleasedErrors.class).errors())
+        .isEqualTo(Map.of("a", "97 % full", "b", "x"));
   }
 }

@@ -13,7 +13,8 @@ import org.quorate.model.tree.Mount;
 
 /**
  * Runs inside a node: times the requests that depend on all guests, and compares them with reading
- * all their configurations once. Its standard input is an API token.
+ * all their configurations once. Its standard input is an API token, and its argument the process
+ * ID of quorate-api.
  */
 public final class InsightRequests {
   private static final String HA = "/api2/json/cluster/ha/quorate";
@@ -39,7 +40,8 @@ public final class InsightRequests {
   private InsightRequests() {}
 
   @SuppressWarnings("SystemOut") // the parent process reads this
-  public static void main(String[] none) throws IOException {
+  public static void main(String[] arguments) throws IOException {
+    long api = Long.parseLong(arguments[0]);
     String token = new String(System.in.readAllBytes(), StandardCharsets.US_ASCII);
     // As in the console, which also takes this client's start and TLS handshake out of the figures.
     RestRequests.get("/api2/json/cluster/resources", token, OutputStream.nullOutputStream());
@@ -49,9 +51,10 @@ public final class InsightRequests {
         "  reading every configuration once takes %.2f s; the ratio compares the slowest request with that%n",
         reading);
     System.out.printf(
-        "  %-24s %8s %9s %15s %6s  target%n",
-        "request", "first", "repeated", "after a change", "ratio");
+        "  %-24s %8s %9s %15s %8s %6s  target%n",
+        "request", "first", "repeated", "after a change", "API CPU", "ratio");
     for (Row row : ROWS) {
+      double cpu = cpuSeconds(api);
       double first = seconds(row, token, "");
       double repeated = seconds(row, token, "");
       String name = "changed-" + ROWS.indexOf(row);
@@ -61,11 +64,12 @@ public final class InsightRequests {
       double slowest = Math.max(first, Math.max(repeated, changed));
       System.out.printf(
           Locale.ROOT,
-          "  %-24s %6.2f s %7.2f s %13.2f s %6.2f  %d s, %s%n",
+          "  %-24s %6.2f s %7.2f s %13.2f s %6.2f s %6.2f  %d s, %s%n",
           row.name(),
           first,
           repeated,
           changed,
+          (cpuSeconds(api) - cpu) / 3,
           slowest / reading,
           row.targetSeconds(),
           slowest <= row.targetSeconds() ? "met" : "MISSED");
@@ -93,5 +97,15 @@ public final class InsightRequests {
       }
     }
     return (System.nanoTime() - began) / 1e9;
+  }
+
+  /**
+   * The other nodes take most of this machine, so a request's time is largely a wait for a core.
+   */
+  private static double cpuSeconds(long pid) {
+    return ProcessHandle.of(pid)
+        .flatMap(process -> process.info().totalCpuDuration())
+        .map(time -> time.toMillis() / 1e3)
+        .orElse(Double.NaN);
   }
 }

@@ -94,7 +94,7 @@ final class ManyGuests {
       try {
         String token = token(node);
         if (parts.contains(SizeBench.Part.requests)) {
-          requests(InsightRequests.class, List.of(), token);
+          requests(InsightRequests.class, List.of(Long.toString(node.pid("quorate-api"))), token);
         }
         if (parts.contains(SizeBench.Part.memory)) {
           memoryAfterRequests(node, token);
