@@ -3,6 +3,7 @@ package org.quorate.ha.status;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class OrderedMap<K, V> extends AbstractMap<K, V> {
   private final List<Entry<K, V>> entries;
 
   /** The results of {@link #derived}; filled by any thread. */
-  private final Map<Object, Object> derived = new ConcurrentHashMap<>();
+  private final Map<Object, Object> derived = Collections.synchronizedMap(new HashMap<>());
 
   /**
    * @param entries immutable, in order
