@@ -79,6 +79,7 @@ final class BareQemu implements Mover {
   public void start(Guest guest, LabNode on) {
     commandLine =
         quorate.commandLine().stream()
+            .filter(word -> !word.equals("-S")) // Quorate starts a guest paused, and resumes it
             .map(word -> word.replace("/run/qemu-server", FILES))
             .map(word -> word.replace("tap" + Quorate.VMID + "i0", TAP))
             .toList();
