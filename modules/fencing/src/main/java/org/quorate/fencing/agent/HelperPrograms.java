@@ -73,6 +73,9 @@ final class HelperPrograms {
 
   /** The command that runs one of the package's agents. */
   List<String> command(Path agent) {
+    if (SNMP.stream().anyMatch(agent::endsWith)) {
+      return List.of(directory.resolve("snmp-agent").toString(), agent.toString());
+    }
     return agent.endsWith("fence_redfish")
         ? List.of(directory.resolve("redfish").toString(), agent.toString())
         : List.of(agent.toString());
