@@ -46,6 +46,7 @@ final class RoundPriorities {
 
   private final ManagerRound round;
   private final ManagerStatus before;
+  private final List<ServiceId> displacedBefore;
 
   /** Changed by {@link #set}, and stored at the end of the round. */
   private final Map<ServiceId, Displacement> displaced;
@@ -75,6 +76,7 @@ final class RoundPriorities {
     this.round = round;
     this.before = before;
     this.displaced = Displacement.of(before);
+    this.displacedBefore = List.copyOf(displaced.keySet());
   }
 
   /** Drops the entries that no longer apply. Call when the services are known. */
@@ -125,7 +127,7 @@ final class RoundPriorities {
    */
   Set<ServiceId> everDisplaced() {
     Set<ServiceId> all = new HashSet<>(displaced.keySet());
-    all.addAll(Displacement.of(before).keySet());
+    all.addAll(displacedBefore);
     return all;
   }
 

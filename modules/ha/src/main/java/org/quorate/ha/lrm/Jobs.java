@@ -190,6 +190,7 @@ final class Jobs {
   private boolean awaitsMemory(ServiceRecord service, ManagerStatus seen) {
     return service.isMarked(Displacement.AWAITS_MEMORY)
         && seen.servicesOn(reading.self()).stream()
+            .filter(other -> other.getValue().state() == ServiceState.REQUEST_STOP)
             .anyMatch(
                 other ->
                     Displacement.of(seen, other.getKey())

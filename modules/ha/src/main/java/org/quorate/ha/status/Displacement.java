@@ -40,11 +40,17 @@ public record Displacement(
   /** The stored entries; one that cannot be read is left out, so that its guest starts. */
   public static Map<ServiceId, Displacement> of(ManagerStatus status) {
     Map<ServiceId, Displacement> all = new TreeMap<>();
-    if (status.extra().get(FIELD) instanceof Map<?, ?>) {
-      status
-          .services()
-          .keySet()
-          .forEach(sid -> of(status, sid).ifPresent(one -> all.put(sid, one)));
+    if (status.extra().get(FIELD) instanceof Map<?, ?> entries) {
+      for (Object key : entries.keySet()) {
+        try {
+          ServiceId sid = ServiceId.parse(String.valueOf(key));
+          if (status.services().containsKey(sid)) {
+            of(status, sid).ifPresent(one -> all.put(sid, one));
+          }
+        } catch (InvalidInput notAService) {
+          continue;
+        }
+      }
     }
     return all;
   }
