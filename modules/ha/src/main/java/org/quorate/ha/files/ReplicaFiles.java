@@ -42,6 +42,8 @@ import org.quorate.model.tree.StoredGuests;
 public final class ReplicaFiles {
   private static final String MAX_AGE = "max-replica-age";
   private static final String STORAGES = "storage.cfg";
+  private static final StoredGuest.Fact<List<Situation.Disk>> DISKS =
+      guest -> List.copyOf(GuestText.disks(guest.config()));
 
   /** The files that an answer about one guest comes from. */
   private static final Pattern SOURCES =
@@ -169,10 +171,7 @@ public final class ReplicaFiles {
   }
 
   private Optional<String> text(String path) throws IOException {
-    StoredGuest stored = alreadyRead.at(path).orElse(null);
-    if (stored != null) {
-      return Optional.of(stored.file().text());
-    }
+
     Optional<String> text = texts.containsKey(path) ? texts.get(path) : files.tree().read(path);
     texts.put(path, text);
     return text;
@@ -183,7 +182,7 @@ public final class ReplicaFiles {
     if (last != null && last.texts().equals(read)) {
       return last;
     }
-    ReplicaLookup lookup = new ReplicaLookup(this::text);
+    ReplicaLookup lookup = new ReplicaLookup(this::text, alreadyRead);
     Map<ServiceId, Integer> maxMinutes = new HashMap<>();
     for (Section section : SectionConfig.parse(read.resources()).sections()) {
       if (Arrays.stream(GuestType.values())
@@ -213,14 +212,17 @@ public final class ReplicaFiles {
     if (replicas == null) {
       return Optional.empty();
     }
-    String config = text(HaFiles.guestPath(sid, owner)).orElse("");
+
     ReplicatedGuest guest =
         new ReplicatedGuest(
             sid,
             replicas,
             maxMinutes,
             jobs(now.lookup().jobs(vmid), owner),
-            missingStorages(config, replicas.replicas().keySet(), now.storages()));
+            missingStorages(
+                disks(HaFiles.guestPath(sid, owner)),
+                replicas.replicas().keySet(),
+                now.storages()));
     answers.put(sid, guest);
     return Optional.of(guest);
   }
@@ -244,10 +246,17 @@ public final class ReplicaFiles {
     return byNode;
   }
 
+  private List<Situation.Disk> disks(String path) throws IOException {
+    Optional<StoredGuest> stored = alreadyRead.at(path);
+    return stored.isPresent()
+        ? stored.get().get(DISKS)
+        : GuestText.disks(GuestConfig.parse(text(path).orElse("")));
+  }
+
   private static Map<NodeName, String> missingStorages(
-      String config, Set<NodeName> nodes, Map<String, Situation.Storage> storages) {
+      List<Situation.Disk> disks, Set<NodeName> nodes, Map<String, Situation.Storage> storages) {
     Map<NodeName, String> missing = new HashMap<>();
-    for (Situation.Disk disk : GuestText.disks(GuestConfig.parse(config))) {
+    for (Situation.Disk disk : disks) {
       Situation.Storage storage = storages.get(disk.storage());
       for (NodeName node : nodes) {
         if (storage != null && !storage.isOn(node)) {

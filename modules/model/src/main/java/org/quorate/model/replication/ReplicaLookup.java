@@ -19,6 +19,8 @@ import org.quorate.model.config.Flag;
 import org.quorate.model.config.Section;
 import org.quorate.model.config.SectionConfig;
 import org.quorate.model.config.StorageTrait;
+import org.quorate.model.tree.StoredGuest;
+import org.quorate.model.tree.StoredGuests;
 
 /** Reads {@link GuestReplicas} from the cluster's files. Jobs and storages are read once. */
 public final class ReplicaLookup {
@@ -29,16 +31,26 @@ public final class ReplicaLookup {
     Optional<String> read(String path) throws IOException;
   }
 
+  private static final StoredGuest.DependentFact<Set<String>, LocalDisks> DISKS =
+      (guest, shared) -> LocalDisks.of(guest.file().text(), shared::contains);
+
   private record Parsed(String text, LocalData data) {}
 
   /** Every guest asks for the same few files; an entry is replaced when its text differs. */
   private final Map<NodeName, Parsed> parsed = new ConcurrentHashMap<>();
 
   private final Files files;
+  private final StoredGuests alreadyRead;
   private final Map<VmId, List<ReplicationJob>> jobs = new HashMap<>();
   private final Set<String> shared = new HashSet<>();
 
   public ReplicaLookup(Files files) throws IOException {
+    this(files, StoredGuests.NONE);
+  }
+
+  /** For one reading, which takes these guests instead of parsing their files again. */
+  public ReplicaLookup(Files files, StoredGuests alreadyRead) throws IOException {
+    this.alreadyRead = alreadyRead;
     this.files = files;
     for (Section section : sections(ReplicationJob.FILE)) {
       try {
@@ -75,6 +87,16 @@ public final class ReplicaLookup {
     return LocalDisks.of(config, shared::contains);
   }
 
+  private Optional<LocalDisks> disks(VmId vmid, NodeName owner) throws IOException {
+    for (GuestType type : GuestType.values()) {
+      Optional<StoredGuest> stored = alreadyRead.at(type.configPath(owner, vmid));
+      if (stored.isPresent()) {
+        return Optional.of(stored.get().get(DISKS, shared));
+      }
+    }
+    return config(files, owner, vmid).map(this::disks);
+  }
+
   /**
    * The replicas that the guest's jobs maintain.
    *
@@ -82,11 +104,10 @@ public final class ReplicaLookup {
    */
   public Optional<GuestReplicas> of(VmId vmid, NodeName owner) throws IOException {
     List<ReplicationJob> own = jobs(vmid);
-    Optional<String> config = own.isEmpty() ? Optional.empty() : config(files, owner, vmid);
-    if (config.isEmpty()) {
+    LocalDisks disks = own.isEmpty() ? null : disks(vmid, owner).orElse(null);
+    if (disks == null) {
       return Optional.empty();
     }
-    LocalDisks disks = disks(config.get());
     Optional<ReplicaCatalog> catalog =
         files.read(ReplicaCatalog.path(vmid)).map(ReplicaCatalogText::parse);
     SortedMap<NodeName, ReplicaState> replicas =

@@ -28,6 +28,14 @@ public final class StoredGuest {
     T of(StoredGuest guest) throws IOException;
   }
 
+  /** A {@link Fact} that also depends on an immutable input; it is kept for the last one. */
+  @FunctionalInterface
+  public interface DependentFact<I, T> {
+    T of(StoredGuest guest, I input) throws IOException;
+  }
+
+  private record Dependent(Object input, Object value) {}
+
   record Place(NodeName node, GuestType type, VmId id) {
     String path() {
       return type.configPath(node, id);
@@ -42,7 +50,7 @@ public final class StoredGuest {
   /** Null if the cache had no room for it. */
   private final byte @Nullable [] content;
 
-  private final Map<Fact<?>, Object> facts = new ConcurrentHashMap<>(4);
+  private final Map<Object, Object> facts = new ConcurrentHashMap<>(4);
 
   StoredGuest(Tree tree, Place place, byte[] content, boolean keepContent) {
     this.tree = tree;
@@ -92,6 +100,16 @@ public final class StoredGuest {
       value = fact.of(this);
       facts.put(fact, value);
     }
+    return value;
+  }
+
+  @SuppressWarnings("unchecked") // each value was derived by its key
+  public <I, T> T get(DependentFact<I, T> fact, I input) throws IOException {
+    if (facts.get(fact) instanceof Dependent last && last.input().equals(input)) {
+      return (T) last.value();
+    }
+    T value = fact.of(this, input);
+    facts.put(fact, new Dependent(input, value));
     return value;
   }
 

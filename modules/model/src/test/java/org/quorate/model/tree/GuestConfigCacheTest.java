@@ -100,6 +100,19 @@ class GuestConfigCacheTest {
     assertThat(all.getLast().file().text().length()).isEqualTo(large.length());
   }
 
+  @Test
+  void aDependentFactFollowsItsInput() throws IOException {
+    StoredGuest.DependentFact<Integer, Integer> twice =
+        (_, input) -> {
+          derived.add(input);
+          return 2 * input;
+        };
+    for (int input : List.of(1, 1, 2)) {
+      assertThat(tree.guests().all().getFirst().get(twice, input)).isEqualTo(2 * input);
+    }
+    assertThat(derived).containsExactly(1, 2);
+  }
+
   private List<String> texts(Tree reader) throws IOException {
     List<String> texts = new ArrayList<>();
     for (StoredGuest guest : reader.guests().all()) {

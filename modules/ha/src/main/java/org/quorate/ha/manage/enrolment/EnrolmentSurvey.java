@@ -123,7 +123,7 @@ public final class EnrolmentSurvey {
   private List<Standing> unmanaged(Map<ServiceId, ServiceConfig> guests) throws IOException {
     StoredGuests stored = files.tree().guests();
     Map<ServiceId, HostConstraints> ties = new TieFiles(files, stored).read(guests, _ -> true);
-    ReplicaLookup replicas = new ReplicaLookup(files.tree()::read);
+    ReplicaLookup replicas = new ReplicaLookup(files.tree()::read, stored);
     boolean containers = Collections.disjoint(ContainerSupport.read(files).older(), members);
     List<Standing> all = new ArrayList<>();
     for (Map.Entry<ServiceId, ServiceConfig> guest : guests.entrySet()) {
