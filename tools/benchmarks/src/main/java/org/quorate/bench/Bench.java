@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
       FailoverCommand.class,
       CephCommand.class,
       ApiCommand.class,
+      IdleCommand.class,
       MicroCommand.class,
       MigrateCommand.class,
       EvacuateCommand.class,
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
       "  ./bench api                            REST API requests, about 2 minutes",
       "  ./bench storage                        disk operations compared with plain QEMU, 1 minute",
       "  ./bench size                           16 nodes with 5,000 guests, about 10 minutes",
+      "  ./bench idle                           an idle node with 100 guests, about 4 minutes",
       "  ./bench micro                          microbenchmarks of the state machines (JMH)"
     })
 public final class Bench extends BenchCommand {
